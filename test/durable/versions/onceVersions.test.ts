@@ -10,7 +10,7 @@ import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { onceCell, onceVersion } from "../../../src/durable/journal/names.ts"
 import { untyped } from "../../support/loose.ts"
-import { assertBlocked, Failure, minute, Office, options } from "../worker/doubts/office.ts"
+import { assertBlocked, Failure, minute, Office, options } from "../worker/office.ts"
 
 const define = (version: number) =>
   Workflow.define("Order", { version: untyped<1>(version) })

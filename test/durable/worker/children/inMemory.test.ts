@@ -1,0 +1,302 @@
+/** Steps of a callee in memory, when the process of its durable caller dies. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, DateTime, Effect, Exit, Layer, Schedule, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { beside, upUntilStop } from "../beside.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(CompensationFailed)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .start("Pay") {}
+
+class Checkout extends Workflow.define("Checkout")
+  .failure(CompensationFailed)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Void, { final: true })
+  .start("Pay") {}
+
+class Payment extends Workflow.define("Payment")
+  .failure(CompensationFailed)
+  .store({ receipt: Schema.String })
+  .state("Charge", Schema.Finite, ["Confirm", "Settle"])
+  .state("Confirm", Schema.DateTimeUtc, ["Paid"])
+  .state("Settle", Schema.DateTimeUtc, ["Paid"], { final: true })
+  .exit("Paid", Schema.Void, { final: true })
+  .start("Charge") {}
+
+type Keyed = { readonly run: { readonly idempotencyKey: string } }
+type Undoing = { readonly run: { readonly workKey: string } }
+
+const epoch = DateTime.makeUnsafe(0)
+
+const partner = () => {
+  const charges = new Set<string>()
+  const refunds: Array<string> = []
+  return {
+    charges,
+    refunds,
+    charge: ({ run }: Keyed) => Effect.sync(() => void charges.add(run.idempotencyKey)),
+    refund: ({ run }: Undoing) => Effect.sync(() => void (charges.delete(run.workKey) && refunds.push(run.workKey)))
+  }
+}
+
+type Choosing<State extends "Charge" | "Confirm"> = Pick<Workflow.Context<typeof Payment, State>, "to">
+
+const next = ({ to }: Choosing<"Charge">, isFinal = false) => (isFinal ? to.Settle(epoch) : to.Confirm(epoch))
+const pay = ({ to }: Choosing<"Confirm">) => Effect.as(Effect.sleep("10 seconds"), to.Paid())
+const slowly = { Confirm: pay, Settle: pay }
+
+const order = Order.implement({ Pay: Order.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() }) })
+
+/** Starts an order, and kills its process after five seconds. `then` comes before the next process. */
+const killed = <E>(
+  first: Layer.Layer<Order, E, Durable.Journal>,
+  then: "cancel" | "continue",
+  next: Layer.Layer<Order, E, Durable.Journal> = first
+) => {
+  let layer = first
+  return beside(
+    Durable.client(Order),
+    Layer.suspend(() => layer),
+    (up) =>
+      Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
+        if (then === "cancel") yield* Durable.cancel(Order, id)
+        layer = next
+        yield* up
+        const exit = yield* Effect.exit(Durable.wait(Order, id))
+        const { status } = yield* Durable.get(Order, id)
+        return {
+          status,
+          left: (yield* Durable.toUndo(Order, id)).length,
+          failure: Exit.isFailure(exit) && Cause.pretty(exit.cause)
+        }
+      })
+  )
+}
+
+describe("a callee in memory whose process dies", () => {
+  const charging = ({ charge, refund }: ReturnType<typeof partner>, isFinal = false) =>
+    Payment.implement({
+      Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context, isFinal))).compensate({
+        Confirm: refund,
+        Settle: refund
+      }),
+      ...slowly
+    })
+
+  it.effect("is undone with its payload, its input and its store if the run is cancelled", () =>
+    Effect.gen(function* () {
+      const seen: Array<unknown> = []
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", ({ run, store, to }) =>
+          Effect.as(store.set("receipt", run.idempotencyKey), next({ to }))
+        ).compensate({
+          Confirm: function* ({ input, payload, run, store }) {
+            seen.push(input, DateTime.formatIso(payload), (yield* store.get("receipt")) === run.workKey)
+          }
+        }),
+        ...slowly
+      })
+      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+      expect(ended).toMatchObject({ status: "cancelled", left: 0 })
+      expect(seen).toEqual([25, "1970-01-01T00:00:00.000Z", true])
+    })
+  )
+
+  it.effect("keeps its charge if the run continues, also if a deploy has made the callee durable", () =>
+    Effect.gen(function* () {
+      for (const provide of [Workflow.layer, Durable.layer]) {
+        const bank = partner()
+        const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+        const next = Layer.provide(Durable.layer(order), (provide as typeof Durable.layer)(charging(bank)))
+        expect(yield* killed(first, "continue", next)).toMatchObject({ status: "done", left: 0 })
+        expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+      }
+    })
+  )
+
+  it.effect("is undone if a deploy has made it durable, and it does not charge again", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+      const free = charging({ ...bank, charge: () => Effect.die("sold out") })
+      expect(yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))).toMatchObject({
+        status: "failed",
+        left: 0
+      })
+      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+    })
+  )
+
+  it.effect.each(["shutdown", "termination"])("undoes nothing at a %s, either", (end) =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), Workflow.layer(charging(bank)))
+      const status = yield* beside(Durable.client(Order), layer, (up, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          yield* Effect.scoped(Effect.andThen(upUntilStop(layer, memory), Effect.sleep("5 seconds")))
+          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+          if (end === "termination") yield* Durable.cancel(Order, id, { compensate: false })
+          yield* Effect.exit(Durable.wait(Order, id))
+          return (yield* Durable.get(Order, id)).status
+        })
+      )
+      expect([status, bank.charges.size, bank.refunds]).toEqual([end === "shutdown" ? "done" : "cancelled", 1, []])
+    })
+  )
+
+  it.effect("keeps a charge that a final state has followed", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
+      expect(yield* killed(layer, "cancel")).toMatchObject({ status: "cancelled", left: 0 })
+      expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+    })
+  )
+
+  it.effect("undoes the items that it does not charge again, also behind another callee", () =>
+    Effect.gen(function* () {
+      const { charge, charges, refund } = partner()
+      const lists = [
+        ["lamp", "desk"],
+        ["desk", "chair"]
+      ]
+      const undone: Array<unknown> = []
+      const payment = Payment.implement({
+        Charge: Payment.forEach(
+          "Charge",
+          () => lists.shift()!,
+          (context) => Effect.as(charge(context), { price: 5 })
+        )
+          .compensate((context) => Effect.as(refund(context), void undone.push(context.item, context.value)))
+          .join(Join.all, (context) => next(context)),
+        ...slowly
+      })
+      const checkout = Checkout.implement({
+        Pay: Checkout.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+      })
+      const outer = Order.implement({
+        Pay: Order.call("Pay", Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
+      })
+      const layer = Layer.provide(
+        Durable.layer(outer),
+        Layer.provide(Workflow.layer(checkout), Workflow.layer(payment))
+      )
+      expect(yield* killed(layer, "continue")).toMatchObject({ status: "done", left: 0 })
+      expect([...charges].map((key) => key.split(".").at(-1))).toEqual(["desk", "chair"])
+      expect(undone).toEqual(["lamp", { price: 5 }])
+    })
+  )
+
+  it.effect("undoes the durable run that it has called", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const checkout = Checkout.implement({
+        Pay: Checkout.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+      })
+      const outer = Order.implement({
+        Pay: Order.call("Pay", Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
+      })
+      const callees = Layer.provide(Workflow.layer(checkout), Durable.layer(charging(bank)))
+      expect(yield* killed(Layer.provide(Durable.layer(outer), callees), "cancel")).toMatchObject({
+        status: "cancelled"
+      })
+      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+    })
+  )
+
+  it.effect("fails the run, and names the key, if a compensation reads a value that no journal can store", () =>
+    Effect.gen(function* () {
+      const { charge, charges } = partner()
+      const payment = Payment.implement({
+        Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
+          .compensate({ card: ({ value }) => value.cancel() })
+          .join(Join.all, (context) => next(context)),
+        ...slowly
+      })
+      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+      expect(ended).toMatchObject({ status: "failed", left: 1 })
+      expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
+    })
+  )
+
+  it.effect("gives no compensation the key of one that the dead process has used", () =>
+    Effect.gen(function* () {
+      const undone: Array<readonly [key: string, work: string]> = []
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", (context) =>
+          undone.length < 6 ? Effect.fail("declined") : Effect.succeed(next(context))
+        )
+          .compensate({}, { unfinished: ({ run }) => void undone.push([run.idempotencyKey, run.workKey]) })
+          .retry({ schedule: Schedule.spaced("2 seconds") })
+          .catch(Effect.die),
+        ...slowly
+      })
+      const layer = Layer.provide(Durable.layer(order), Workflow.layer(payment))
+      expect(yield* killed(layer, "continue")).toMatchObject({ status: "done" })
+      expect([0, 1].map((part) => new Set(undone.map((keys) => keys[part])).size)).toEqual([6, 6])
+    })
+  )
+
+  it.effect("does not hide a poison run by repeating its steps", () => {
+    const { charge, refund } = partner()
+    const payment = Payment.implement({
+      Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
+        { Confirm: refund },
+        { unfinished: refund }
+      ),
+      ...slowly
+    })
+    const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
+    return beside(Durable.client(Order), layer, (up) =>
+      Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
+        expect((yield* Durable.get(Order, id)).status).toBe("blocked")
+      })
+    )
+  })
+})
+
+describe.each([
+  ["in memory", Workflow.layer as unknown as typeof Durable.layer],
+  ["that is durable", Durable.layer]
+])("a callee %s whose first refund fails", (_, provide) => {
+  const call = Order.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+
+  it.effect.each([
+    ["a retry", call.retry({ times: 1 }), Effect.die("no van")],
+    ["a hedge and a cancellation", call.guard((work) => Effect.race(work, Effect.delay(work, 10))), Effect.never]
+  ] as const)("fails its caller despite %s, and `undoAgain` of the caller refunds it", ([, Pay, confirm]) =>
+    Effect.gen(function* () {
+      const { charge, charges, refund } = partner()
+      let refunds = 0
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate({
+          Confirm: (context) => (refunds++ === 0 ? Effect.die("down") : refund(context))
+        }),
+        Confirm: (context) => Effect.andThen(confirm, pay(context)),
+        Settle: pay
+      })
+      const layer = Layer.provide(Durable.layer(Order.implement({ Pay })), provide(payment))
+      const seen = yield* beside(Durable.client(Order), layer, (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+          yield* Effect.ignore(Durable.cancel(Order, id))
+          yield* Effect.exit(Durable.wait(Order, id))
+          const before = [(yield* Durable.get(Order, id)).status, charges.size]
+          yield* Durable.undoAgain(Order, id)
+          yield* Effect.exit(Durable.wait(Order, id))
+          return [...before, charges.size, (yield* Durable.toUndo(Order, id)).length]
+        })
+      )
+      expect(seen).toEqual(["failed", 1, 0, 0])
+    })
+  )
+})

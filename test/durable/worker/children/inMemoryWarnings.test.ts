@@ -1,0 +1,86 @@
+/** A callee in memory with steps to undo has limits within a durable run, so its caller warns before it works. */
+import { assert, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+
+const define = <const Name extends string>(name: Name) =>
+  Workflow.define(name)
+    .state("Work", Schema.Void, ["Done"])
+    .exit("Done", Schema.Void, { final: true })
+    .failure(CompensationFailed)
+    .start("Work")
+
+class Order extends define("Order") {}
+class Checkout extends define("Checkout") {}
+class Payment extends define("Payment") {}
+
+/** Runs an order twice, which calls a checkout, which calls a payment. Returns the charges, and the beginnings of the log lines. */
+const twice = (durable: ReadonlyArray<"Order" | "Checkout" | "Payment">, hasRefund = true) =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const logger = Logger.make(({ message }) => void log.push(String(message).split(",")[0]!))
+    const charge = Payment.task("Work", ({ to }) => {
+      log.push("charge")
+      return to.Done()
+    })
+    const payment = Payment.implement({ Work: hasRefund ? charge.compensate({}, { unfinished: () => {} }) : charge })
+    const checkout = Checkout.implement({
+      Work: Checkout.call("Work", Payment, () => undefined, { Done: ({ to }) => to.Done() })
+    })
+    const order = Order.implement({
+      Work: Order.call("Work", Checkout, () => undefined, { Done: ({ to }) => to.Done() })
+    })
+    const layers = (durable.includes("Order") ? Durable.layer(order) : Workflow.layer(order)).pipe(
+      Layer.provide(durable.includes("Checkout") ? Durable.layer(checkout) : Workflow.layer(checkout)),
+      Layer.provide(durable.includes("Payment") ? Durable.layer(payment) : Workflow.layer(payment)),
+      Layer.provideMerge(Layer.merge(Layer.succeed(Durable.Journal, make()), Logger.layer([logger])))
+    )
+    yield* Effect.provide(Effect.andThen(Order.run(), Order.run()), layers)
+    return log
+  })
+
+it.live.each([
+  [["Order", "Checkout"], "Durable workflow 'Checkout' calls 'Payment'"],
+  [["Order"], "Durable workflow 'Order' calls 'Payment'"],
+  [["Order", "Payment"], "Durable workflow 'Order' calls 'Checkout'"]
+] as const)("warns once, before the work, of steps that only memory has: %s", ([durable, warning]) =>
+  Effect.map(twice(durable), (log) => assert.deepStrictEqual(log, [warning, "charge", "charge"]))
+)
+
+it.live("does not warn if all or none are durable, or if the callee has nothing to undo", () =>
+  Effect.gen(function* () {
+    for (const log of yield* Effect.all([twice(["Order", "Checkout", "Payment"]), twice([]), twice(["Order"], false)]))
+      assert.deepStrictEqual(log, ["charge", "charge"])
+  })
+)
+
+class Plan extends Workflow.define("Plan")
+  .failure(CompensationFailed)
+  .signal("Note")
+  .state("Charge", Schema.Void, ["Renew"])
+  .state("Renew", Schema.Void, ["Done"], { final: true })
+  .exit("Done")
+  .start("Charge") {}
+
+class Bill extends Workflow.define("Bill")
+  .failure(CompensationFailed)
+  .state("Charge", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .start("Charge") {}
+
+it.live("a delayed transition to a final state with `.on` makes the steps of a child in memory final", () =>
+  Effect.gen(function* () {
+    let refunds = 0
+    const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
+    const plan = Plan.implement({
+      Charge: Plan.call("Charge", Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
+      Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
+    })
+    const layer = Durable.layer(plan).pipe(
+      Layer.provide([Bill.layer({ Charge }), Layer.succeed(Durable.Journal, make()), Logger.layer([])])
+    )
+    assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
+  })
+)

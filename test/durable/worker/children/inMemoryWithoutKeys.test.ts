@@ -1,0 +1,94 @@
+/** A child in memory that uses no key is never in doubt, whatever its payloads and items are. */
+import { assert, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { untyped } from "../../../support/loose.ts"
+import { assertBlocked, Failure, minute, Office, options } from "../office.ts"
+
+class Tax extends Workflow.define("Tax").failure(Failure).state("Ask", Schema.Int, ["Ok"]).exit("Ok").start("Ask") {}
+
+class Quote extends Workflow.define("Quote")
+  .failure(Failure)
+  .state("Rate", Schema.Int, ["AddTax"])
+  .state("AddTax", Schema.Int, ["Ok"])
+  .exit("Ok")
+  .start("Rate") {}
+
+class Order extends Workflow.define("Order")
+  .failure(Failure)
+  .state("Price", Schema.Void, ["Ok"])
+  .exit("Ok")
+  .start("Price") {}
+
+const calls = {
+  "a call": () => Quote.call("AddTax", Tax, ({ payload }) => payload, { Ok: ({ to }) => to.Ok() }),
+  "items that call": () =>
+    Quote.forEach(
+      "AddTax",
+      ({ payload }) => [{ payload }],
+      Workflow.call(Tax, ({ item }) => item.payload)
+    ).join(Join.all, ({ to }) => to.Ok())
+}
+
+/** The first process stops while the tax is asked for. The next one has another rate, and gives the child another input. */
+const restarted = (
+  office: Office,
+  AddTax: object,
+  ask: (context: Parameters<Office["pay"]>[1]) => Effect.Effect<unknown, string>
+) => {
+  let rate = 0
+  const tax = Tax.implement({ Ask: (c) => Effect.as(ask(c), c.to.Ok()) })
+  const quote = Quote.implement({
+    Rate: ({ to }) => to.AddTax(++rate),
+    AddTax: untyped<ReturnType<(typeof calls)["a call"]>>(AddTax)
+  })
+  const order = Order.implement({ Price: Order.call("Price", Quote, () => rate, { Ok: ({ to }) => to.Ok() }) })
+  const children = Layer.provide(Workflow.layer(quote), Workflow.layer(tax))
+  const layer = Layer.provide(Durable.layer(order, options), children)
+  return Effect.andThen(
+    office.process(layer, Durable.start(Order, undefined, { id: "o" })),
+    office.process(layer, Effect.andThen(minute, Durable.get(Order, "o")))
+  )
+}
+
+it.effect.each(Object.entries(calls))("%s with another payload continues if no key is read", ([, AddTax]) =>
+  Effect.gen(function* () {
+    let asked = 0
+    const run = yield* restarted(new Office(), AddTax(), () => (asked++ === 0 ? Effect.never : Effect.void))
+    assert.deepStrictEqual([run.status, asked], ["done", 2])
+  })
+)
+
+it.effect.each(Object.entries(calls))("%s with another payload is blocked if it pays", ([, AddTax]) =>
+  Effect.gen(function* () {
+    const office = new Office()
+    office.hanging.add("tax")
+    assertBlocked(yield* restarted(office, AddTax(), (c) => office.pay("tax", c)), /another (input|payload)/)
+    office.bank.check("tax")
+  })
+)
+
+it.effect("items whose function cannot see its key are not read", () =>
+  Effect.gen(function* () {
+    let reads = 0
+    const item = {
+      get content() {
+        return ++reads
+      }
+    }
+    const quote = Quote.implement({
+      Rate: ({ to }) => to.AddTax(1),
+      AddTax: Quote.forEach(
+        "AddTax",
+        () => [item],
+        ({ index }) => index
+      ).join(Join.all, ({ to }) => to.Ok())
+    })
+    const order = Order.implement({ Price: Order.call("Price", Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
+    const layer = Layer.provide(Durable.layer(order, options), Workflow.layer(quote))
+    const run = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Durable.wait(Order, "o"))
+    yield* new Office().process(layer, run)
+    assert.strictEqual(reads, 0)
+  })
+)

@@ -1,0 +1,93 @@
+/** A run that another one has called is undone with that, whatever happens meanwhile. */
+import { assert, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { called } from "../../../support/keys.ts"
+import { Deeds, keepUp, passing } from "../../../support/processes.ts"
+
+class Hotel extends Workflow.define("Hotel")
+  .failure(CompensationFailed)
+  .signal("Paid", Schema.Void)
+  .state("Book", Schema.Void, ["Pay"])
+  .state("Pay", Schema.Void, ["Booked"])
+  .exit("Booked", Schema.Void)
+  .start("Book") {}
+
+class Trip extends Workflow.define("Trip")
+  .failure(CompensationFailed)
+  .state("Stay", Schema.Void, ["Off"])
+  .exit("Off", Schema.Void, { rollback: true })
+  .start("Stay") {}
+
+/** A hotel that takes an hour to undo a booking. */
+const live = (deeds: Deeds) =>
+  Layer.provideMerge(
+    Durable.layer(
+      Trip.implement({
+        Stay: Trip.call("Stay", Hotel, () => undefined, { Booked: ({ to }) => to.Off() })
+      })
+    ),
+    Durable.layer(
+      Hotel.implement({
+        Book: Hotel.task("Book", ({ to }) => to.Pay()).compensate({
+          Pay: () =>
+            Effect.delay(
+              Effect.sync(() => deeds.add("unbook")),
+              "1 hour"
+            )
+        }),
+        Pay: Hotel.wait("Pay", { Paid: ({ to }) => to.Booked() })
+      })
+    )
+  )
+
+const clients = Layer.merge(Durable.client(Hotel), Durable.client(Trip))
+
+/** The run that `t` calls. */
+const hotel = called(Hotel, "t/0/1")
+
+it.effect("it stays undone when the process dies that undoes it", () => {
+  const memory = new Memory()
+  const deeds = new Deeds()
+  return Effect.gen(function* () {
+    const die = yield* keepUp(memory, live(deeds), deeds)
+    yield* Durable.start(Trip, undefined, { id: "t" })
+    yield* Effect.sleep("1 minute")
+    yield* Durable.signal(Hotel, (yield* hotel).id, { signal: "Paid", payload: undefined })
+    yield* Effect.sleep("1 minute")
+    assert.strictEqual((yield* hotel).status, "undoing")
+    die()
+    yield* Effect.sleep("2 hours")
+    assert.strictEqual((yield* hotel).status, "undone")
+    assert.strictEqual((yield* Durable.get(Trip, "t")).status, "undone")
+    assert.deepStrictEqual(deeds.takeAll(), ["unbook"])
+  }).pipe(Effect.provide(Layer.provide(clients, Layer.succeed(Durable.Journal, make(memory)))), passing)
+})
+
+it.effect("also when it ends just before it is told to", () => {
+  const deeds = new Deeds()
+  const journal = make()
+  const { send } = journal
+  return Effect.gen(function* () {
+    yield* Durable.start(Trip, undefined, { id: "t" })
+    yield* Effect.sleep("1 minute")
+    yield* Durable.cancel(Trip, "t")
+    yield* Effect.sleep("30 seconds")
+    yield* Durable.signal(Hotel, (yield* hotel).id, { signal: "Paid", payload: undefined })
+    yield* Effect.sleep("2 hours")
+    assert.strictEqual((yield* Durable.get(Trip, "t")).status, "cancelled")
+    assert.strictEqual((yield* hotel).status, "undone")
+    assert.deepStrictEqual(deeds.takeAll(), ["unbook"])
+  }).pipe(
+    Effect.provide(Layer.provideMerge(live(deeds), clients)),
+    Effect.provideService(Durable.Journal, {
+      ...journal,
+      // It takes a minute to tell the hotel.
+      send: (run, message) =>
+        Effect.delay(send(run, message), run.workflow === "Hotel" && message.kind === "cancel" ? "1 minute" : 0)
+    }),
+    passing
+  )
+})

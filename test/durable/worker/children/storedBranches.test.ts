@@ -1,0 +1,124 @@
+/** A branch whose value is stored does not call its child again. The steps of that child stay those of the branch. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { Handler, ServiceOf } from "sluice/types"
+import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../../support/processes.ts"
+import { Bank } from "../../Bank.ts"
+
+class Booking extends Workflow.define("Booking")
+  .failure(CompensationFailed)
+  .state("Choose", Schema.String, ["Send", "Booked"])
+  .state("Send", Schema.String, ["Hold"])
+  .state("Hold", Schema.String, ["Booked", "Settled"])
+  .exit("Booked")
+  .exit("Settled", Schema.Void, { final: true })
+  .start("Choose") {}
+
+class Trip extends Workflow.define("Trip")
+  .failure(Schema.Unknown)
+  .state("Book", Schema.Void, ["Done", "Dropped"])
+  .exit("Done", Schema.Void, { final: true })
+  .exit("Dropped", Schema.Void, { rollback: true })
+  .start("Book") {}
+
+type Book = Handler<typeof Trip, "Book", "Done" | "Dropped", unknown, ServiceOf<typeof Booking>>
+
+/** The process changes after 40 and 80 minutes. `slow` and `fickle` end after 100, but only the first process books `fickle`. */
+const booked = (child: "durable" | "in memory", bank: Bank, Book: Book) => {
+  let processes = 0
+  const booking = Booking.implement({
+    Choose: ({ payload, to }) => (payload === "fickle" && processes > 1 ? to.Booked() : to.Send(payload)),
+    Send: Booking.task("Send", (context) =>
+      Effect.as(bank.pay(context.payload, context), context.to.Hold(context.payload))
+    ).compensate({ Hold: bank.refund }),
+    Hold: ({ payload, to }) =>
+      payload === "final"
+        ? to.Settled()
+        : Effect.as(payload === "slow" || payload === "fickle" ? until(100) : Effect.void, to.Booked())
+  })
+  const process = Durable.layer(Trip.implement({ Book }), { shutdownTimeout: 0 }).pipe(
+    Layer.provide(child === "durable" ? Durable.layer(booking, { shutdownTimeout: 0 }) : Workflow.layer(booking)),
+    Layer.provide(Layer.succeed(Durable.Journal, make()))
+  )
+  const within = <A, E>(effect: Effect.Effect<A, E, ServiceOf<typeof Trip>>) =>
+    Effect.andThen(
+      Effect.sync(() => processes++),
+      Effect.provide(effect, process)
+    )
+  return passing(
+    Effect.gen(function* () {
+      const id = yield* within(Effect.tap(Durable.start(Trip, undefined), until(40)))
+      yield* within(until(80))
+      return (yield* within(Durable.wait(Trip, id)))._tag
+    })
+  )
+}
+
+const until = (minute: number) =>
+  Effect.clockWith((clock) => Effect.sleep(Math.max(0, minute * 60_000 - clock.currentTimeMillisUnsafe())))
+
+const each = (...items: ReadonlyArray<string>) =>
+  Trip.forEach(
+    "Book",
+    () => items,
+    Workflow.call(Booking, ({ item }) => item)
+  ).journal(Schema.Any)
+
+const beside = (item: string, other: Effect.Effect<void, string> = Effect.void) =>
+  Trip.split("Book", {
+    flight: Workflow.call(Booking, () => item),
+    other: () => Effect.andThen(until(100), other)
+  }).journal({ flight: Schema.Any })
+
+const done = ({ to }: Pick<Workflow.Context<typeof Trip, "Book">, "to">) => to.Done()
+const dropped = ({ to }: Pick<Workflow.Context<typeof Trip, "Book">, "to">) => to.Dropped()
+
+const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kept: ReadonlyArray<string>]> = [
+  ["an item keeps them", each("a", "slow", "final").join(Join.all, done), "Done", ["a", "slow", "final"]],
+  ["a branch keeps them", beside("a").join(Join.all, done), "Done", ["a"]],
+  ["they stay beside a loser", each("a", "b", "slow").join(Join.atLeast(2), done), "Done", ["a", "b"]],
+  ["they stay beside a failed branch", beside("a", Effect.fail("no")).join(Join.allSettled, done), "Done", ["a"]],
+  ["a failed join undoes them", beside("a", Effect.fail("no")).join(Join.all, done).catch(done), "Done", []],
+  [
+    "a retry of the state undoes them, and books again",
+    beside("a")
+      .join(Join.all, ({ attempt, to }) => (attempt === 1 ? Effect.fail("no") : Effect.succeed(to.Done())))
+      .retry({ times: 1 }),
+    "Done",
+    ["a"]
+  ]
+]
+
+describe.each(["durable", "in memory"] as const)("the steps of a child that is %s, after restarts", (child) => {
+  it.effect.each(cases)("%s", ([, book, exit, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      assert.strictEqual(yield* booked(child, bank, book), exit)
+      bank.check(...kept)
+    })
+  )
+
+  it.effect("a rollback undoes those that are not final", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const book = Trip.split("Book", {
+        a: Workflow.call(Booking, () => "a"),
+        final: Workflow.call(Booking, () => "final"),
+        other: () => until(100)
+      }).journal({ a: Schema.Any, final: Schema.Any })
+      assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
+      bank.check("final")
+    })
+  )
+})
+
+it.effect("undoes a step that a repeated child in memory has left out", () =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
+    bank.check()
+  })
+)

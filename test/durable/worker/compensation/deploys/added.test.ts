@@ -1,0 +1,229 @@
+/** A compensation that a deploy adds undoes the work that was completed before, or says that it cannot. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schedule, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { addedName } from "../../../../../src/durable/journal/names.ts"
+import type { Context } from "../../../Bank.ts"
+import { memoryJournal, sqliteJournal } from "../../../kinds.ts"
+import { Approve, cancelled, Down, define, ended, layerOf, Order, openShop, paid, type Shop, start } from "../shop.ts"
+
+class Child extends define("Child").start("Pay") {}
+
+const receipt = { cents: 5 }
+
+const task = (shop: Shop) => Order.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)))
+
+const refunding = (shop: Shop) => ({
+  Approve: (c: Parameters<Shop["refund"]>[0] & { readonly payload: unknown }) => shop.refund(c, () => c.payload)
+})
+
+const failing = () => Order.task("Pay", ({ to }) => Effect.as(Effect.fail(new Down()), to.Approve(receipt)))
+
+const paying = (shop: Shop) => (c: Context) => shop.bank.pay("card", c)
+
+const split = (shop: Shop) => Order.split("Pay", { card: paying(shop) })
+
+const items = (shop: Shop) => Order.forEach("Pay", () => ["a", "b"], paying(shop))
+
+const join = <A>({ to }: { readonly to: { readonly Approve: (payload: typeof receipt) => A } }) => to.Approve(receipt)
+
+const withChild = (shop: Shop, hasRefund: boolean) => {
+  const Pay = Child.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)))
+  const refunded = Child.implement({ Pay: Pay.compensate(refunding(shop)), Approve: ({ to }) => to.Done() })
+  return Layer.provide(
+    Durable.layer(
+      Order.implement({ Pay: Workflow.call(Child, () => 1, { Done: ({ to }) => to.Approve(receipt) }), Approve })
+    ),
+    Durable.layer(hasRefund ? refunded : Child.implement({ Pay, Approve: ({ to }) => to.Done() }))
+  )
+}
+
+type Deploy = (shop: Shop) => readonly [before: ReturnType<typeof layerOf>, after: ReturnType<typeof layerOf>]
+
+const both = (before: object, after: object) => [layerOf(before), layerOf(after)] as const
+
+const refundOfCard = (shop: Shop) => ({ card: (c: Parameters<Shop["refund"]>[0]) => shop.refund(c) })
+
+/** Deploys, with what their compensations read. */
+const undone: Readonly<Record<string, readonly [Deploy, ...seen: ReadonlyArray<unknown>]>> = {
+  "a task": [(shop) => both(task(shop), task(shop).compensate(refunding(shop))), receipt],
+  "a task with a catch": [
+    (shop) =>
+      both(
+        task(shop).timeout("1 hour").catch(join),
+        task(shop).timeout("1 hour").compensate(refunding(shop)).catch(join)
+      ),
+    receipt
+  ],
+  "a catch": [
+    (shop) => {
+      const caught = failing().catch((c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)))
+      return both(caught, caught.compensate(refunding(shop)))
+    },
+    receipt
+  ],
+  "a wait": [
+    (shop) => {
+      const wait = Order.wait("Pay", { Approval: join }).after(1, (c) =>
+        Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))
+      )
+      return both(wait, wait.compensate(refunding(shop)))
+    },
+    receipt
+  ],
+  "a branch without `.journal`": [
+    (shop) =>
+      both(
+        split(shop).join(Join.all, join),
+        split(shop).journal({ card: Schema.Void }).compensate(refundOfCard(shop)).join(Join.all, join)
+      ),
+    "refund"
+  ],
+  "stored items": [
+    (shop) => {
+      const stored = items(shop).journal(Schema.Void)
+      return both(
+        stored.join(Join.all, join),
+        stored.compensate((c) => shop.refund(c, () => c.item)).join(Join.all, join)
+      )
+    },
+    "b",
+    "a"
+  ],
+  "a child": [(shop) => [withChild(shop, false), withChild(shop, true)], receipt]
+}
+
+const atApprovalAgain = Effect.repeat(Durable.get(Order, "o"), {
+  until: ({ state, status }) => status === "waiting" && state === "Approve",
+  schedule: Schedule.spaced(1),
+  times: 5000
+})
+
+describe.each([
+  ["memory", memoryJournal],
+  ["SQLite", sqliteJournal]
+] as const)("in %s", (_, journal) => {
+  it.live.each(Object.entries(undone))("an added compensation undoes %s, once", ([, [deploy, ...seen]]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      const [before, after] = deploy(shop)
+      yield* shop.process(before, paid)
+      const operating = Effect.gen(function* () {
+        assert.strictEqual((yield* Durable.toUndo(Order, "o")).length, seen.length)
+        assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
+        assert.deepStrictEqual(shop.seen, seen)
+        shop.bank.check()
+        yield* Effect.andThen(Durable.retry(Order, "o"), atApprovalAgain)
+        shop.bank.check(...seen.map(() => "card"))
+        assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
+      })
+      yield* shop.process(after, operating)
+      assert.strictEqual(shop.seen.length, 2 * seen.length)
+      shop.bank.check()
+    })
+  )
+})
+
+it.live("it is called for a cancellation that the new process finds at its start, and again after a failure", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    const [before, after] = undone["a task"]![0](shop)
+    yield* shop.process(before, paid)
+    yield* shop.process(Durable.client(Order), Durable.cancel(Order, "o"))
+    shop.bank.isDown = true
+    assert.deepStrictEqual(yield* shop.process(after, ended), ["failed", 1])
+    shop.bank.isDown = false
+    assert.deepStrictEqual(yield* shop.process(after, Effect.andThen(Durable.undoAgain(Order, "o"), ended)), [
+      "failed",
+      0
+    ])
+    assert.deepStrictEqual(shop.seen, [receipt])
+  })
+)
+
+it.live("it is not called if a later catch, a later handler or an operator has chosen its target", () =>
+  Effect.gen(function* () {
+    const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
+    const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
+    const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
+    yield* shops[0].process(layerOf(failing().catch(join)), paid)
+    yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
+    yield* shops[2].process(layerOf(failing()), moved)
+    for (const shop of shops) {
+      const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
+      assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
+      assert.deepStrictEqual(shop.seen, [])
+    }
+  })
+)
+
+describe("the run fails, and asks for an operator", () => {
+  const asking = Effect.gen(function* () {
+    assert.deepStrictEqual(yield* cancelled, ["failed", 1])
+    assert.include((yield* Durable.get(Order, "o")).reason, "State 'Pay' has got a compensation since step 0")
+    yield* Durable.resolve(Order, "o", "refunded by hand")
+  })
+
+  it.live("if items were not stored", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
+      const Pay = items(shop)
+        .journal(Schema.Void)
+        .compensate((c) => shop.refund(c))
+        .join(Join.all, join)
+      yield* shop.process(layerOf(Pay), asking)
+    })
+  )
+
+  it.live("if a handler had a key of its own", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
+        Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))
+      )
+      yield* shop.process(layerOf(Pay), paid)
+      yield* shop.process(layerOf(Pay.compensate(refunding(shop))), asking)
+    })
+  )
+
+  it.live("if the visit was deleted", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const [before, after] = undone["a task"]![0](shop)
+      const trim = Effect.gen(function* () {
+        const journal = yield* Durable.Journal
+        assert.strictEqual(yield* journal.trim((yield* journal.find("Order", "o"))!.key, 1, 1), 1)
+      })
+      yield* shop.process(before, Effect.andThen(paid, trim))
+      yield* shop.process(after, asking)
+    })
+  )
+
+  it.live("if an earlier release has not stored whether a catch has chosen the target", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const [before, after] = undone["a task with a catch"]![0](shop)
+      const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
+        journal.note(addedName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
+      )
+      yield* shop.process(before, Effect.andThen(paid, unmarked))
+      yield* shop.process(after, asking)
+    })
+  )
+})
+
+it.live("a compensation that a deploy has removed fails the rollback, also in a child", () =>
+  Effect.gen(function* () {
+    for (const name of ["a task", "stored items", "a child"]) {
+      const shop = yield* openShop()
+      const [without, withRefund] = undone[name]![0](shop)
+      yield* shop.process(withRefund, paid)
+      const [status] = yield* shop.process(without, cancelled)
+      assert.strictEqual(status, "failed")
+      yield* shop.process(withRefund, Effect.andThen(Durable.undoAgain(Order, "o"), ended))
+      shop.bank.check()
+    }
+  })
+)

@@ -1,0 +1,125 @@
+/** Which earlier steps a rollback undoes after a deploy has changed compensations and final states. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Failure, minute, Office, options } from "../../office.ts"
+
+const subscription = (final: boolean) =>
+  Workflow.define("Subscription")
+    .failure(Failure)
+    .signal("Withdraw")
+    .state("Charge", Schema.Int, ["Confirm"])
+    .state("Confirm", Schema.Int, ["Active"])
+    .state("Active", Schema.Int, ["Charge", "Withdrawn"], { final })
+    .exit("Withdrawn", Schema.Void, { rollback: true })
+    .start("Charge")
+
+const [Subscription, WithoutFinal] = [subscription(true), subscription(false)]
+
+interface Code {
+  readonly final: boolean
+  readonly refunds: boolean
+  readonly charge: "task" | "items"
+  readonly active: "task" | "task with .on" | "wait with a reminder"
+  readonly trial?: "14 days"
+}
+
+/** The confirmation of the fourth month never ends. */
+const layerOf = (office: Office, { active, charge, final, refunds, trial }: Code) => {
+  const S = final ? Subscription : WithoutFinal
+  const task = S.task("Charge", (c) => Effect.as(office.pay(`${c.payload}`, c), c.to.Confirm(c.payload)))
+  const items = S.forEach(
+    "Charge",
+    ({ payload }) => [`${payload}`],
+    (c) => office.pay(c.item, c)
+  ).journal(Schema.String)
+  const renew = S.task("Active", ({ payload, to }) => to.Charge.after("3 seconds", payload + 1))
+  const handlers = S.implement({
+    Charge: {
+      task: refunds ? task.compensate({ Confirm: office.bank.refund }) : task,
+      items: (refunds ? items.compensate(office.bank.refund) : items).join(Join.all, (c) => c.to.Confirm(c.payload))
+    }[charge],
+    Confirm: S.task("Confirm", ({ payload, to }) =>
+      payload === 4 ? Effect.never : Effect.succeed(to.Active.after(trial ?? "1 second", payload))
+    ).on({ Withdraw: ({ stay }) => stay() }),
+    Active: {
+      task: renew,
+      "task with .on": renew.on({ Withdraw: ({ to }) => to.Withdrawn() }),
+      "wait with a reminder": S.wait("Active", { Withdraw: ({ to }) => to.Withdrawn() })
+        .after("1 second", ({ run, stay }) => Effect.as(Effect.logDebug(run.idempotencyKey), stay()))
+        .after("3 seconds", ({ payload, to }) => to.Charge(payload + 1))
+    }[active]
+  })
+  return Durable.layer(handlers, options)
+}
+
+it.effect.each([
+  [false, "task", "task"],
+  [true, "task", "task"],
+  [false, "items", "task"],
+  [false, "task", "task with .on"],
+  [false, "task", "wait with a reminder"]
+] as const)(
+  "an added compensation stops at the last final state (final before: %s; %s; %s)",
+  ([final, charge, active]) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const before = layerOf(office, { final, refunds: false, charge, active })
+      yield* office.process(before, Durable.start(final ? Subscription : WithoutFinal, 1, { id: "s" }))
+      office.bank.check("1", "2", "3", "4")
+      const after = layerOf(office, { final: true, refunds: true, charge, active })
+      const cancelling = Effect.all([Durable.cancel(Subscription, "s"), minute, Durable.get(Subscription, "s")])
+      expect((yield* office.process(after, cancelling))[2].status).toBe("cancelled")
+      office.bank.check("1", "2", "3")
+    })
+)
+
+it.effect.each(["signal", "cancellation"])(
+  "an added compensation refunds at a %s before the date of a final state",
+  (how) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const code = { final: true, charge: "task", active: "task with .on", trial: "14 days" } as const
+      yield* office.process(layerOf(office, { ...code, refunds: false }), Durable.start(Subscription, 1, { id: "s" }))
+      office.bank.check("1")
+      const ending = Effect.gen(function* () {
+        if (how === "signal") yield* Durable.signal(Subscription, "s", { signal: "Withdraw", payload: undefined })
+        else yield* Durable.cancel(Subscription, "s")
+      })
+      yield* office.process(layerOf(office, { ...code, refunds: true }), ending)
+      office.bank.check()
+    })
+)
+
+it.effect("a step whose target has lost its compensation is not undone by that of another target", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const calls: Array<string> = []
+    const base = Workflow.define("Order")
+      .failure(Failure)
+      .state("Paid", Schema.Void, ["Held"])
+      .state("Held", Schema.Void, ["Done"])
+      .exit("Done")
+    const Before = base.state("Pay", Schema.Void, ["Paid", "Held"]).start("Pay")
+    const After = base.state("Pay", Schema.Void, ["Paid"]).start("Pay")
+    const Paid = () => void calls.push("refund")
+    const before = Before.implement({
+      Pay: Before.task("Pay", ({ attempt, to }) => (attempt === 1 ? to.Held() : to.Paid())).compensate({
+        Paid,
+        Held: () => void calls.push("release")
+      }),
+      Paid: ({ to }) => to.Held(),
+      Held: ({ to }) => to.Done.after("1 day")
+    })
+    const after = After.implement({
+      Pay: After.task("Pay", ({ to }) => to.Paid()).compensate({ Paid }),
+      Paid: ({ to }) => to.Held(),
+      Held: ({ to }) => to.Done.after("1 day")
+    })
+    yield* office.process(Durable.layer(before, options), Durable.start(Before, undefined, { id: "o" }))
+    const cancelling = Effect.all([Durable.cancel(After, "o"), minute, Durable.get(After, "o")])
+    const [, , run] = yield* office.process(Durable.layer(after, options), cancelling)
+    expect([run.status, calls]).toEqual(["failed", []])
+  })
+)

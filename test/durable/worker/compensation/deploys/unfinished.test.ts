@@ -1,0 +1,123 @@
+/** Branches and items that have begun before a deploy gave them `unfinished` are undone, or an operator is asked. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { untyped } from "../../../../support/loose.ts"
+import type { Context } from "../../../Bank.ts"
+import { ends, Failure, minute, Office, options } from "../../office.ts"
+
+class Sale extends Workflow.define("Sale")
+  .failure(Failure)
+  .state("Reserve", Schema.Void, ["Pay"])
+  .state("Pay", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Reserve") {}
+
+const kinds = ["branches", "items"] as const
+
+const sale = (office: Office, kind: (typeof kinds)[number], unfinished: boolean) => {
+  const { refund } = office.bank
+  const unless = (state: string) => (office.failing.has(state) ? Effect.fail("down") : Effect.void)
+  const pay = (name: string) => (c: Context) => office.pay(name, c)
+  const split = Sale.split("Pay", { A: pay("A"), B: pay("B") }).journal({ A: Schema.String, B: Schema.String })
+  const each = Sale.forEach(
+    "Pay",
+    () => ["A", "B"],
+    (c) => office.pay(c.item, c),
+    { concurrency: 1 }
+  ).journal(Schema.String)
+  const paying =
+    kind === "items"
+      ? each.compensate(refund, unfinished ? { unfinished: refund } : {})
+      : split.compensate({ A: refund, B: refund }, unfinished ? { unfinished } : {})
+  const workflow = Sale.implement({
+    Reserve: Sale.task("Reserve", ({ to }) => Effect.as(unless("Reserve"), to.Pay())).compensate({
+      Pay: () => Effect.void
+    }),
+    Pay: untyped<typeof each>(paying).join(Join.all, ({ to }) => to.Ship()),
+    Ship: Sale.task("Ship", ({ to }) => Effect.as(unless("Ship"), to.Done()))
+  })
+  return Durable.layer(workflow, options)
+}
+
+const start = Durable.start(Sale, undefined, { id: "s" })
+
+/** Returns the status of the sale, and the states of the steps that it has left. */
+const owed = Effect.gen(function* () {
+  yield* minute
+  const steps = yield* Durable.toUndo(Sale, "s")
+  return [(yield* Durable.get(Sale, "s")).status, ...steps.map(({ state }) => state)]
+})
+
+const retried = minute.pipe(Effect.andThen(Durable.retry(Sale, "s")), Effect.andThen(owed))
+
+describe.each(kinds)("%s", (kind) => {
+  /** Lets a first process end while it pays B. */
+  const cutOff = (office: Office, end: (typeof ends)[number], unfinished = false) => {
+    office.hanging.add("B")
+    return office.process(sale(office, kind, unfinished), start, end)
+  }
+  const cancel = (office: Office) => office.process(Durable.client(Sale), Durable.cancel(Sale, "s"))
+
+  /** Lets the payment of B fail after it has taken effect. */
+  const failed = (office: Office, unfinished = false) => {
+    office.failing.add("B")
+    return office.process(sale(office, kind, unfinished), start)
+  }
+
+  it.effect.each(ends)("that a %s has cut off ask an operator if the run is cancelled before they restart", (end) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      yield* Effect.andThen(cutOff(office, end), cancel(office))
+      assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed", "Pay"])
+      office.bank.check("B")
+    })
+  )
+
+  it.effect.each(["B", "Ship"])("that restart are undone if '%s' fails", (failing) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      yield* cutOff(office, "crash")
+      office.failing.add(failing)
+      assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed"])
+      office.bank.check()
+    })
+  )
+
+  it.effect("that a retry has gone behind ask an operator if they are not repeated", () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      yield* failed(office)
+      office.failing.add("Reserve")
+      assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed", "Pay"])
+      office.bank.check("B")
+    })
+  )
+
+  it.effect.each(["B", "Ship"])("that a retry repeats are undone if '%s' fails, and are not owed later", (failing) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      yield* failed(office)
+      office.failing.clear()
+      for (const state of [failing, "Reserve"]) {
+        office.failing.add(state)
+        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed"])
+        office.bank.check()
+      }
+    })
+  )
+
+  it.effect("that had `unfinished` from the start ask nothing", () =>
+    Effect.gen(function* () {
+      const [cancelled, behind] = [new Office(), new Office()]
+      yield* Effect.andThen(cutOff(cancelled, "crash", true), cancel(cancelled))
+      assert.deepStrictEqual(yield* cancelled.process(sale(cancelled, kind, true), owed), ["cancelled"])
+      yield* failed(behind, true)
+      behind.failing.add("Reserve")
+      assert.deepStrictEqual(yield* behind.process(sale(behind, kind, true), retried), ["failed"])
+      for (const { bank } of [cancelled, behind]) bank.check()
+    })
+  )
+})

@@ -1,0 +1,191 @@
+/** An operator ends a refund that retries for ever, and takes it up later. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schedule, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { Handler, ServiceOf } from "sluice/types"
+import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../../support/processes.ts"
+import { Bank } from "../../Bank.ts"
+import { durableHosts, serve } from "../../hosts.ts"
+
+class Card extends Workflow.define("Card")
+  .failure(CompensationFailed)
+  .failure(Schema.String)
+  .state("Charge", Schema.String, ["Clear"])
+  .state("Clear", Schema.String, ["Paid"])
+  .exit("Paid")
+  .start("Charge") {}
+
+class Order extends Workflow.define("Order")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.Void, ["Ship", "Returned"])
+  .state("Ship", Schema.Void, ["Returned"])
+  .exit("Returned", Schema.Void, { rollback: true })
+  .start("Pay") {}
+
+type Pay = Handler<typeof Order, "Pay", "Ship" | "Returned", unknown, ServiceOf<typeof Card>>
+
+const next = ({ payload, to }: Pick<Workflow.Context<typeof Order, "Pay">, "payload" | "to">) =>
+  payload === undefined ? to.Ship() : to.Returned()
+const forEver = { retry: { schedule: Schedule.spaced("25 minutes") } }
+const refund = (bank: Bank) => (context: Parameters<Bank["refund"]>[0]) =>
+  bank.isDown ? Effect.fail("down") : bank.refund(context)
+
+const cardOf = (bank: Bank) =>
+  Card.implement({
+    Charge: Card.task("Charge", (context) =>
+      Effect.as(bank.pay("card", context), context.to.Clear(context.payload))
+    ).compensate({ Clear: refund(bank) }, forEver),
+    Clear: ({ payload, to }) => (payload === "declined" ? Effect.fail("declined") : Effect.succeed(to.Paid()))
+  })
+
+const task = (bank: Bank, target: "Ship" | "Returned") =>
+  Order.task("Pay", (context) => Effect.as(bank.pay("card", context), context.to[target]()))
+const split = (bank: Bank, other: Effect.Effect<void, string>) =>
+  Order.split("Pay", {
+    card: (context) => Effect.andThen(bank.pay("card", context), Effect.never),
+    other: () => Effect.delay(other, "1 second")
+  })
+    .journal({ card: Schema.Void })
+    .compensate({ card: refund(bank) }, { ...forEver, unfinished: true })
+const call = (input: string) =>
+  Order.task(
+    "Pay",
+    Workflow.call(Card, () => input, { Paid: next })
+  )
+
+const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, child?: "in memory"]> = [
+  ["a run that has failed", (bank) => task(bank, "Ship").compensate({ Ship: refund(bank) }, forEver)],
+  ["a run at an exit", (bank) => task(bank, "Returned").compensate({ Returned: refund(bank) }, forEver)],
+  [
+    "a Promise that never settles",
+    (bank) =>
+      task(bank, "Ship").compensate({
+        Ship: (context) => (bank.isDown ? new Promise<void>(() => {}) : Effect.runPromise(bank.refund(context)))
+      })
+  ],
+  ["a loser", (bank) => split(bank, Effect.void).join(Join.any, next)],
+  ["a failed attempt", (bank) => split(bank, Effect.fail("busy")).join(Join.all, next).retry({ times: 1 })],
+  ["a child that its parent undoes", () => call("fine")],
+  ["a child in memory that has failed", () => call("declined"), "in memory"]
+]
+
+const orderOf = (Pay: Pay) =>
+  Order.implement({
+    Pay,
+    Ship: ({ payload, to }) => (payload === undefined ? Effect.fail("lost") : Effect.succeed(to.Returned()))
+  })
+
+const hour = Effect.sleep("1 hour")
+
+/** Checks that a terminated order shows what it owes, and that `undoAgain` pays it. */
+const owes = Effect.fnUntraced(function* (bank: Bank, id: string) {
+  const { reason, status } = yield* Durable.get(Order, id)
+  assert.strictEqual(status, "failed")
+  assert.include(reason, "could not be rolled back")
+  assert.isNotEmpty(yield* Durable.toUndo(Order, id))
+  bank.check("card")
+  bank.isDown = false
+  yield* Durable.undoAgain(Order, id)
+  yield* hour
+  bank.check()
+  return yield* Durable.toUndo(Order, id)
+})
+
+describe.each(durableHosts)("in %s, a termination ends the refund of", (host) => {
+  const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
+    Effect.gen(function* () {
+      const card: Layer.Layer<Card, never, Durable.Journal> =
+        child === undefined ? Durable.layer(cardOf(bank)) : Workflow.layer(cardOf(bank))
+      const journal = yield* serve(host, Layer.provide(Durable.layer(orderOf(pay)), card))
+      return yield* Effect.provide(
+        test,
+        Layer.provide(Layer.merge(Durable.client(Order), Durable.client(Card)), journal)
+      )
+    }).pipe(passing)
+
+  it.effect.each(cases)("%s", ([, pay, child]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const test = Effect.gen(function* () {
+        const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+        yield* Effect.andThen(Durable.cancel(Order, id, { compensate: false }), hour)
+        assert.isEmpty(yield* Durable.list(Card, { status: "undoing" }))
+        return yield* owes(bank, id)
+      })
+      assert.deepStrictEqual(yield* operating(bank, pay(bank), test, child), [])
+    })
+  )
+
+  it.effect.each(["fine", "declined"])("a child that is %s, and fails its parent", (input) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const test = Effect.gen(function* () {
+        const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+        const [child] = yield* Durable.list(Card, { status: "undoing" })
+        yield* Effect.andThen(Durable.cancel(Card, child!.id, { compensate: false }), hour)
+        return yield* owes(bank, id)
+      })
+      assert.deepStrictEqual(yield* operating(bank, call(input), test), [])
+    })
+  )
+})
+
+describe("a termination while no process runs", () => {
+  class Newer extends Workflow.define("Order", { version: 2 })
+    .state("Wait", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Wait") {}
+
+  const terminated = (bank: Bank, pay: Pay, next?: Layer.Layer<never, never, Durable.Journal>) =>
+    Effect.gen(function* () {
+      const journal = Layer.succeed(Durable.Journal, make())
+      const process = Layer.provide(
+        Durable.layer(orderOf(pay), { shutdownTimeout: 0 }),
+        Durable.layer(cardOf(bank), { shutdownTimeout: 0 })
+      )
+      const id = yield* Effect.provide(
+        Effect.tap(Durable.start(Order, undefined), hour),
+        Layer.provide(process, journal)
+      )
+      yield* Effect.provide(
+        Durable.cancel(Order, id, { compensate: false }),
+        Layer.provide(Durable.client(Order), journal)
+      )
+      if (next !== undefined) yield* Effect.provide(hour, Layer.provide(next, journal))
+      return yield* Effect.provide(Effect.andThen(hour, owes(bank, id)), Layer.provide(process, journal))
+    }).pipe(passing)
+
+  it.effect.each(cases.filter(([, , child]) => child === undefined))("ends the refund of %s", ([, pay]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      assert.deepStrictEqual(yield* terminated(bank, pay(bank)), [])
+    })
+  )
+
+  it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
+    "ends the refund of %s that a call of `work` has parked",
+    ([, pay]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const workers = Layer.provide(Durable.layer(orderOf(pay(bank))), Durable.layer(cardOf(bank)))
+        const scenario = Effect.gen(function* () {
+          yield* Effect.forkScoped(Effect.forever(Effect.delay(Durable.work(workers), "10 minutes")))
+          const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+          yield* Effect.andThen(Durable.cancel(Order, id, { compensate: false }), hour)
+          return yield* owes(bank, id)
+        })
+        const client = Layer.provideMerge(Durable.client(Order), Layer.succeed(Durable.Journal, make()))
+        assert.deepStrictEqual(yield* passing(Effect.provide(Effect.scoped(scenario), client)), [])
+      })
+  )
+
+  it.effect.each(cases.slice(0, 2))("keeps what %s owes, also by code that cannot read it", ([, pay]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const newer = Durable.layer(Newer.implement({ Wait: ({ to }) => to.Done() }))
+      assert.deepStrictEqual(yield* terminated(bank, pay(bank), newer), [])
+    })
+  )
+})

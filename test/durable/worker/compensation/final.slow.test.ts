@@ -1,0 +1,291 @@
+/** A journal forgets the steps before a final place, whatever happens around the transition. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Change, Journal } from "../../../../src/durable/journal/Journal.ts"
+import { fingerprint } from "../../../../src/durable/versions/fingerprint.ts"
+import {
+  Basket,
+  Billing,
+  basket,
+  basketCases,
+  billing,
+  defineBilling,
+  Payment,
+  payment,
+  refundsOf
+} from "../../../support/billing.ts"
+import { Deeds, everywhere, keepUp, passing } from "../../../support/processes.ts"
+import { memoryJournal, sqliteJournal, storedJournal } from "../../kinds.ts"
+import { postgresJournal, serverOfTests, until } from "../../postgres.ts"
+
+const server = serverOfTests()
+
+const quiet = Logger.layer([])
+
+/** The subscription before a deploy made its state final. */
+const Before = defineBilling(false)
+
+const reaches = (status: Durable.RunStatus, seq?: number, id = "b", definition: typeof Before = Billing) =>
+  until(Durable.get(definition, id), (run) => run.status === status && (seq === undefined || run.seq === seq))
+
+/** Settles months of a new run, until the next one is pending. */
+const settle = (months: number, id = "b", definition: typeof Before = Billing) =>
+  Effect.gen(function* () {
+    yield* Durable.start(definition, 1, { id })
+    for (let month = 0; month < months; month++) {
+      yield* definition.signal(id, "Settle")
+      yield* definition.signal(id, "Renew")
+    }
+    yield* reaches("waiting", 3 * months + 1, id, definition)
+  })
+
+const cancel = (id = "b") => Effect.andThen(Durable.cancel(Billing, id), reaches("cancelled", undefined, id))
+
+const toUndo = Effect.map(Durable.toUndo(Billing, "b"), (steps) => steps.map(({ seq }) => seq))
+
+describe.each([
+  ["memory", memoryJournal],
+  ["browser storage", storedJournal],
+  ["SQLite", sqliteJournal],
+  ["PostgreSQL", postgresJournal(() => server().url)]
+] as const)("in %s", (_, kind) => {
+  const setUp = Effect.gen(function* () {
+    const journal = yield* yield* kind
+    const undone: Array<string> = []
+    const note = (what: string) => void undone.push(what)
+    const over = (own: Journal) => Layer.merge(Layer.succeed(Durable.Journal, own), quiet)
+    const deployed = (final = true, own = journal) =>
+      Effect.provide(Layer.provideMerge(Durable.layer(billing(note, final ? Billing : Before)), over(own)))
+    return { journal, undone, note, over, deployed }
+  })
+
+  it.live("settled months stay after a failure, a retry, a cancellation and an exit that rolls back", () =>
+    Effect.gen(function* () {
+      const { deployed, journal, undone } = yield* setUp
+      yield* Effect.gen(function* () {
+        yield* settle(1, "bug")
+        yield* Billing.signal("bug", "Break")
+        yield* reaches("failed", 4, "bug")
+        assert.deepStrictEqual(undone.splice(0), refundsOf(2))
+
+        yield* settle(2)
+        assert.deepStrictEqual(yield* toUndo, [6, 6, 5])
+        yield* cancel()
+        assert.deepStrictEqual(undone.splice(0), refundsOf(3))
+
+        yield* Durable.retry(Billing, "b")
+        assert.deepInclude(yield* reaches("waiting", 8), { state: "Active", payload: 2 })
+        yield* cancel()
+        assert.deepStrictEqual(undone, [])
+
+        // An operator may go back behind a final place. The months of then stay.
+        yield* Durable.retry(Billing, "b", { visit: 3 })
+        yield* Billing.signal("b", "Refuse")
+        yield* reaches("undone")
+        assert.deepStrictEqual(undone, ["refund 2", "refund fee 2"])
+
+        const past = yield* journal.past?.((yield* journal.find("Billing", "b"))!.key) ?? Effect.undefined
+        if (past !== undefined)
+          assert.deepStrictEqual(
+            past.parts.map(({ value }) => value),
+            ["1", "2"]
+          )
+      }).pipe(deployed())
+    })
+  )
+
+  it.live("a cancellation that was confirmed before the write of the transition comes first", () =>
+    Effect.gen(function* () {
+      const { deployed, journal, undone } = yield* setUp
+      const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
+      const commit = (change: Change) =>
+        change.next?.place === "Active"
+          ? Effect.andThen(journal.send({ workflow: "Billing", id: "b" }, message), journal.commit(change))
+          : journal.commit(change)
+      yield* Effect.gen(function* () {
+        yield* settle(0)
+        yield* Billing.signal("b", "Settle")
+        assert.deepInclude(yield* reaches("cancelled"), { state: "Pending" })
+      }).pipe(deployed(true, { ...journal, commit }))
+      assert.deepStrictEqual(undone, ["unsettle 1", ...refundsOf(1)])
+    })
+  )
+
+  it.live("a deploy that adds `final` settles a run that is in the state, and continues the others", () =>
+    Effect.gen(function* () {
+      const { deployed, undone } = yield* setUp
+      yield* Effect.gen(function* () {
+        for (const id of ["b", "renewed"]) {
+          yield* settle(1, id, Before)
+          yield* Before.signal(id, "Settle")
+          yield* reaches("waiting", 5, id, Before)
+        }
+        yield* settle(1, "pending", Before)
+        assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
+      }).pipe(deployed(false))
+      yield* Effect.gen(function* () {
+        assert.deepStrictEqual(yield* toUndo, [])
+        yield* cancel()
+        assert.deepStrictEqual(undone, [])
+        yield* Billing.signal("renewed", "Renew")
+        yield* reaches("waiting", 7, "renewed")
+        yield* cancel("renewed")
+        assert.deepStrictEqual(undone.splice(0), refundsOf(3))
+        yield* cancel("pending")
+        assert.deepStrictEqual(undone, [...refundsOf(2), "unsettle 1", ...refundsOf(1)])
+      }).pipe(deployed())
+    })
+  )
+
+  it.live("a fork has final places of its own", () =>
+    Effect.gen(function* () {
+      const { deployed, undone } = yield* setUp
+      yield* Effect.gen(function* () {
+        yield* settle(2)
+        yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
+        yield* Billing.signal("fork", "Settle")
+        yield* reaches("waiting", 2, "fork")
+        yield* Billing.signal("fork", "Renew")
+        yield* reaches("waiting", 4, "fork")
+        yield* cancel("fork")
+      }).pipe(deployed())
+      assert.deepStrictEqual(undone, refundsOf(4))
+    })
+  )
+
+  it.live("each round reads and forgets only its own steps, and old visits can be deleted", () =>
+    Effect.gen(function* () {
+      const { deployed, journal } = yield* setUp
+      const searched: Array<readonly [visits: number, steps: number]> = []
+      const toUndo: Journal["toUndo"] = (run, before, limit, from = 0) =>
+        Effect.tap(journal.toUndo(run, before, limit, from), ({ length }) =>
+          Effect.sync(() => searched.push([before!.seq - from, length]))
+        )
+      yield* deployed(true, { ...journal, toUndo })(settle(10))
+      assert.deepStrictEqual(searched, [[2, 2], ...Array(9).fill([3, 3])])
+      assert.strictEqual(yield* journal.trim((yield* journal.find("Billing", "b"))!.key, 31, 100), 29)
+    })
+  )
+
+  it.live.each(basketCases)("a caller undoes only what is not final in its callees: %s", ([way, expected]) =>
+    Effect.gen(function* () {
+      const { journal, note, over, undone } = yield* setUp
+      const layers = Layer.provideMerge(Durable.layer(basket(note)), Durable.layer(payment(note)))
+      yield* Effect.gen(function* () {
+        yield* Effect.exit(Basket.run(way))
+        assert.deepStrictEqual(undone, [...expected])
+        if (!way.startsWith("paid")) return
+        for (const { id, status } of yield* Durable.list(Payment)) {
+          assert.strictEqual(status, "done")
+          assert.deepStrictEqual(yield* journal.toUndo((yield* journal.find("Payment", id))!.key, undefined, 1), [])
+        }
+      }).pipe(Effect.provide(Layer.provide(layers, over(journal))))
+    })
+  )
+})
+
+describe("when processes die at every write", () => {
+  const inMemory = (memory: Memory) =>
+    Effect.provide(
+      Layer.provideMerge(
+        Layer.merge(Durable.client(Billing), Durable.client(Basket)),
+        Layer.merge(Layer.succeed(Durable.Journal, make(memory)), quiet)
+      )
+    )
+
+  it.effect.each([
+    [["Settle", "Renew", "Settle", "Renew"], 1, refundsOf(3)],
+    [["Settle"], 1, []],
+    [["SettleLater"], 20, ["unsettle 1", ...refundsOf(1)]],
+    [["SettleLater"], 30, []],
+    [["SettleLater", "Renew"], 30, refundsOf(2)]
+  ] as const)("%j", ([signals, hours, expected]) =>
+    Effect.gen(function* () {
+      const [memory, deeds] = [new Memory(), new Deeds()]
+      const status = yield* Effect.gen(function* () {
+        yield* keepUp(memory, Durable.layer(billing((what) => deeds.add(what))), deeds, everywhere())
+        yield* Durable.start(Billing, 1, { id: "b" })
+        for (const signal of signals) yield* Billing.signal("b", signal)
+        yield* Effect.sleep(hours * 3_600_000)
+        yield* Durable.cancel(Billing, "b")
+        yield* Effect.sleep("1 hour")
+        return (yield* Durable.get(Billing, "b")).status
+      }).pipe(inMemory(memory), passing)
+      assert.strictEqual(status, "cancelled")
+      assert.deepStrictEqual(deeds.takeAll(), [...expected])
+    })
+  )
+
+  it.effect.each(basketCases)("callees: %s", ([way, expected]) =>
+    Effect.gen(function* () {
+      const [memory, deeds] = [new Memory(), new Deeds()]
+      const note = (what: string) => deeds.add(what)
+      yield* Effect.gen(function* () {
+        yield* keepUp(
+          memory,
+          Layer.provide(Durable.layer(basket(note)), Durable.layer(payment(note))),
+          deeds,
+          everywhere()
+        )
+        yield* Durable.start(Basket, way)
+        yield* Effect.sleep("1 day")
+      }).pipe(inMemory(memory), passing)
+      assert.deepStrictEqual(deeds.takeAll(), [...expected])
+    })
+  )
+})
+
+const fresh = () => Layer.merge(Layer.succeed(Durable.Journal, make()), quiet)
+
+it.live("a durable caller has nothing to store of a callee in memory with a final exit", () =>
+  Effect.gen(function* () {
+    const undone: Array<string> = []
+    const note = (what: string) => void undone.push(what)
+    const layers = Layer.provide(Durable.layer(basket(note)), [Workflow.layer(payment(note)), fresh()])
+    assert.deepInclude(yield* Effect.provide(Basket.run("paid"), layers), { _tag: "Off" })
+    assert.deepStrictEqual(undone, ["release"])
+  })
+)
+
+it.live.each(basketCases)(
+  "a caller in memory undoes only what is not final in durable callees: %s",
+  ([way, expected]) =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      const note = (what: string) => void undone.push(what)
+      yield* Effect.exit(Effect.provide(basket(note).run(way), Layer.provide(Durable.layer(payment(note)), fresh())))
+      assert.deepStrictEqual(undone, [...expected])
+    })
+)
+
+it.live("a run that a migration moves into a final state enters it", () =>
+  Effect.gen(function* () {
+    const Next = Workflow.define("Billing", { version: 2 })
+      .signal("Renew")
+      .state("Active", Schema.Int, ["Active"], { final: true })
+      .start("Active")
+    const next = Next.implement({ Active: Next.wait("Active", { Renew: ({ payload, to }) => to.Active(payload) }) })
+    const undone: Array<string> = []
+    const undo = () => Effect.sync(() => undone.push("undone"))
+    const migration = Durable.migrate(Billing, Next, {
+      states: { Charge: ({ payload, to }) => to.Active(payload), Pending: ({ payload, to }) => to.Active(payload) },
+      undo: { Charge: undo, Pending: undo },
+      undoBranches: { Charge: undo }
+    })
+    const journal = fresh()
+    yield* Effect.provide(settle(0), Layer.provide(Durable.layer(billing(undo)), journal))
+    yield* Effect.andThen(
+      Durable.cancel(Next, "b"),
+      until(Durable.get(Next, "b"), ({ status }) => status === "cancelled")
+    ).pipe(Effect.provide(Layer.provide(Durable.layer(next, { migrations: [migration] }), journal)))
+    assert.deepStrictEqual(undone, [])
+  })
+)
+
+it("a fingerprint has `final` only for final places", () => {
+  assert.notInclude(JSON.stringify(fingerprint(Before.graph)), "final")
+  assert.deepInclude(fingerprint(Billing.graph).places.Active, { final: true })
+})

@@ -1,0 +1,140 @@
+/** A delayed transition to a final state that hears signals meanwhile. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../../support/processes.ts"
+import { Bank } from "../../Bank.ts"
+import { durableHosts, serve } from "../../hosts.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(CompensationFailed)
+  .signal("Cancel", Schema.Int)
+  .signal("Note")
+  .fallback(["Cancelled"])
+  .state("Charge", Schema.Void, ["Settle"])
+  .state("Settle", Schema.Void, ["Settled"], { final: true })
+  .exit("Settled")
+  .exit("Cancelled", Schema.Void, { rollback: true })
+  .start("Charge") {}
+
+/** `Cancel` has the number of hours that its handler takes. The work of the final state is undone unless it finishes. */
+const orderOf = (bank: Bank) =>
+  Order.implement(
+    {
+      Charge: Order.task("Charge", (context) =>
+        Effect.as(bank.pay("charge", context), context.to.Settle.after("14 days"))
+      ).compensate({ Settle: bank.refund }),
+      Settle: Order.task("Settle", (context) =>
+        Effect.as(Effect.andThen(bank.pay("fee", context), Effect.sleep("5 days")), context.to.Settled())
+      ).compensate({}, { unfinished: bank.refund })
+    },
+    {
+      policy: (step) =>
+        step.on({
+          Cancel: ({ signal, to }) => Effect.as(Effect.sleep(`${signal} hours`), to.Cancelled()),
+          Note: ({ stay }) => stay()
+        })
+    }
+  )
+
+const id = "o"
+const after = <A, E, R>(days: number, effect: Effect.Effect<A, E, R>) => Effect.delay(effect, `${days} days`)
+const cancel = (hours = 0) => Order.signal(id, "Cancel", hours)
+
+const cases = [
+  ["a signal before the date undoes them", after(1, cancel()), []],
+  [
+    "so does one after a signal that has stayed",
+    Effect.andThen(after(1, Order.signal(id, "Note")), after(1, cancel())),
+    []
+  ],
+  ["so does one whose handler ends after the date", after(13, cancel(48)), []],
+  ["a signal after the date undoes only later work", after(15, cancel()), ["charge"]]
+] as const
+
+describe.each(["memory", ...durableHosts] as const)("the steps before a delayed final state, in %s", (host) => {
+  it.effect.each(cases)("%s", ([, act, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const scenario = Effect.gen(function* () {
+        const order = orderOf(bank)
+        const live =
+          host === "memory"
+            ? Workflow.layer(order)
+            : Layer.provide(Durable.client(Order), yield* serve(host, Durable.layer(order)))
+        return yield* Effect.provide(Effect.all([Order.run(undefined, { id }), act], { concurrency: 2 }), live)
+      })
+      assert.strictEqual((yield* passing(scenario))?.[0]._tag, "Cancelled")
+      bank.check(...kept)
+    })
+  )
+})
+
+it.effect.each([
+  ["a signal before the date", after(1, cancel()), []],
+  ["a cancellation before the date", after(1, Durable.cancel(Order, id)), []],
+  ["a signal after the date", after(15, cancel()), ["charge"]],
+  ["a cancellation after the date", after(15, Durable.cancel(Order, id)), ["charge"]]
+] as const)("%s counts as such if the next process begins only later", ([, act, kept]) =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    const journal = Layer.succeed(Durable.Journal, make())
+    const process = Layer.provide(Durable.layer(orderOf(bank)), journal)
+    const scenario = Effect.gen(function* () {
+      yield* Effect.provide(Effect.andThen(Durable.start(Order, undefined, { id }), Effect.sleep("1 minute")), process)
+      yield* Effect.provide(Effect.asVoid<unknown, unknown, Order>(act), Layer.provide(Durable.client(Order), journal))
+      return yield* after(20, Effect.provide(Effect.exit(Durable.wait(Order, id)), process))
+    })
+    assert.isDefined(yield* passing(scenario))
+    bank.check(...kept)
+  })
+)
+
+describe.each([
+  ["hears signals", orderOf],
+  [
+    "hears none",
+    (bank: Bank) =>
+      Order.implement(
+        {
+          Charge: Order.task("Charge", (context) =>
+            Effect.as(bank.pay("charge", context), context.to.Settle.after("14 days"))
+          ).compensate({ Settle: bank.refund }),
+          Settle: Order.wait("Settle", { Cancel: ({ to }) => to.Settled(), Note: ({ to }) => to.Settled() })
+        },
+        { policy: (step) => step.catch(({ to }) => to.Cancelled()) }
+      )
+  ]
+] as const)("a run without a process, on its way to a final state that %s", (_, implement) => {
+  it.effect.each([
+    ["cancellation", 13, []],
+    ["cancellation", 15, ["charge"]],
+    ["deadline", 13, []],
+    ["deadline", 15, ["charge"]]
+  ] as const)("has a %s on day %d", ([end, day, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const journal = Layer.succeed(Durable.Journal, make())
+      const process = Layer.provide(Durable.layer(implement(bank)), journal)
+      const left = Effect.gen(function* () {
+        yield* Durable.start(Order, undefined, end === "deadline" ? { id, timeout: `${day} days` } : { id })
+        yield* Effect.sleep("1 day")
+        if (end === "cancellation") yield* Durable.pause(Order, id)
+        yield* Effect.sleep("1 minute")
+      })
+      const ended = Effect.gen(function* () {
+        if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
+        if (end === "cancellation") yield* Durable.cancel(Order, id)
+        return yield* Effect.exit(Durable.wait(Order, id))
+      })
+      const scenario = Effect.andThen(
+        Effect.provide(left, process),
+        Effect.delay(Effect.provide(ended, process), `${day - 1} days`)
+      )
+      assert.isDefined(yield* passing(scenario))
+      bank.check(...kept)
+    })
+  )
+})

@@ -1,0 +1,196 @@
+/** The option `rollback` decides only about a failure that ends its run. */
+import { assert, describe, it } from "@effect/vitest"
+import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { Handler, ServiceOf } from "sluice/types"
+import { passing } from "../../../support/processes.ts"
+import { Bank, type Context } from "../../Bank.ts"
+import { durableHosts, serve } from "../../hosts.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Pay") {}
+
+class Card extends Workflow.define("Card")
+  .failure(CompensationFailed)
+  .state("Charge", Schema.String, ["Clear"])
+  .state("Clear", Schema.String, ["Paid"])
+  .exit("Paid")
+  .start("Charge") {}
+
+const never = { rollback: () => false }
+const hourly = { times: 2, schedule: Schedule.spaced("1 hour") }
+const done = ({ to }: Pick<Workflow.Context<typeof Order, "Pay">, "to">) => to.Done()
+
+/** Fails while the partner is down, which is for the first ten seconds. */
+const partner = Effect.flatMap(
+  Effect.delay(
+    Effect.clockWith((clock) => clock.currentTimeMillis),
+    "6 seconds"
+  ),
+  (now) => (now < 10_000 ? Effect.fail("down") : Effect.void)
+)
+
+const down = Effect.delay(Effect.fail("down"), "6 seconds")
+
+const cardOf = (bank: Bank) =>
+  Card.implement(
+    {
+      Charge: Card.task("Charge", (context) =>
+        Effect.as(bank.pay(context.payload, context), context.to.Clear(context.payload))
+      ).compensate({ Clear: bank.refund }),
+      Clear: ({ payload, to }) => Effect.as(Effect.sleep(payload === "slow" ? "1 hour" : "1 second"), to.Paid())
+    },
+    never
+  )
+
+const both = (bank: Bank, stock = partner) =>
+  Order.split("Pay", { card: (context) => bank.pay("card", context), stock: () => stock })
+    .journal({ card: Schema.Void })
+    .compensate({ card: bank.refund })
+    .join(Join.all, done)
+
+const unsure =
+  (bank: Bank, answer = partner) =>
+  (context: Context) =>
+    Effect.andThen(bank.pay("card", context), answer)
+
+const unsureTask = (bank: Bank, answer = partner) =>
+  Order.task("Pay", (context) => Effect.as(unsure(bank, answer)(context), context.to.Done())).compensate(
+    {},
+    { unfinished: bank.refund }
+  )
+
+const race = (bank: Bank, slow: Effect.Effect<void, string>) =>
+  Order.split("Pay", {
+    fast: (context) => Effect.andThen(bank.pay("fast", context), Effect.sleep("1 minute")),
+    slow: (context) => Effect.andThen(bank.pay("slow", context), slow)
+  })
+    .journal({ fast: Schema.Void, slow: Schema.Void })
+    .compensate({ slow: bank.refund }, { unfinished: true })
+
+type Pay = Handler<typeof Order, "Pay", "Done", unknown, ServiceOf<typeof Card>>
+
+const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, kept: ReadonlyArray<string>]> = [
+  ["a split that is retried", (bank) => both(bank).retry({ times: 2 }), ["card"]],
+  ["a split that is retried an hour later", (bank) => both(bank).retry(hourly), ["card"]],
+  ["a split that is caught", (bank) => both(bank, down).catch(done), ["card"]],
+  ["a split whose timeout is caught", (bank) => both(bank).timeout("3 seconds").catch(done), ["card"]],
+  ["a split that a guard starts again", (bank) => both(bank).guard(Effect.retry({ times: 2 })), ["card"]],
+  ["a split that a timer ends", (bank) => both(bank).after("3 seconds", done), []],
+  ["unfinished work that is retried", (bank) => unsureTask(bank).retry(hourly), ["card"]],
+  ["unfinished work that is caught", (bank) => unsureTask(bank, down).catch(done), []],
+  ["the loser of a race", (bank) => race(bank, Effect.never).join(Join.any, done), ["fast"]],
+  [
+    "a failed branch of a join that proceeds",
+    (bank) => race(bank, Effect.fail("down")).join(Join.allSettled, done),
+    ["fast"]
+  ],
+  [
+    "a branch that is retried",
+    (bank) =>
+      Order.split("Pay", { card: unsure(bank) })
+        .journal({ card: Schema.Void })
+        .compensate({ card: bank.refund }, { unfinished: true })
+        .policy({ card: (branch) => branch.retry(hourly) })
+        .join(Join.all, done),
+    ["card"]
+  ],
+  [
+    "a child that loses a race",
+    () =>
+      Order.forEach(
+        "Pay",
+        () => ["slow", "fast"],
+        Workflow.call(Card, ({ item }) => item)
+      ).join(Join.any, done),
+    ["fast"]
+  ],
+  [
+    "a child that has ended before its join fails",
+    () =>
+      Order.split("Pay", { card: Workflow.call(Card, () => "card"), stock: () => down })
+        .join(Join.all, done)
+        .catch(done),
+    ["card"]
+  ]
+]
+
+const ran = (host: (typeof durableHosts)[number] | "memory", bank: Bank, pay: Pay) => {
+  const order = Order.implement({ Pay: pay }, never)
+  return host === "memory"
+    ? Effect.provide(order.run(), Workflow.layer(cardOf(bank)))
+    : durably(host, bank, pay, Order.run())
+}
+
+const durably = <A, E>(
+  host: (typeof durableHosts)[number],
+  bank: Bank,
+  pay: Pay,
+  test: Effect.Effect<A, E, ServiceOf<typeof Order>>
+) =>
+  Effect.flatMap(
+    serve(host, Layer.provide(Durable.layer(Order.implement({ Pay: pay }, never)), Durable.layer(cardOf(bank)))),
+    (journal) => Effect.provide(test, Layer.provide(Durable.client(Order), journal))
+  )
+
+describe.each(["memory", ...durableHosts] as const)("in %s", (host) => {
+  it.effect.each(cases)("undoes once %s", ([, pay, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
+      bank.check(...kept)
+    })
+  )
+
+  it.effect("keeps the last attempt of a run that fails", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
+      assert.isTrue(exit !== undefined && Exit.isFailure(exit) && Cause.hasFails(exit.cause))
+      bank.check("card")
+    })
+  )
+
+  it.effect.each<readonly [what: string, pay: (bank: Bank) => Pay]>([
+    ["a split", (bank) => both(bank, down).retry(hourly)],
+    ["a task", (bank) => unsureTask(bank, down).retry(hourly)],
+    [
+      "a branch",
+      (bank) =>
+        Order.split("Pay", { card: unsure(bank, down) })
+          .journal({ card: Schema.Void })
+          .compensate({ card: bank.refund }, { unfinished: true })
+          .policy({ card: (branch) => branch.retry(hourly) })
+          .join(Join.all, done)
+    ]
+  ])("keeps the last attempt, hours after the first, of %s", ([, pay]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
+      bank.check("card")
+    })
+  )
+})
+
+it.effect.each([
+  ["retry", "done", ["card"]],
+  ["undoAgain", "failed", []]
+] as const)("lets an operator decide by %s about what it has kept", ([action, status, kept]) =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    const operate = Effect.gen(function* () {
+      const id = yield* Durable.start(Order, undefined)
+      yield* Effect.sleep("1 minute")
+      bank.check("card")
+      yield* action === "retry" ? Durable.retry(Order, id) : Durable.undoAgain(Order, id)
+      yield* Effect.sleep("1 minute")
+      return (yield* Durable.get(Order, id)).status
+    })
+    assert.strictEqual(yield* passing(durably("one process", bank, both(bank), operate)), status)
+    bank.check(...kept)
+  })
+)

@@ -1,0 +1,266 @@
+/** Work of a durable run that had begun and came to nothing, which the next process finds written down. */
+import { assert, describe, it } from "@effect/vitest"
+import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { short } from "../../../support/keys.ts"
+import { passing } from "../../../support/processes.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(Schema.Union([Errors.CompensationFailed, Schema.Literal("sold out")]))
+  .state("Charge", Schema.String, ["Ship"])
+  .state("Ship", Schema.String, ["Shipped"])
+  .exit("Shipped", Schema.String)
+  .start("Charge") {}
+
+const charging = (log: Array<string>, end: Effect.Effect<void>) =>
+  Order.task("Charge", ({ payload, run, to }) => {
+    log.push(`charge ${payload} as ${short(run.key)}`)
+    return Effect.as(end, to.Ship(payload))
+  }).compensate({}, { unfinished: ({ payload, workKey }) => void log.push(`undo ${payload} of ${short(workKey)}`) })
+
+const ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) => to.Shipped(payload)
+
+const process = <R>(
+  memory: Memory,
+  order: Workflow.Workflow<typeof Order, Errors.CompensationFailed | "sold out", R>
+) => Durable.layer(order, { stopWithin: 0 }).pipe(Layer.provide(Layer.sync(Durable.Journal, () => make(memory))))
+
+const start = Durable.start(Order, "card", { id: "o-1" })
+const ending = Effect.exit(Durable.wait(Order, "o-1"))
+
+describe("a run that is cancelled between two processes", () => {
+  const cancelled = <R>(order: Workflow.Workflow<typeof Order, Errors.CompensationFailed | "sold out", R>) =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order))
+      const outside = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
+      yield* Effect.provide(Durable.cancel(Order, "o-1"), outside)
+      return yield* Effect.provide(ending, process(memory, order))
+    }).pipe(passing)
+
+  it.effect("has the work undone that the first one had begun, and does not begin it again", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const exit = yield* cancelled(Order.implement({ Charge: charging(log, Effect.never), Ship: ship }))
+      assert.isTrue(exit !== undefined && Exit.hasInterrupts(exit))
+      assert.deepStrictEqual(log, ["charge card as o-1/0", "undo card of o-1/0"])
+    })
+  )
+
+  it.effect("has the branches undone that had begun, and those that had succeeded", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const Charge = Order.split("Charge", { card: () => "paid", cash: () => Effect.never })
+        .journal({ card: Schema.String, cash: Schema.Void })
+        .compensate(
+          { card: ({ value }) => void log.push(`undo ${value}`), cash: () => {} },
+          { unfinished: ({ workKey }) => void log.push(`undo what came of ${short(workKey)}`) }
+        )
+        .join(Join.all, ({ results, to }) => to.Ship(results.card))
+      yield* cancelled(Order.implement({ Charge, Ship: ship }))
+      assert.deepStrictEqual(log, ["undo what came of o-1/0/1.cash", "undo paid"])
+    })
+  )
+})
+
+it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { readonly name?: () => string }]>([
+  ["that the program names", ["card:a", "card:b"], { name: () => "card" }],
+  ["that JSON cannot restore", [new URL("card:a"), new URL("card:b")], {}]
+])("items %s are undone as unfinished by a process that does not begin them again", ([, items, options]) =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const memory = new Memory()
+    const order = (charge: Effect.Effect<string, "sold out">) =>
+      Order.implement({
+        Charge: Order.forEach(
+          "Charge",
+          () => items,
+          () => charge,
+          options
+        )
+          .compensate(() => {}, { unfinished: ({ item }) => void log.push(`undo ${item}`) })
+          .journal(Schema.String)
+          .join(Join.all, ({ payload, to }) => to.Ship(payload)),
+        Ship: ship
+      })
+    const error = yield* passing(
+      Effect.gen(function* () {
+        yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order(Effect.never)))
+        const failure = Effect.flip(Durable.wait(Order, "o-1"))
+        return yield* Effect.provide(failure, process(memory, order(Effect.fail("sold out"))))
+      })
+    )
+    assert.strictEqual(error, "sold out")
+    assert.deepStrictEqual(log.sort(), ["undo card:a", "undo card:b"])
+  })
+)
+
+it.effect("work that has finished is not undone as unfinished when its run fails later", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const order = Order.implement({
+      Charge: charging(log, Effect.sleep("1 second")),
+      Ship: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Shipped("")) : Effect.fail("sold out" as const))
+    })
+    const exit = yield* passing(Effect.provide(Effect.andThen(start, ending), process(new Memory(), order)))
+    assert.isTrue(exit !== undefined && Exit.hasFails(exit))
+    assert.deepStrictEqual(log, ["charge card as o-1/0"])
+  })
+)
+
+it.effect("work that the next process begins again is undone as that, and what it begins after it on its own", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const memory = new Memory()
+    const order = (ends: ReadonlyArray<Effect.Effect<void, "sold out">>) => {
+      let count = 0
+      const Charge = Order.task("Charge", ({ payload, to }) =>
+        Effect.as(
+          Effect.suspend(() => ends[count++]!),
+          to.Ship(payload)
+        )
+      )
+        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.key)) })
+        .retry({ times: 1 })
+      const Ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
+        payload === "" ? Effect.succeed(to.Shipped(payload)) : Effect.die("no address")
+      return Order.implement({ Charge, Ship }, { rollback: Cause.hasDies })
+    }
+    yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order([Effect.never])))
+    yield* Effect.provide(ending, process(memory, order([Effect.fail("sold out"), Effect.void])))
+    assert.deepStrictEqual(log, ["o-1/0/undo/0"])
+  }).pipe(passing)
+)
+
+it.effect("an attempt that the option `rollback` spares is undone when another one follows, hours later", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    let count = 0
+    const Charge = Order.task("Charge", ({ payload, to }) =>
+      Effect.suspend(() => (++count < 3 ? Effect.fail("sold out" as const) : Effect.succeed(to.Ship(payload))))
+    )
+      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.key)) })
+      .retry({ times: 2, schedule: Schedule.spaced("1 hour") })
+    const order = Order.implement({ Charge, Ship: ship }, { rollback: () => count === 2 })
+    yield* Effect.provide(Effect.andThen(start, ending), process(new Memory(), order))
+    assert.deepStrictEqual(log, ["o-1/0/undo/0", "o-1/0/undo/2"])
+  }).pipe(passing)
+)
+
+class Invoice extends Workflow.define("Invoice")
+  .failure(Schema.Union([Errors.CompensationFailed, Errors.StateTimeout]))
+  .signal("Paid", Schema.Void)
+  .state("Send", Schema.Void, ["Settled"])
+  .exit("Settled", Schema.Void)
+  .start("Send") {}
+
+it.effect("work that is undone while its run waits is undone once more when it has begun again", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
+      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.key)) })
+      .timeout("1 hour")
+      .retry({ times: 1 })
+    const live = Layer.provide(
+      Durable.layer(Invoice.implement({ Send })),
+      Layer.sync(Durable.Journal, () => make())
+    )
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Invoice, undefined, { id: "i" })
+      yield* Effect.sleep("90 minutes")
+      assert.deepStrictEqual(log, ["i/0/undo/0"])
+      yield* Durable.cancel(Invoice, "i")
+      yield* Effect.exit(Durable.wait(Invoice, "i"))
+      assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
+    }).pipe(Effect.provide(live))
+  }).pipe(passing)
+)
+
+class Purchase extends Workflow.define("Purchase")
+  .failure(Schema.Union([Errors.CompensationFailed, Schema.Literal("declined")]))
+  .state("Pay", Schema.Void, ["Return"])
+  .state("Return", Schema.Void, ["Returned"])
+  .exit("Returned", Schema.Void, { rollback: true })
+  .start("Pay") {}
+
+describe("each time that the work of a state has come to nothing", () => {
+  /** Work that succeeds the third time, and ends as given before. */
+  const paying = (log: Array<string>, end: Effect.Effect<void, "declined">) => {
+    let count = 0
+    return Purchase.task("Pay", ({ to }) => {
+      const nth = ++count
+      log.push(`pay ${nth}`)
+      return Effect.as(nth < 3 ? end : Effect.void, to.Return())
+    }).compensate(
+      {},
+      {
+        unfinished: ({ run, workKey }) => {
+          // Each is another one to whoever is asked by that.
+          assert.notInclude(log, short(run.key))
+          log.push(short(run.key), `undo ${short(workKey)}`)
+        }
+      }
+    )
+  }
+  type Paying = ReturnType<typeof paying>
+  type Implemented = Workflow.Workflow<typeof Purchase, Errors.CompensationFailed | "declined", never>
+  const hourly = { times: 2, schedule: Schedule.spaced("1 hour") }
+  const kept = { rollback: () => false }
+
+  it.effect.each<[what: string, end: Effect.Effect<void, "declined">, around: (pay: Paying) => Paying, object]>([
+    ["is tried again", Effect.fail("declined"), (pay) => pay.retry({ times: 2 }), {}],
+    ["is tried again an hour later", Effect.fail("declined"), (pay) => pay.retry(hourly), {}],
+    [
+      "is tried again after a failure that is not rolled back",
+      Effect.fail("declined"),
+      (pay) => pay.retry({ times: 2 }),
+      kept
+    ],
+    ["is tried again an hour after such a failure", Effect.fail("declined"), (pay) => pay.retry(hourly), kept],
+    [
+      "has lost against others",
+      Effect.never,
+      (pay) =>
+        pay.guard((work) => Effect.raceAll([work, Effect.delay(work, "1 second"), Effect.delay(work, "2 seconds")])),
+      {}
+    ]
+  ])("it is undone, also that which %s", ([, end, around, options]) =>
+    Effect.gen(function* () {
+      const journal = Layer.sync(Durable.Journal, () => make())
+      const runs = [
+        (purchase: Implemented) => purchase.run(undefined, { id: "p" }),
+        (purchase: Implemented) =>
+          Effect.provide(Purchase.run(undefined, { id: "p" }), Layer.provide(Durable.layer(purchase), journal))
+      ]
+      for (const run of runs) {
+        const log: Array<string> = []
+        const Return = Purchase.route("Return", ({ to }) => to.Returned())
+        const purchase = Purchase.implement({ Pay: around(paying(log, end)), Return }, options)
+        assert.strictEqual((yield* passing(run(purchase)))?._tag, "Returned")
+        const undone = log
+          .filter((line) => line.startsWith("undo"))
+          .map((line) => line.replace(/p\/[0-9a-f]{8}/, "p"))
+          .sort()
+        assert.deepStrictEqual(undone, ["undo p/0", "undo p/0.2"])
+      }
+    })
+  )
+})
+
+it.effect("attempts that were undone leave nothing behind, however many there are", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const memory = new Memory()
+    const order = Order.implement({
+      Charge: charging(log, Effect.fail("sold out" as const) as never).retry({ schedule: Schedule.spaced("1 hour") }),
+      Ship: ship
+    })
+    yield* passing(Effect.provide(Effect.andThen(start, Effect.sleep("50 hours")), process(memory, order)))
+    const [run] = memory.runs.values()
+    assert.strictEqual(log.length, 2 * 50)
+    assert.deepStrictEqual(JSON.parse(run!.standing.notes!).over, {})
+  })
+)

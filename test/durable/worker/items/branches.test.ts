@@ -1,0 +1,266 @@
+/** Branches and called runs in a journal. */
+import { assert, it } from "@effect/vitest"
+import { Cause, Effect, Fiber, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { called, short } from "../../../support/keys.ts"
+import { keepUp, passing } from "../../../support/processes.ts"
+
+class Hotel extends Workflow.define("Hotel")
+  .failure(Errors.CompensationFailed)
+  .state("Book", Schema.String, ["Confirm"])
+  .state("Confirm", Schema.String, ["Booked"])
+  .exit("Booked", Schema.String)
+  .start("Book") {}
+
+class Trip extends Workflow.define("Trip")
+  .failure(Schema.Union([Schema.String, Errors.CompensationFailed]))
+  .state("Flights", Schema.Array(Schema.String), ["Hotel"])
+  .state("Hotel", Schema.String, ["Pay"])
+  .state("Pay", Schema.String, ["Done"])
+  .exit("Done", Schema.String)
+  .start("Flights") {}
+
+it.effect("undoes branches and called runs of earlier processes", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const say = (text: string) => Effect.sync(() => void log.push(text))
+    const hotel = Hotel.implement({
+      Book: Hotel.task("Book", ({ payload, to }) => Effect.as(say("book"), to.Confirm(payload))).compensate({
+        Confirm: ({ payload }) => say(`unbook ${payload}`)
+      }),
+      Confirm: Hotel.pause("Confirm", "1 day", ({ payload, to }) => to.Booked(payload))
+    })
+    const trip = Trip.implement({
+      Flights: Trip.forEach(
+        "Flights",
+        ({ payload }) => payload,
+        ({ item }) => Effect.as(say(`fly ${item}`), item.length)
+      )
+        .journal(Schema.Number)
+        .compensate(({ item, value }) => say(`unfly ${item} ${value}`))
+        .join(Join.all, ({ to }) => to.Hotel("Ritz")),
+      Hotel: Trip.call("Hotel", Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Pay(result) }),
+      Pay: Trip.pause("Pay", "1 day", ({ payload, to }) =>
+        payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("broke")
+      )
+    })
+    const memory = new Memory()
+    const live = Layer.suspend(() =>
+      Durable.layer(trip).pipe(
+        Layer.provideMerge(Durable.layer(hotel)),
+        Layer.provide(Layer.sync(Durable.Journal, () => make(memory)))
+      )
+    ).pipe(Layer.fresh)
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Trip, ["a", "bb"], { id: "t" })
+      yield* TestClock.adjust("1 hour")
+      const { callee, status, waitsFor } = yield* Durable.get(Trip, "t")
+      assert.deepStrictEqual([status, short(callee!), waitsFor], ["waiting", "t/1/1", []])
+      assert.strictEqual((yield* Durable.get(Hotel, callee!)).state, "Confirm")
+    }).pipe(Effect.provide(live))
+    assert.deepStrictEqual(log, ["fly a", "fly bb", "book"])
+    const error = yield* Effect.gen(function* () {
+      const run = yield* Effect.forkChild(Effect.flip(Durable.wait(Trip, "t")))
+      yield* TestClock.adjust("3 days")
+      return yield* Fiber.join(run)
+    }).pipe(Effect.provide(live))
+    assert.strictEqual(error, "broke")
+    assert.deepStrictEqual(log.slice(3), ["unbook Ritz", "unfly bb 2", "unfly a 1"])
+  })
+)
+
+class Rest extends Workflow.define("Rest")
+  .failure(Errors.CompensationFailed)
+  .state("Sleep", Schema.String, ["Rested"])
+  .exit("Rested", Schema.String)
+  .start("Sleep") {}
+
+it.effect("cancels a called run with its caller, also when the process of that has died as it began", () =>
+  Effect.gen(function* () {
+    const hotel = Hotel.implement({
+      Book: ({ payload, to }) => to.Confirm(payload),
+      Confirm: Hotel.pause("Confirm", "1 day", ({ payload, to }) => to.Booked(payload))
+    })
+    const rest = Rest.implement({
+      Sleep: Rest.call("Sleep", Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Rested(result) })
+    })
+    const memory = new Memory()
+    const journal = make(memory)
+    const outside = Layer.provide(
+      Layer.merge(Durable.client(Rest), Durable.client(Hotel)),
+      Layer.succeed(Durable.Journal, journal)
+    )
+    const cancel = Effect.provide(Durable.cancel(Rest, "r"), outside)
+    yield* keepUp(
+      memory,
+      Layer.provideMerge(Durable.layer(rest), Durable.layer(hotel)),
+      { written: () => {}, forget: () => Effect.runSync(cancel) },
+      // The caller itself is created by another one.
+      ({ call, isWritten }) => call === "create" && isWritten
+    )
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Rest, "Ritz", { id: "r" })
+      yield* Effect.sleep("1 minute")
+      const [caller, callee] = [yield* Durable.get(Rest, "r"), yield* called(Hotel, "r/0/1")]
+      assert.deepStrictEqual([caller.status, callee.status], ["cancelled", "cancelled"])
+    }).pipe(Effect.provide(outside))
+  }).pipe(passing)
+)
+
+it.effect("tries once to undo an item whose state comes to nothing, also when that fails", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const trip = Trip.implement({
+      Flights: Trip.forEach(
+        "Flights",
+        ({ payload }) => payload,
+        ({ item }) => (item === "" ? Effect.fail("sold out") : Effect.succeed(1)),
+        { concurrency: 1 }
+      )
+        .journal(Schema.Number)
+        .compensate(({ item }) => {
+          log.push(`unfly ${item}`)
+          return Effect.die("nobody answers")
+        })
+        .join(Join.all, ({ to }) => to.Hotel("Ritz")),
+      Hotel: ({ payload, to }) => to.Pay(payload),
+      Pay: ({ payload, to }) => to.Done(payload)
+    })
+    const live = Layer.provide(
+      Durable.layer(trip),
+      Layer.sync(Durable.Journal, () => make())
+    )
+    const error = yield* Effect.provide(Effect.flip(Trip.run(["a", ""])), live)
+    assert.instanceOf(error, Errors.CompensationFailed)
+    assert.deepStrictEqual(log, ["unfly a"])
+  })
+)
+
+it.effect("undoes an item as often as it was done, and each only once", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const isSoldOut = (reason: Cause.Reason<unknown>) => Cause.isFailReason(reason) && reason.error === "sold out"
+    const trip = Trip.implement(
+      {
+        Flights: Trip.forEach(
+          "Flights",
+          ({ payload }) => payload,
+          ({ attempt, item }) => {
+            if (item !== "") return attempt
+            return attempt === 1 ? Effect.fail("sold out") : Effect.never
+          },
+          { concurrency: 1 }
+        )
+          .journal(Schema.Number)
+          .compensate(({ item, value }) => void log.push(`unfly ${item} ${value}`))
+          .join(Join.all, ({ to }) => to.Hotel("Ritz"))
+          .retry({ times: 1 })
+          .timeout("1 hour")
+          .catchTag("JoinTimeout", ({ to }) => to.Hotel("Palace")),
+        Hotel: ({ payload, to }) => to.Pay(payload),
+        Pay: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("broke"))
+      },
+      { rollback: ({ reasons }) => !reasons.some(isSoldOut) }
+    )
+    const live = Layer.provide(
+      Durable.layer(trip),
+      Layer.sync(Durable.Journal, () => make())
+    )
+    const run = yield* Effect.forkChild(Effect.provide(Effect.flip(Trip.run(["a", ""])), live))
+    yield* TestClock.adjust("2 hours")
+    assert.strictEqual(yield* Fiber.join(run), "broke")
+    assert.deepStrictEqual(log, ["unfly a 1", "unfly a 2"])
+  })
+)
+
+class Search extends Workflow.define("Search")
+  .state("Ask", Schema.Array(Schema.String), ["Found"])
+  .exit("Found", Schema.Array(Schema.Number))
+  .start("Ask") {}
+
+it.effect("begins the policies of branches anew in the next process, but not what a journal has kept", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const memory = new Memory()
+    const live = (answers: ReadonlyArray<string>) => {
+      const search = Search.implement({
+        Ask: Search.forEach(
+          "Ask",
+          ({ payload }) => payload,
+          ({ attempt, item }) => {
+            log.push(`${item} ${attempt}`)
+            if (attempt === 1) return Effect.fail("busy")
+            return answers.includes(item) ? Effect.succeed(item.length) : Effect.never
+          },
+          { name: ({ item }) => item }
+        )
+          .journal(Schema.Number)
+          .policy((item) =>
+            item
+              .retry({ times: 1 })
+              .timeout("1 hour")
+              .catch(() => 0)
+          )
+          .join(Join.all, ({ results, to }) => to.Found(results))
+      })
+      return Layer.fresh(
+        Layer.provide(
+          Durable.layer(search, { stopWithin: 0 }),
+          Layer.sync(Durable.Journal, () => make(memory))
+        )
+      )
+    }
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Search, ["a", "bb", "ccc"], { id: "s" })
+      yield* TestClock.adjust("59 minutes")
+    }).pipe(Effect.provide(live(["a"])))
+    assert.deepStrictEqual(log.splice(0).toSorted(), ["a 1", "a 2", "bb 1", "bb 2", "ccc 1", "ccc 2"])
+    const outcome = yield* Effect.gen(function* () {
+      const run = yield* Effect.forkChild(Durable.wait(Search, "s"))
+      yield* TestClock.adjust("2 hours")
+      return yield* Fiber.join(run)
+    }).pipe(Effect.provide(live(["bb"])))
+    assert.deepStrictEqual(log.toSorted(), ["bb 1", "bb 2", "ccc 1", "ccc 2"])
+    assert.deepStrictEqual(outcome.payload, [1, 2, 0])
+  })
+)
+
+it.effect("does all items again in the next attempt, also those that an earlier process had done", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const trip = (ends: ReadonlyArray<Effect.Effect<number, string>>) => {
+      let begun = 0
+      return Trip.implement({
+        Flights: Trip.forEach(
+          "Flights",
+          ({ payload }) => payload,
+          ({ item }) => {
+            log.push(`fly ${item}`)
+            return item === "a" ? Effect.succeed(1) : Effect.suspend(() => ends[begun++]!)
+          },
+          { concurrency: 1 }
+        )
+          .journal(Schema.Number)
+          .join(Join.all, ({ to }) => to.Hotel("Ritz"))
+          .retry({ times: 1 }),
+        Hotel: ({ payload, to }) => to.Pay(payload),
+        Pay: ({ payload, to }) => to.Done(payload)
+      })
+    }
+    const memory = new Memory()
+    const process = (ends: ReadonlyArray<Effect.Effect<number, string>>) =>
+      Layer.provide(
+        Durable.layer(trip(ends), { stopWithin: 0 }),
+        Layer.sync(Durable.Journal, () => make(memory))
+      )
+    const begun = Effect.andThen(Durable.start(Trip, ["a", "b"], { id: "t" }), Effect.sleep("1 minute"))
+    yield* Effect.provide(begun, process([Effect.never]))
+    assert.deepStrictEqual(log.splice(0), ["fly a", "fly b"])
+    yield* Effect.provide(Durable.wait(Trip, "t"), process([Effect.fail("sold out"), Effect.succeed(2)]))
+    assert.deepStrictEqual(log, ["fly b", "fly a", "fly b"])
+  }).pipe(passing)
+)

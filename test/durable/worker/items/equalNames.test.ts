@@ -1,0 +1,74 @@
+/** Three unpaid rows have one name. The process stops after the first payment, whose row leaves the list. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Schedule, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { Bank } from "../../Bank.ts"
+
+class Payout extends Workflow.define("Payout")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .start("Pay") {}
+
+it.effect.each([false, true])("no row gets the key or the result of another, with `.journal`: %s", (isStored) => {
+  const bank = new Bank()
+  const all = ["may", "june", "july"]
+  let rows = all
+  const each = Payout.forEach(
+    "Pay",
+    () => rows,
+    ({ index, item, run }) => (bank.isDown && index === 1 ? Effect.never : bank.pay(item, { run })),
+    { concurrency: 1, name: () => "rent" }
+  )
+  const Pay = (isStored ? each.journal(Schema.Void) : each).join(Join.all, ({ to }) => to.Paid())
+  const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
+    rows = all.slice(1)
+    bank.isDown = false
+    const run = yield* TestClock.adjust("1 minute").pipe(Effect.andThen(Durable.get(Payout, id)), worker())
+    expect(run).toMatchObject({
+      status: "blocked",
+      reason: expect.stringContaining("had 3 items with the name 'rent'")
+    })
+    bank.check("may")
+    rows = all
+    yield* Durable.retry(Payout, id).pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+    bank.check(...all)
+  }).pipe(Effect.provide(MemoryJournal.layer))
+})
+
+it.effect.each([
+  ["have not begun", [7, 50, 50], "kept", "done"],
+  ["were undone", [50, 50, 7], "undone", "done"],
+  ["were undone before the run has parked", [50, 50, 7], "parked", "done"],
+  ["remain", [50, 50, 7], "kept", "blocked"]
+] as const)("a retry finds fewer equal items, which %s", ([, before, kind, status]) => {
+  const bank = new Bank()
+  const each = Payout.forEach(
+    "Pay",
+    ({ attempt }): ReadonlyArray<number> => (attempt === 1 ? before : [50]),
+    ({ item, run }) => (item === 7 ? Effect.fail("sold out") : bank.pay("fifty", { run })),
+    { concurrency: 1 }
+  ).journal(Schema.Void)
+  const refund = (context: Parameters<Bank["refund"]>[0] & { readonly item: number }) =>
+    context.item === 7 ? Effect.void : bank.refund(context)
+  const join = ({ to }: Workflow.Context<typeof Payout, "Pay">) => to.Paid()
+  const Pay = {
+    kept: each.join(Join.all, join).retry({ times: 1 }),
+    undone: each.compensate(refund).join(Join.all, join).retry({ times: 1 }),
+    parked: each
+      .compensate(refund, { unfinished: true })
+      .join(Join.all, join)
+      .retry({ schedule: Schedule.spaced("5 minutes") })
+  }[kind]
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Payout, undefined)
+    yield* TestClock.adjust("6 minutes")
+    expect((yield* Durable.get(Payout, id)).status).toBe(status)
+    bank.check(...(status === "done" ? ["fifty"] : ["fifty", "fifty"]))
+  }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
+})

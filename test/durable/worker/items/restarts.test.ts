@@ -1,0 +1,488 @@
+/** An item that has begun stays an item, and a new item that may be an earlier one blocks the run. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schema, Stream } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { untyped } from "../../../support/loose.ts"
+import { assertBlocked, ends, Failure, minute, Office, options, Transfer } from "../office.ts"
+
+class Batch extends Workflow.define("Batch")
+  .failure(Failure)
+  .state("Pay", Schema.Void, ["Book"])
+  .state("Book", Schema.Array(Schema.String), ["Paid"])
+  .exit("Paid", Schema.Array(Schema.String))
+  .start("Pay") {}
+
+interface Row {
+  readonly id: string
+  readonly readAt?: number
+  readonly due?: Date
+  readonly more?: unknown
+}
+
+const sources = {
+  "a list": (rows: ReadonlyArray<Row>): Iterable<Row> | Stream.Stream<Row> => rows,
+  "an iterator": (rows: ReadonlyArray<Row>) => rows.values(),
+  "a stream": (rows: ReadonlyArray<Row>) => Stream.fromIterable(rows)
+}
+
+interface Program {
+  readonly rows: () => ReadonlyArray<Row>
+  readonly source?: keyof typeof sources
+  readonly name?: (row: Row) => string
+  readonly rule?: object
+  readonly work?: "plain" | "stored" | "compensated" | "unfinished" | "child" | "no key"
+}
+
+const layerOf = (
+  office: Office,
+  { name, rows, rule = Join.allSettled, source = "a list", work = "plain" }: Program
+) => {
+  const { refund } = office.bank
+  const items = () => sources[source](rows())
+  const settings = { concurrency: 1, ...(name && { name: ({ item }: { item: Row }) => name(item) }) }
+  const each = Batch.forEach(
+    "Pay",
+    items,
+    (c) => (work === "no key" ? Effect.delay(Effect.succeed(c.item.id), "25 seconds") : office.pay(c.item.id, c)),
+    settings
+  )
+  const stored = each.journal(Schema.String)
+  const paying = {
+    plain: each,
+    "no key": stored,
+    stored,
+    compensated: stored.compensate(refund),
+    unfinished: stored.compensate(refund, { unfinished: refund }),
+    child: Batch.forEach(
+      "Pay",
+      items,
+      Workflow.call(Transfer, ({ item }) => ({ to: item.id })),
+      settings
+    )
+  }[work]
+  const batch = Batch.implement({
+    Pay: untyped<typeof each>(paying).join(untyped<typeof Join.allSettled>(rule), ({ results, to }) =>
+      to.Book(results.successes.map(({ item }) => item.id))
+    ),
+    Book: ({ payload, to }) => (office.failing.has("book") ? Effect.fail("down") : Effect.succeed(to.Paid(payload)))
+  })
+  return Layer.merge(Durable.layer(batch, options), Layer.empty).pipe(
+    Layer.provide(Durable.layer(office.transfer(), options))
+  )
+}
+
+const start = Durable.start(Batch, undefined, { id: "b" })
+const later = Effect.andThen(minute, Durable.get(Batch, "b"))
+const abc = (more: Omit<Row, "id"> = {}) => ["A", "B", "C"].map((id) => ({ id, ...more }))
+const byId = ({ id }: Row) => id
+
+/** Lets a first process pay A, and end while it pays B. Returns the run in the second process. */
+const restarted = (office: Office, before: Program, after: Program, end: "stop" | "crash" = "crash") => {
+  office.hanging.add("B")
+  return Effect.andThen(
+    office.process(layerOf(office, before), start, end),
+    office.process(layerOf(office, after), later)
+  )
+}
+
+describe.each(Object.keys(sources) as Array<keyof typeof sources>)("of %s", (source) => {
+  describe.each(["stored", "compensated", "unfinished", "child"] as const)("of unpaid rows, with %s work", (work) => {
+    const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
+    const program = (office: Office): Program => ({
+      rows: () => abc({ due: new Date(0) }).filter(({ id }) => !office.paid.has(id)),
+      name: byId,
+      source,
+      work
+    })
+    // Without `unfinished`, no record says that B has begun.
+    const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
+
+    it.effect.each(ends)("the items that have left the list stay paid after a %s, and are in the results", (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const run = yield* restarted(office, program(office), program(office), end)
+        assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
+        office.bank.check("A", "B", "C", ...fees)
+      })
+    )
+
+    it.effect("a rule that decides early counts them", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
+        const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
+        const run = yield* restarted(office, early, early)
+        assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
+        office.bank.check("A", "B", "C", ...fees)
+      })
+    )
+
+    it.effect("another `name` blocks the run, although the rows have changed, too", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
+        assertBlocked(yield* restarted(office, before, { ...before, name: ({ id }) => `row ${id}` }), /may be the same/)
+        office.bank.check("A", "B", ...fees.slice(0, 2))
+      })
+    )
+
+    it.effect("a later rollback undoes them", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.failing.add("book")
+        assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "failed")
+        office.bank.check(...(work === "stored" ? ["A", "B", "C"] : work === "compensated" ? ["B"] : fees))
+      })
+    )
+  })
+
+  describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)("with %s work", (work) => {
+    const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
+    const same: Program = { rows: abc, source, work }
+    const changes: Readonly<Record<string, readonly [Program, Program]>> = {
+      "another content": [same, { ...same, rows: () => abc({ readAt: 1 }) }],
+      "a name": [same, { ...same, name: byId }],
+      "no name any more": [
+        { ...same, name: byId },
+        { ...same, rows: () => abc({ readAt: 1 }) }
+      ],
+      "another name": [
+        { ...same, name: byId },
+        { ...same, name: ({ id }) => `row ${id}` }
+      ]
+    }
+
+    it.effect.each(Object.entries(changes))(
+      "items with %s block the run until they are restored",
+      ([, [before, after]]) =>
+        Effect.gen(function* () {
+          const office = new Office()
+          assertBlocked(yield* restarted(office, before, after), /has begun item .* may be the same/)
+          office.bank.check(...kept("A", "B"))
+          assert.match(office.warnings.join(), /Run 'b' of workflow 'Batch' is blocked/)
+          const again = Effect.andThen(Durable.retry(Batch, "b"), later)
+          assertBlocked(yield* office.process(layerOf(office, after), again), /may be the same/)
+          const run = yield* office.process(layerOf(office, before), again)
+          assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+          office.bank.check(...kept("A", "B", "C"))
+        })
+    )
+
+    it.effect.each(ends)("a row without a name may arrive while a paid one has left, after a %s", (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        // The name of a long row is a hash, so only its stored part shows its id.
+        const more = work === "plain" ? "" : "long".repeat(20)
+        const of = (ids: string) => ({ ...same, rows: () => Array.from(ids, (id) => ({ more, id })) })
+        const run = yield* restarted(office, of("ABC"), of("DBC"), end)
+        assert.strictEqual(run.status, "done", run.reason)
+        office.bank.check(...kept("A", "B", "C", "D"))
+      })
+    )
+
+    it.effect("rows without a name may come in another order, with other order of columns, behind a new row", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
+        const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
+        assert.strictEqual(run.status, "done")
+        office.bank.check(...kept("A", "B", "C", "D"))
+      })
+    )
+  })
+
+  it.effect("items that read no key are not held up by another content", () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const program: Program = { rows: abc, source, work: "no key" }
+      yield* restarted(office, program, { ...program, rows: () => abc({ readAt: 1 }) })
+      const run = yield* office.process(layerOf(office, program), later)
+      assert.strictEqual(run.status, "done")
+    })
+  )
+})
+
+describe.each(["by itself", "as a child in memory"])("an outbox without names that is retried %s", (how) => {
+  class Flush extends Workflow.define("Flush")
+    .failure(Failure)
+    .state("Send", Schema.Void, ["Sent"])
+    .exit("Sent")
+    .start("Send") {}
+  type Ids = Readonly<Record<string, number | string | undefined>>
+
+  it.effect.each<readonly [string, Ids, Ids, string, string]>([
+    ["sends a row with a new id", { A: 1, B: 2 }, { B: 2, C: 3 }, "done", "ABC"],
+    ["is blocked by a changed row", { A: 1, B: 2 }, { B: 2, a: "1" }, "blocked", "AB"],
+    ["is blocked if each reading makes new ids", { A: 1, B: 2 }, { A: 3, B: 4 }, "blocked", "AB"],
+    ["is blocked if the ids are positions", { A: 1, B: 2 }, { B: 3, C: 2, A: 1 }, "blocked", "AB"],
+    ["is blocked if the missing row had no id", { A: undefined, B: 2 }, { B: 2, A: 1 }, "blocked", "AB"],
+    ["is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
+  ])("%s", ([, first, next, status, sent]) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const rows = () => {
+        const isRetried = office.paid.has("B") && office.failing.delete("B")
+        return Object.entries(isRetried ? next : first).map(([to, id]) => ({ to, text: "long".repeat(20), id }))
+      }
+      const flush = Flush.implement({
+        Send: Flush.forEach("Send", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 }).join(
+          Join.all,
+          ({ to }) => to.Sent()
+        )
+      })
+      const own = Batch.forEach("Pay", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 })
+        .join(Join.all, ({ to }) => to.Book([]))
+        .retry({ times: 1 })
+      const call = Batch.task(
+        "Pay",
+        Workflow.call(Flush, () => undefined, { Sent: ({ to }) => to.Book([]) })
+      ).retry({ times: 1 })
+      const batch = Batch.implement({
+        Pay: how === "by itself" ? own : call,
+        Book: ({ payload, to }) => to.Paid(payload)
+      })
+      office.failing.add("B")
+      const run = yield* office.process(
+        Layer.provide(Durable.layer(batch), Workflow.layer(flush)),
+        Effect.andThen(start, later)
+      )
+      assert.strictEqual(run.status, status, run.reason)
+      office.bank.check(...sent)
+    })
+  )
+})
+
+it.effect("unpaid rows of a list need no name", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
+    const run = yield* restarted(office, program, program)
+    assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+    office.bank.check("A", "B", "C")
+  })
+)
+
+it.effect("unpaid ids may be their own names, also in a new version", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const V2 = Workflow.define("Batch", { version: 2 })
+      .failure(Failure)
+      .state("Pay", Schema.Void, ["Book"])
+      .state("Book", Schema.Array(Schema.String), ["Paid"])
+      .exit("Paid", Schema.Array(Schema.String))
+      .start("Pay")
+    const ids = () => ["A", "B", "C"].filter((id) => id === "B" || !office.paid.has(id))
+    const implement = (D: typeof Batch) =>
+      D.implement({
+        Pay: D.forEach("Pay", ids, (c) => office.pay(c.item, c), { concurrency: 1, name: ({ item }) => item })
+          .journal(Schema.String)
+          .join(Join.all, ({ results, to }) => to.Book(results)),
+        Book: ({ payload, to }) => to.Paid(payload)
+      })
+    office.hanging.add("B")
+    yield* office.process(Durable.layer(implement(Batch), options), start)
+    const migrations = untyped<[]>([Durable.migrate(Batch, V2, {})])
+    const second = Durable.layer(implement(untyped<typeof Batch>(V2)), { migrations })
+    const run = yield* office.process(second, Effect.andThen(minute, Durable.get(untyped<typeof Batch>(V2), "b")))
+    assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+    office.bank.check("A", "B", "C")
+  })
+)
+
+it.effect.each(["stored", "unfinished"] as const)(
+  "a %s item that has left the list, and cannot be restored, blocks the run",
+  (work) =>
+    Effect.gen(function* () {
+      class Invoice {
+        readonly id: string
+        constructor(id: string) {
+          this.id = id
+        }
+      }
+      const office = new Office()
+      const rows = () => ["A", "B", "C"].filter((id) => !office.paid.has(id)).map((id) => new Invoice(id))
+      const program: Program = { rows, name: byId, work }
+      assertBlocked(yield* restarted(office, program, program), /item 'A', .* which the journal cannot restore/)
+      office.bank.check("A", "B")
+    })
+)
+
+it.effect("`retry` of a failed run blocks it if the rows have changed since", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    let readAt = 0
+    const batch = Batch.implement({
+      Pay: Batch.forEach(
+        "Pay",
+        () => abc({ readAt: readAt++ }),
+        (c) => office.pay(c.item.id, c)
+      ).join(Join.all, ({ results, to }) => to.Book(results)),
+      Book: ({ payload, to }) => to.Paid(payload)
+    })
+    office.failing.add("C")
+    const retried = Effect.all([start, minute, Durable.retry(Batch, "b"), later])
+    const [, , , run] = yield* office.process(Durable.layer(batch), retried)
+    assertBlocked(run, /may be the same/)
+    office.bank.check("A", "B", "C")
+  })
+)
+
+describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
+  "of %s of rows that change, without `.journal`",
+  (source) => {
+    const program = (office: Office): Program => ({
+      rows: () => abc({ due: new Date(office.paid.size) }),
+      name: byId,
+      source
+    })
+    const renamed = (office: Office): Program => ({ ...program(office), name: ({ id }) => `row ${id}` })
+
+    it.effect.each(ends)("another `name` blocks the run after a %s, until it is restored", (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        assertBlocked(yield* restarted(office, program(office), renamed(office), end), /may be the same/)
+        office.bank.check("A", "B")
+        const run = yield* office.process(
+          layerOf(office, program(office)),
+          Effect.andThen(Durable.retry(Batch, "b"), later)
+        )
+        assert.strictEqual(run.status, "done")
+        office.bank.check("A", "B", "C")
+      })
+    )
+
+    it.effect("the same `name` continues with the unpaid rows", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const all = program(office)
+        const unpaid = { ...all, rows: () => all.rows().filter(({ id }) => !office.paid.has(id)) }
+        assert.strictEqual((yield* restarted(office, unpaid, unpaid)).status, "done")
+        office.bank.check("A", "B", "C")
+      })
+    )
+
+    it.effect("another `name` blocks the retry of a failed run", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.failing.add("B")
+        yield* office.process(layerOf(office, { ...program(office), rule: Join.all }), start)
+        const retried = Effect.andThen(Durable.retry(Batch, "b"), later)
+        assertBlocked(yield* office.process(layerOf(office, renamed(office)), retried), /may be the same/)
+        office.bank.check("A", "B")
+      })
+    )
+  }
+)
+
+describe("of unpaid items, without `.journal`,", () => {
+  class ObjectId {
+    readonly #text: string
+    constructor(text: string) {
+      this.#text = text
+    }
+    toString(): string {
+      return this.#text
+    }
+  }
+
+  const play = <Item>(office: Office, itemOf: (id: string) => Item, names: ReadonlyArray<(item: Item) => string>) => {
+    const [before, after] = names.map((name) => {
+      const ids = new Map(["A", "B", "C"].map((id) => [itemOf(id), id]))
+      const unpaid = () => [...ids].filter(([, id]) => id === "B" || !office.paid.has(id)).map(([item]) => item)
+      const settings = { concurrency: 1, name: ({ item }: { item: Item }) => name(item) }
+      const batch = Batch.implement({
+        Pay: Batch.forEach("Pay", unpaid, (c) => office.pay(ids.get(c.item)!, c), settings).join(Join.all, ({ to }) =>
+          to.Book([])
+        ),
+        Book: ({ payload, to }) => to.Paid(payload)
+      })
+      return Durable.layer(batch, options)
+    })
+    office.hanging.add("B")
+    return Effect.andThen(office.process(before!, start, "crash"), office.process(after!, later))
+  }
+
+  const named = <Item>(what: string, itemOf: (id: string) => Item, name: (item: Item) => string, other: typeof name) =>
+    it.effect(`${what} continue with the same \`name\`, and are blocked with another`, () =>
+      Effect.gen(function* () {
+        const [same, changed] = [new Office(), new Office()]
+        assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
+        same.bank.check("A", "B", "C")
+        assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
+        changed.bank.check("A", "B")
+      })
+    )
+
+  named(
+    "texts",
+    (id) => id,
+    (id) => id,
+    (id) => `invoice ${id}`
+  )
+  named(
+    "numbers",
+    (id) => id.charCodeAt(0),
+    String,
+    (id) => `invoice ${id}`
+  )
+  named(
+    "rows with an instance as id",
+    (id) => ({ _id: new ObjectId(id), email: `${id}@example.org` }),
+    ({ _id }) => _id.toString(),
+    ({ email }) => email
+  )
+  named(
+    "large rows",
+    (id) => ({ id, bytes: new Uint8Array(100_000) }),
+    byId,
+    ({ id }) => `invoice ${id}`
+  )
+})
+
+describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
+  "a named item with %s work",
+  (work) => {
+    const play = (more: unknown) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const run = yield* office.process(
+          layerOf(office, { rows: () => abc({ more }), name: byId, work }),
+          Effect.andThen(start, later)
+        )
+        assert.strictEqual(run.status, "done", run.reason)
+      })
+
+    it.effect("does not read all that it links to", () =>
+      Effect.gen(function* () {
+        let reads = 0
+        const rowAt = (at: number): object => ({
+          due: new Date(0),
+          get next() {
+            reads++
+            return at < 100_000 ? rowAt(at + 1) : undefined
+          }
+        })
+        yield* play(rowAt(0))
+        assert.isBelow(reads, 2000)
+      })
+    )
+
+    it.effect("does not read its bytes", () =>
+      Effect.gen(function* () {
+        let reads = 0
+        class File extends Uint8Array {
+          toJSON() {
+            return ++reads
+          }
+        }
+        yield* play(new File(5_000_000))
+        assert.strictEqual(reads, 0)
+      })
+    )
+
+    it.effect("may hold what cannot be read", () =>
+      play(Object.assign(new Date(0), { toJSON: () => assert.fail("closed") }))
+    )
+  }
+)

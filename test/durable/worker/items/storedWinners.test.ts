@@ -1,0 +1,108 @@
+/** One provider is down, later ones have paid, and the process stops in the join. After the restart, the first one is up. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Schema, Stream } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { Bank, type Context } from "../../Bank.ts"
+
+class Payout extends Workflow.define("Payout")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Array(Schema.String))
+  .start("Pay") {}
+
+describe.each(["split", "list", "stream", "list with policies"] as const)("the stored results of a %s", (source) => {
+  it.effect.each([
+    ["one", Join.atLeast(1), ["b"]],
+    ["two", Join.atLeast(2), ["b", "c"]],
+    ["a deadline", Join.allSettled({ within: "1 minute" }), ["b", "c"]]
+  ] as const)("count first for %s", ([, rule, paid]) => {
+    const bank = new Bank()
+    const pay = (by: string) => (context: Context) =>
+      by === "a" && bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay(by, context), "1 second"), by)
+    const join = ({
+      results,
+      to
+    }: Workflow.Context<typeof Payout, "Pay"> & {
+      readonly results: { readonly successes: ReadonlyArray<{ readonly value: string }> }
+    }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid(results.successes.map(({ value }) => value))))
+    const inTurn = { concurrency: 1 }
+    const list = Payout.forEach(
+      "Pay",
+      () => ["a", "b", "c"],
+      (context) => pay(context.item)(context),
+      inTurn
+    ).journal(Schema.String)
+    const Pay = {
+      split: Payout.split("Pay", { a: pay("a"), b: pay("b"), c: pay("c") }, inTurn)
+        .journal({ a: Schema.String, b: Schema.String, c: Schema.String })
+        .join(rule, join),
+      list: list.join(rule, join),
+      stream: Payout.forEach(
+        "Pay",
+        () => Stream.make("a", "b", "c"),
+        (context) => pay(context.item)(context),
+        inTurn
+      )
+        .journal(Schema.String)
+        .join(rule, join),
+      "list with policies": list.policy((item) => item.timeout("5 seconds").retry({ times: 1 })).join(rule, join)
+    }[source]
+    const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+      bank.isDown = false
+      const { payload } = yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+      expect(payload).toEqual(paid)
+      bank.check(...paid)
+    }).pipe(Effect.provide(MemoryJournal.layer))
+  })
+})
+
+it.effect("no stored item starts after the deadline of its join", () => {
+  const bank = new Bank()
+  const Pay = Payout.forEach(
+    "Pay",
+    () => ["a", "b"],
+    ({ item, run }) =>
+      item === "a" && bank.isDown
+        ? Effect.fail("down")
+        : Effect.andThen(bank.pay(item, { run }), Effect.sleep("1 second"))
+  )
+    .journal(Schema.Void)
+    .join(Join.allSettled({ within: "1 minute" }), ({ to }) =>
+      bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))
+    )
+  const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+    bank.isDown = false
+    yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+    bank.check("b")
+  }).pipe(Effect.provide(MemoryJournal.layer))
+})
+
+it.effect("a loser whose success only a repetition shows is still undone", () => {
+  const bank = new Bank()
+  const Pay = Payout.forEach(
+    "Pay",
+    () => ["a", "b"],
+    ({ item, run }) =>
+      Effect.andThen(
+        bank.pay(item, { run }),
+        item === "a" && bank.isDown ? Effect.fail("no answer") : Effect.sleep("1 second")
+      )
+  )
+    .journal(Schema.Void)
+    .compensate(bank.refund, { uninterruptible: true })
+    .join(Join.any, ({ to }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))))
+  const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+    bank.isDown = false
+    yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+    bank.check("b")
+  }).pipe(Effect.provide(MemoryJournal.layer))
+})

@@ -1,0 +1,192 @@
+/** Whatever a run does: it ends as if no process had died, and repeats only what was not written. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schedule, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { short } from "../../../support/keys.ts"
+import { Deeds, everywhere, keepUp, passing } from "../../../support/processes.ts"
+
+class Hotel extends Workflow.define("Hotel")
+  .failure(Schema.Union([Schema.String, Errors.CompensationFailed]))
+  .state("Book", Schema.String, ["Confirm"])
+  .state("Confirm", Schema.String, ["Booked", "Full"])
+  .exit("Booked", Schema.String)
+  .exit("Full", Schema.String, { rollback: true })
+  .start("Book") {}
+
+class Trip extends Workflow.define("Trip")
+  .failure(Schema.Union([Schema.String, Errors.CompensationFailed]))
+  .store({ steps: Workflow.cell(Schema.Number, { initial: 0 }) })
+  .signal("Go", Schema.String)
+  .state("Plan", Schema.String, ["Work"])
+  .state("Work", Schema.String, ["Pay"])
+  .state("Pay", Schema.String, ["Done", "Off"])
+  .exit("Done", Schema.Struct({ receipt: Schema.String, steps: Schema.Number }))
+  .exit("Off", Schema.String, { rollback: true })
+  .start("Plan") {}
+
+const deeds = new Deeds()
+const note = (what: string) => Effect.sync(() => deeds.add(what))
+const undo = { Pay: ({ payload }: { readonly payload: string }) => note(`undo work ${payload}`) }
+
+const hotel = {
+  Book: Hotel.task("Book", ({ payload, to }) => Effect.as(note("book"), to.Confirm(payload))).compensate({
+    Confirm: () => note("unbook")
+  }),
+  Confirm: Hotel.task("Confirm", ({ payload, to }) => {
+    if (payload === "closed") return Effect.fail(payload)
+    return Effect.succeed(payload === "" ? to.Full(payload) : to.Booked.after("1 hour", payload))
+  })
+}
+
+/** Ends as the input says: `ok`, `no` or `off`. */
+const Pay = Trip.task("Pay", ({ input, payload, store, to }) =>
+  Effect.gen(function* () {
+    yield* note(`pay ${payload}`)
+    if (input === "no") return yield* Effect.fail("declined")
+    const steps = yield* store.get("steps")
+    return input === "off" ? to.Off(payload) : to.Done({ receipt: payload, steps })
+  })
+)
+
+const step = (store: Workflow.Context<typeof Trip, "Plan">["store"]) => store.update("steps", (steps) => steps + 1)
+
+const Plan = Trip.task("Plan", ({ payload, store, to }) =>
+  Effect.as(Effect.andThen(note("plan"), step(store)), to.Work(payload))
+).compensate({ Work: () => note("undo plan") })
+
+const fails = Effect.andThen(note("try"), Effect.fail("busy"))
+
+/** Each ends in the state `Pay`. */
+const kinds = {
+  "does a task": Trip.task("Work", ({ payload, run, to }) =>
+    Effect.as(note(short(run.key)), to.Pay(payload))
+  ).compensate(undo),
+  "takes a while": Trip.task("Work", ({ payload, to }) =>
+    Effect.delay(Effect.as(note("work"), to.Pay(payload)), "1 minute")
+  ).compensate(undo),
+  "chooses a way": Trip.route("Work", ({ payload, to }) => to.Pay(payload)),
+  "goes on a day later": Trip.task("Work", ({ payload, to }) =>
+    Effect.as(note("work"), to.Pay.after("1 day", payload))
+  ).compensate(undo),
+  "waits for a signal": Trip.wait("Work", {
+    Go: ({ signal, to }) => Effect.as(note(signal), to.Pay(signal))
+  }).compensate(undo),
+  "waits in vain": Trip.wait("Work", { Go: ({ signal, to }) => to.Pay(signal) })
+    .after("10 minutes", ({ to }) => Effect.as(note("late"), to.Pay("late")))
+    .compensate(undo),
+  pauses: Trip.pause("Work", "2 days", ({ payload, to }) => to.Pay(payload)).compensate(undo),
+  "asks until there is an answer": Trip.poll(
+    "Work",
+    ({ payload, pending, to }) => Effect.map(note("ask"), () => (deeds.count("ask") === 3 ? to.Pay(payload) : pending)),
+    { schedule: Schedule.spaced("1 hour") }
+  )
+    .catchTag("PollExhausted", ({ to }) => to.Pay("no answer"))
+    .compensate(undo),
+  "tries again at once": Trip.task("Work", ({ attempt, payload, to }) => (attempt < 3 ? fails : to.Pay(payload)))
+    .retry({ times: 3 })
+    .compensate(undo),
+  "tries again after hours": Trip.task("Work", ({ attempt, payload, to }) => (attempt < 3 ? fails : to.Pay(payload)))
+    .retry({ times: 3, schedule: Schedule.exponential("1 hour") })
+    .compensate(undo),
+  "tries in vain": Trip.task("Work", ({ attempt, payload, to }) => (attempt < 10 ? fails : to.Pay(payload)))
+    .retry({ times: 3, schedule: Schedule.spaced("1 hour") })
+    .catch(({ attempt, to }) => Effect.as(note("caught"), to.Pay(`after ${attempt}`)))
+    .compensate(undo),
+  "waits for too long": Trip.wait("Work", { Go: ({ signal, to }) => to.Pay(signal) })
+    .timeout("10 minutes")
+    .catch(({ error, to }) => Effect.as(note("caught"), to.Pay(error._tag)))
+    .compensate(undo),
+  "does several things at once": Trip.split("Work", {
+    // What it writes into the store is forgotten when it is done again, although the car is not.
+    map: ({ store }) => Effect.as(Effect.andThen(step(store), Effect.delay(note("map"), "1 minute")), 2),
+    car: () => Effect.as(note("car"), 1)
+  })
+    .journal({ car: Schema.Number })
+    .compensate({ car: () => note("return the car") })
+    .join(Join.all, ({ results: { car, map }, to }) => to.Pay(`${car + map}`)),
+  "does something for each item": Trip.forEach(
+    "Work",
+    ({ payload }) => [...payload],
+    ({ item }) => Effect.as(note(item), item)
+  ).join(Join.all, ({ results, to }) => to.Pay(results.join("-"))),
+  "calls a workflow": Trip.call("Work", Hotel, ({ payload }) => payload, {
+    Booked: ({ result, to }) => to.Pay(result),
+    Full: ({ to }) => to.Pay("full")
+  }),
+  "calls one that is full": Trip.call("Work", Hotel, () => "", {
+    Booked: ({ result, to }) => to.Pay(result),
+    Full: ({ to }) => to.Pay("full")
+  }),
+  "calls one for too long": Trip.call("Work", Hotel, ({ payload }) => payload, {
+    Booked: ({ result, to }) => to.Pay(result),
+    Full: ({ to }) => to.Pay("full")
+  })
+    .timeout("10 minutes")
+    .catch(({ to }) => Effect.as(note("caught"), to.Pay("late"))),
+  "calls one that fails, again and again": Trip.call("Work", Hotel, () => "closed", {
+    Booked: ({ result, to }) => to.Pay(result),
+    Full: ({ to }) => to.Pay("full")
+  })
+    .retry({ times: 2, schedule: Schedule.spaced("1 hour") })
+    .catch(({ error, to }) => Effect.as(note("caught"), to.Pay(String(error)))),
+  "has a guard": Trip.task("Work", ({ payload, to }) => Effect.as(note("work"), to.Pay(payload)))
+    .guard((effect) => Effect.andThen(note("guard"), effect))
+    .compensate(undo)
+}
+
+/** What comes of a run that is sent a signal after half an hour. */
+const outcomeOf = <R>(run: Effect.Effect<unknown, unknown, R>) =>
+  Effect.gen(function* () {
+    const signal = Effect.ignore(Trip.signal("t", "Go", "go"))
+    yield* Effect.forkChild(Effect.delay(signal, "30 minutes"))
+    return yield* Effect.result(run)
+  })
+
+describe.each(["ok", "no", "off"])("a run whose processes die at every boundary, and that ends with '%s'", (input) => {
+  it.effect.each(Object.entries(kinds))("%s", ([, Work]) =>
+    Effect.gen(function* () {
+      const trip = { Plan, Work, Pay }
+      const inMemory = Layer.provideMerge(Trip.layer(trip), Hotel.layer(hotel))
+      const expected = yield* passing(Effect.provide(outcomeOf(Trip.run(input, { id: "t" })), inMemory))
+      const done = deeds.takeAll()
+      const durable = Layer.provideMerge(Durable.layer(Trip.implement(trip)), Durable.layer(Hotel.implement(hotel)))
+      const memory = new Memory()
+      const outside = Layer.provide(Durable.client(Trip), Layer.succeed(Durable.Journal, make(memory)))
+      const survived = Effect.gen(function* () {
+        yield* keepUp(memory, durable, deeds, everywhere())
+        yield* Durable.start(Trip, input, { id: "t" })
+        return yield* outcomeOf(Effect.delay(Durable.wait(Trip, "t"), "30 days"))
+      })
+      assert.deepStrictEqual(yield* passing(Effect.provide(survived, outside)), expected)
+      assert.deepStrictEqual(deeds.takeAll(), done)
+    })
+  )
+})
+
+it.effect.each([1, 3, 1000])("none of many runs is lost when %i are worked on at once", (concurrency) =>
+  Effect.gen(function* () {
+    const live = Layer.provideMerge(
+      Durable.layer(Trip.implement({ Plan, Work: kinds["calls a workflow"], Pay }), { concurrency }),
+      Durable.layer(Hotel.implement(hotel), { concurrency })
+    )
+    const memory = new Memory()
+    const outside = Layer.provide(Durable.client(Trip), Layer.succeed(Durable.Journal, make(memory)))
+    const runs = yield* Effect.gen(function* () {
+      yield* keepUp(memory, live, deeds, everywhere([true, false, false]))
+      for (let n = 0; n < 40; n++) {
+        yield* Durable.start(Trip, ["ok", "no", "off"][n % 3]!, { id: `${n}` })
+        yield* Effect.sleep(`${(n * 7) % 30} minutes`)
+      }
+      yield* Effect.sleep("1 day")
+      return yield* Durable.list(Trip)
+    }).pipe(Effect.provide(outside), passing)
+    const ended = { ok: "done", no: "failed", off: "undone" }
+    assert.deepStrictEqual(
+      runs?.map(({ status }) => status).reverse(),
+      Array.from({ length: 40 }, (_, n) => Object.values(ended)[n % 3]!)
+    )
+  })
+)

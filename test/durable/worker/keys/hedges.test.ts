@@ -1,0 +1,172 @@
+/** After a hedge, a partner that honours keys has each effect once. After a rollback, it has only those without a compensation. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../../support/processes.ts"
+
+class Order extends Workflow.define("Order")
+  .state("Pay", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Shipped", "SoldOut"])
+  .exit("Shipped")
+  .exit("SoldOut", Schema.Void, { rollback: true })
+  .failure(Schema.Unknown)
+  .start("Pay") {}
+
+class Payment extends Workflow.define("Payment")
+  .state("Mail", Schema.Void, ["Charge"])
+  .state("Charge", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .failure(Schema.Unknown)
+  .start("Mail") {}
+
+type Guard = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
+
+/** The partner answers after 5 seconds. */
+const guards = {
+  "a hedge": (work) => Effect.race(work, Effect.delay(work, "1 second")),
+  "three starts": (work) => Effect.raceAll([work, work, work]),
+  "a hedge that is slow to take its winner": (work) =>
+    Effect.race(Effect.tap(work, Effect.sleep("2 seconds")), Effect.delay(work, "1 second")),
+  "a hedge that gives its first start up": (work) =>
+    Effect.race(Effect.orDie(Effect.timeout(work, "3 seconds")), Effect.delay(work, "1 second"))
+} satisfies Record<string, Guard>
+
+interface Context<Key extends string> {
+  readonly run: Readonly<Record<Key, string>>
+}
+
+const setUp = (guard: Guard) => {
+  const ledger = new Map<string, string>()
+  const refunded = new Set<string>()
+  const requests: Array<string> = []
+  const ask =
+    (what: string) =>
+    ({ run }: Context<"idempotencyKey">) =>
+      Effect.suspend(() => {
+        requests.push(what)
+        if (!refunded.has(run.idempotencyKey)) ledger.set(run.idempotencyKey, what)
+        return Effect.sleep("5 seconds")
+      })
+  const [charge, mail] = [ask("charge"), ask("mail")]
+  const refund = ({ run }: Context<"workKey">) =>
+    Effect.sync(() => {
+      refunded.add(run.workKey)
+      ledger.delete(run.workKey)
+    })
+  const unfinished = { unfinished: refund }
+  const payment = Payment.implement({
+    Mail: (context) => Effect.as(mail(context), context.to.Charge()),
+    Charge: Payment.task("Charge", (context) => Effect.as(charge(context), context.to.Paid())).compensate({
+      Paid: refund
+    })
+  })
+  const ship = ({ to }: Workflow.Context<typeof Order, "Pay">) => to.Ship()
+  const task = Order.task("Pay", (context) => Effect.as(charge(context), context.to.Ship()))
+  const split = Order.split("Pay", { charge, mail }).journal({ charge: Schema.Void })
+  const single = Order.split("Pay", { charge }).journal({ charge: Schema.Void })
+  const items = Order.forEach("Pay", () => [1], charge).journal(Schema.Void)
+  const calling = Order.split("Pay", { pay: Workflow.call(Payment, () => undefined) })
+  const handlers = {
+    "a task": task.compensate({ Ship: refund }).guard(guard),
+    "an uninterruptible task": task.compensate({ Ship: refund }, { uninterruptible: true }).guard(guard),
+    "a task with `unfinished`": task.compensate({ Ship: refund }, unfinished).guard(guard),
+    "a split": split.compensate({ charge: refund }).join(Join.all, ship).guard(guard),
+    "a split with `unfinished`": split
+      .compensate({ charge: refund }, unfinished)
+      .join(Join.all, ship)
+      .compensate({}, unfinished)
+      .guard(guard),
+    "a join that mails": single
+      .compensate({ charge: refund }, unfinished)
+      .join(Join.all, (context) => Effect.as(mail(context), context.to.Ship()))
+      .guard(guard),
+    "each branch": split
+      .policy({ charge: (branch) => branch.guard(guard), mail: (branch) => branch.guard(guard) })
+      .compensate({ charge: refund })
+      .join(Join.all, ship),
+    "each branch, with `unfinished`": split
+      .policy({ charge: (branch) => branch.guard(guard), mail: (branch) => branch.guard(guard) })
+      .compensate({ charge: refund }, unfinished)
+      .join(Join.all, ship)
+      .compensate({}, unfinished),
+    "one of two charges": Order.split("Pay", { charge, other: charge })
+      .journal({ charge: Schema.Void, other: Schema.Void })
+      .policy({ charge: (branch) => branch.guard(guard) })
+      .compensate({ charge: refund, other: refund }, unfinished)
+      .join(Join.all, ship)
+      .compensate({}, unfinished),
+    "an item": items
+      .policy((item) => item.guard(guard))
+      .compensate(refund)
+      .join(Join.all, ship),
+    "a call": Order.call("Pay", Payment, () => undefined, { Paid: ship }).guard(guard),
+    "a split that calls": calling.join(Join.all, ship).guard(guard),
+    "a branch that calls": calling.policy({ pay: (branch) => branch.guard(guard) }).join(Join.all, ship)
+  }
+  const play = (place: keyof typeof handlers, kind: "memory" | "a journal", end: "Shipped" | "SoldOut") => {
+    // The handlers differ only in whether they need the callee.
+    const Pay = handlers[place] as (typeof handlers)["a call"]
+    const order = Order.implement({ Pay, Ship: ({ to }) => to[end]() })
+    const journal = Layer.sync(Durable.Journal, () => make())
+    const layer =
+      kind === "memory"
+        ? Layer.provide(Workflow.layer(order), Workflow.layer(payment))
+        : Layer.provide(Layer.provide(Durable.layer(order), Durable.layer(payment)), journal)
+    return Effect.map(passing(Effect.provide(Order.run(undefined), layer)), (exit) => {
+      assert.strictEqual(exit?._tag, end)
+      return { effects: [...ledger.values()].sort(), requests }
+    }).pipe(Effect.provide(Logger.layer([])))
+  }
+  return play
+}
+
+/** What the partner has after each place, beside the charge. */
+const places = {
+  "a task": [],
+  "an uninterruptible task": [],
+  "a task with `unfinished`": [],
+  "a split": ["mail"],
+  "a split with `unfinished`": ["mail"],
+  "a join that mails": ["mail"],
+  "each branch": ["mail"],
+  "each branch, with `unfinished`": ["mail"],
+  "an item": [],
+  "a call": ["mail"],
+  "a split that calls": ["mail"],
+  "a branch that calls": ["mail"]
+} as const
+
+type Place = keyof typeof places
+
+describe.each(["memory", "a journal"] as const)("in %s", (kind) => {
+  describe.each(Object.entries(guards))("%s", (name, guard: Guard) => {
+    // The branches of a state that was undone have new keys.
+    const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
+    const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
+    it.effect.each(around)("around %s acts once", (place) =>
+      Effect.gen(function* () {
+        assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
+        assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
+      })
+    )
+  })
+
+  it.effect("a later start that wins in a branch undoes no other branch", () =>
+    Effect.map(
+      setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
+      ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
+    )
+  )
+
+  it.effect.each([
+    ["a task with `unfinished`", ["charge", "charge"]],
+    ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
+    ["each branch", ["charge", "mail", "mail"]]
+  ] as const)("a hedge around %s sends a second request where that is safe", ([place, expected]) =>
+    Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
+      assert.deepStrictEqual(requests.sort(), [...expected])
+    )
+  )
+})

@@ -1,0 +1,142 @@
+/** One identity for each piece of work: what is repeated keeps its key, and what was undone never comes back under it. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schedule, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { short } from "../../../support/keys.ts"
+
+class Busy extends Schema.TaggedError<Busy>()("Busy", {}) {}
+
+class Order extends Workflow.define("Order")
+  .failure(Schema.Union([CompensationFailed, Busy]))
+  .state("Charge", Schema.Int, ["Ship"])
+  .state("Ship", Schema.Int, ["Shipped"])
+  .exit("Shipped", Schema.Int)
+  .start("Charge") {}
+
+/** A journal for processes that come one after the other. */
+const journal = () => {
+  const memory = new Memory()
+  const process = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
+  return { memory, during: <A>(layer: Layer.Layer<A, never, Durable.Journal>) => Layer.provideMerge(layer, process) }
+}
+
+const log: Array<string> = []
+const say = (text: string) => Effect.sync(() => void log.push(text))
+const charge = Order.task("Charge", ({ payload, run, to }) =>
+  Effect.as(say(`charge ${short(run.key)}`), to.Ship(payload))
+)
+const charged = charge.compensate({ Ship: ({ run }) => say(`refund ${short(run.workKey)}`) })
+const start = (sum = 5) => Effect.andThen(Durable.start(Order, sum, { id: "o-1" }), TestClock.adjust("1 minute"))
+const order = Effect.suspend(() => Durable.get(Order, "o-1"))
+const day = TestClock.adjust("1 day")
+
+describe("work", () => {
+  it.effect("that was undone is done again under another key, by whichever process", () => {
+    const { during } = journal()
+    let isBusy = true
+    const workflow = Order.implement({
+      Charge: charged,
+      Ship: Order.split("Ship", {
+        shelf: ({ run }) => Effect.as(say(`hold ${short(run.key)}`), 1),
+        courier: () =>
+          Effect.delay(
+            Effect.suspend(() => (isBusy ? Effect.fail(new Busy({})) : Effect.succeed(0))),
+            "1 second"
+          )
+      })
+        .journal({ shelf: Schema.Int })
+        .compensate({ shelf: ({ run }) => say(`free ${short(run.workKey)}`) })
+        .join(Join.all, ({ results, to }) => to.Shipped(results.shelf))
+        .retry({ times: 1, schedule: Schedule.spaced("1 hour") })
+    })
+    log.length = 0
+    return Effect.gen(function* () {
+      yield* Effect.provide(start(), during(Durable.layer(workflow)))
+      isBusy = false
+      yield* Effect.provide(day, during(Durable.layer(workflow)))
+      const run = yield* Effect.provide(order, during(Durable.client(Order)))
+      assert.strictEqual(run.status, "done")
+      assert.deepStrictEqual(log, ["charge o-1/0", "hold o-1/1/1.shelf", "free o-1/1/1.shelf", "hold o-1/1/1.shelf.2"])
+    })
+  })
+
+  it.effect("of a run that was rolled back is done again from its beginning by `retry`", () => {
+    const { during } = journal()
+    let isBusy = true
+    const workflow = Order.implement({
+      Charge: charged,
+      Ship: ({ payload, to }) => (isBusy ? Effect.fail(new Busy({})) : Effect.succeed(to.Shipped(payload)))
+    })
+    log.length = 0
+    return Effect.gen(function* () {
+      yield* start()
+      assert.strictEqual((yield* order).status, "failed")
+      isBusy = false
+      yield* Durable.retry(Order, "o-1")
+      yield* day
+      assert.strictEqual((yield* order).status, "done")
+      assert.deepStrictEqual(log, ["charge o-1/0", "refund o-1/0", "charge o-1/2"])
+    }).pipe(Effect.provide(during(Durable.layer(workflow))))
+  })
+})
+
+describe("a run of format 1", () => {
+  it.effect("goes on under the keys that partners have, and has new ones for what is undone", () => {
+    const { during, memory } = journal()
+    let tries = 0
+    const workflow = Order.implement({
+      Charge: charged,
+      Ship: Order.split("Ship", {
+        shelf: ({ run }) => Effect.as(say(run.key), 1),
+        courier: () => (tries++ === 0 ? Effect.delay(Effect.fail(new Busy({})), 1) : Effect.succeed(1))
+      })
+        .journal({ shelf: Schema.Int })
+        .compensate({ shelf: ({ run }) => say(`free ${run.workKey}`) })
+        .join(Join.all, ({ to }) => to.Shipped(1))
+        .retry({ times: 1 })
+    })
+    log.length = 0
+    const old = make(memory)
+    const create: typeof old.create = (run) => old.create({ ...run, origin: undefined })
+    const starting = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, { ...old, create }))
+    return Effect.gen(function* () {
+      yield* Effect.provide(Durable.start(Order, 5, { id: "o-1" }), starting)
+      yield* Effect.provide(day, during(Durable.layer(workflow)))
+      assert.deepStrictEqual(log, ["charge o-1/0", "o-1/1", "free o-1/1", "o-1/1/1.shelf.2"])
+    })
+  })
+})
+
+describe("a guard", () => {
+  it.effect("sees a retry from its beginning to its end, and the run goes on with it after a deploy", () => {
+    const { during } = journal()
+    let admitted = 0
+    let tries = 0
+    const workflow = Order.implement({
+      Charge: charge,
+      Ship: Order.task("Ship", ({ payload, to }) =>
+        Effect.suspend(() => (++tries < 4 ? Effect.fail(new Busy({})) : Effect.succeed(to.Shipped(payload))))
+      )
+        .retry({ times: 3, schedule: Schedule.spaced("1 hour") })
+        .guard((effect) =>
+          Effect.suspend(() => {
+            admitted++
+            return effect
+          })
+        )
+    })
+    return Effect.gen(function* () {
+      const options = { stopWithin: 0 }
+      yield* Effect.provide(
+        Effect.andThen(start(), TestClock.adjust("90 minutes")),
+        during(Durable.layer(workflow, options))
+      )
+      assert.deepStrictEqual([admitted, tries], [1, 2])
+      const { status } = yield* Effect.provide(Effect.andThen(day, order), during(Durable.layer(workflow, options)))
+      assert.deepStrictEqual([status, admitted, tries], ["done", 2, 4])
+    })
+  })
+})

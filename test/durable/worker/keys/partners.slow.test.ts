@@ -1,0 +1,766 @@
+/** Partners of durable runs do each thing once, and know what is undone: in every journal, after deaths and deploys. */
+import { PgClient } from "@effect/sql-pg"
+import { assert, describe, it } from "@effect/vitest"
+import { DateTime, Effect, Exit, Latch, Layer, Redacted, Schedule, Schema, Scope } from "effect"
+import { SqlClient } from "effect/sql"
+import { CompensationFailed, Join, NotWaiting, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as PostgresJournal from "sluice/durable/postgres"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { Journal, type Part } from "../../../../src/durable/journal/Journal.ts"
+import { newFile } from "../../files.ts"
+import { memoryJournal, type Open, sqliteJournal } from "../../kinds.ts"
+import { postgresJournal, serverOfTests, until } from "../../postgres.ts"
+
+class Busy extends Schema.TaggedError<Busy>()("Busy", { cause: Schema.optional(Schema.Unknown) }) {}
+
+/** A bank that remembers idempotency keys: it pays once for each, and never again for one that was refunded. */
+class Bank {
+  readonly keys = new Map<string, "paid" | "refunded">()
+
+  readonly pay = (key: string) =>
+    Effect.sync(() => {
+      if (!this.keys.has(key)) this.keys.set(key, "paid")
+      return key
+    })
+
+  readonly refund = (key: string) => Effect.sync(() => void this.keys.set(key, "refunded"))
+
+  get paid(): number {
+    return [...this.keys.values()].filter((state) => state === "paid").length
+  }
+
+  get refunded(): number {
+    return this.keys.size - this.paid
+  }
+}
+
+class Payment extends Workflow.define("Payment")
+  .failure(Schema.Union([Busy, CompensationFailed]))
+  .signal("Confirmed", Schema.Void)
+  .state("Charge", Schema.Int, ["Confirm"])
+  .state("Confirm", Schema.String, ["Paid"])
+  .exit("Paid", Schema.String)
+  .start("Charge") {}
+
+/** Pays an odd sum at once; an even one has to be confirmed, and a negative one fails while `isBusy`. */
+const payment = (bank: Bank, isBusy = () => false) =>
+  Durable.layer(
+    Payment.implement({
+      Charge: Payment.task("Charge", ({ payload, run, to }) => {
+        if (isBusy()) return Effect.fail(new Busy())
+        const paid = Effect.map(bank.pay(run.key), to.Confirm)
+        return payload % 2 === 1 ? paid : Effect.delay(paid, 1)
+      }).compensate({ Confirm: ({ run }) => bank.refund(run.workKey) }),
+      Confirm: Payment.wait("Confirm", { Confirmed: ({ payload, to }) => to.Paid(payload) }).after(
+        ({ input }) => (input % 2 === 1 ? 0 : "1 hour"),
+        ({ payload, to }) => to.Paid(payload)
+      )
+    }),
+    { stopWithin: 0 }
+  )
+
+const Failure = Schema.Union([Busy, CompensationFailed])
+
+class Deposit extends Workflow.define("Deposit")
+  .failure(Failure)
+  .state("Pay", Schema.Int, ["Held"])
+  .exit("Held", Schema.String)
+  .start("Pay") {}
+
+class Order extends Workflow.define("Order")
+  .failure(Failure)
+  .signal("Approved", Schema.Void)
+  .signal("Released", Schema.Void)
+  .signal("Claim", Schema.Void, { reply: Schema.String })
+  .state("Pay", Schema.Int, ["Ship"])
+  .state("Ship", Schema.String, ["Shipped"])
+  .exit("Shipped", Schema.String)
+  .start("Pay") {}
+
+class Renamed extends Workflow.define("Order", { version: 2 })
+  .failure(Failure)
+  .signal("Approved", Schema.Void)
+  .signal("Released", Schema.Void)
+  .signal("Claim", Schema.Void, { reply: Schema.String })
+  .state("TakePayment", Schema.Int, ["Ship"])
+  .state("Ship", Schema.String, ["Shipped"])
+  .exit("Shipped", Schema.String)
+  .start("TakePayment") {}
+
+const deposit = Durable.layer(
+  Deposit.implement({
+    Pay: Deposit.call("Pay", Payment, ({ payload }) => payload, { Paid: ({ result, to }) => to.Held(result) })
+  })
+)
+const Pay = Order.call("Pay", Payment, ({ payload }) => payload, { Paid: ({ result, to }) => to.Ship(result) })
+const Ship = Order.task("Ship", ({ payload, to }) => to.Shipped(payload))
+const id = "c-1"
+
+const server = serverOfTests()
+const kinds = {
+  "in memory": memoryJournal,
+  "in a file": sqliteJournal,
+  "in a server": postgresJournal(() => server().url)
+}
+
+/** Begins a process over a journal; gives what ends it. */
+const begin = <A, E>(open: Open, layer: Layer.Layer<A, E, Durable.Journal>) =>
+  Effect.gen(function* () {
+    const scope = yield* Scope.make()
+    const services = yield* Layer.buildWithScope(Layer.provideMerge(layer, Layer.effect(Durable.Journal, open)), scope)
+    return { services, end: Scope.close(scope, Exit.void) }
+  })
+
+/** Does something while a process works over a journal. */
+const during = <P, F, A, E, R>(open: Open, layer: Layer.Layer<P, F, Durable.Journal>, use: Effect.Effect<A, E, R>) =>
+  Effect.acquireUseRelease(
+    begin(open, layer),
+    ({ services }) => Effect.provide(use, services),
+    ({ end }) => end
+  )
+
+/** Opens a journal of which some methods do something else. */
+const changed = (open: Open, change: (journal: typeof Journal.Service) => Partial<typeof Journal.Service>): Open =>
+  Effect.map(open, (journal) => ({ ...journal, ...change(journal) }))
+
+/** A journal, and an Effect that waits until it has written a part of a kind. */
+const keeping = (open: Open, kind: Part["kind"]) => {
+  const kept = Latch.makeUnsafe()
+  const writing = changed(open, ({ commit }) => ({
+    commit: (change) =>
+      Effect.tap(commit(change), () => (change.parts?.some((part) => part.kind === kind) ? kept.open : Effect.void))
+  }))
+  return { open: writing, isKept: Effect.timeout(kept.await, "1 minute") }
+}
+
+/** Options of a process that leaves its runs as they are when it ends. */
+const dies = { stopWithin: 0 }
+
+const isWaiting = until(Durable.get(Order, id), ({ status }) => status === "waiting")
+
+describe.each(Object.entries(kinds))("%s", (_, make) => {
+  it.live("two callers of one id have a payment each, and one of them can be undone alone", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const order = Order.implement({
+        Pay,
+        Ship: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Busy()))
+      })
+      const { end, services } = yield* begin(
+        yield* make,
+        Layer.merge(deposit, Durable.layer(order)).pipe(Layer.provideMerge(payment(bank)))
+      )
+      yield* Effect.gen(function* () {
+        yield* Deposit.run(1, { id })
+        yield* Effect.exit(Order.run(1, { id }))
+      }).pipe(Effect.provide(services))
+      yield* end
+      assert.deepStrictEqual([bank.paid, bank.refunded], [1, 1])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a payment that has failed is asked for again by `retry`", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      let isBusy = true
+      const { end, services } = yield* begin(
+        yield* make,
+        Durable.layer(Order.implement({ Pay, Ship })).pipe(Layer.provideMerge(payment(bank, () => isBusy)))
+      )
+      yield* Effect.gen(function* () {
+        assert.isTrue(Exit.isFailure(yield* Effect.exit(Order.run(1, { id }))))
+        isBusy = false
+        yield* Durable.retry(Order, id)
+        assert.strictEqual((yield* Durable.wait(Order, id))._tag, "Shipped")
+      }).pipe(Effect.provide(services))
+      yield* end
+      assert.deepStrictEqual([bank.paid, bank.refunded], [1, 0])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("an order that was rolled back begins again at its payment by `retry`", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      let isBusy = true
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.key), to.Ship)).compensate({
+          Ship: ({ run }) => bank.refund(run.workKey)
+        }),
+        Ship: ({ payload, to }) => (isBusy ? Effect.fail(new Busy()) : Effect.succeed(to.Shipped(payload)))
+      })
+      const { end, services } = yield* begin(yield* make, Durable.layer(order))
+      yield* Effect.gen(function* () {
+        assert.isTrue(Exit.isFailure(yield* Effect.exit(Order.run(1, { id }))))
+        assert.deepStrictEqual([bank.paid, bank.refunded], [0, 1])
+        isBusy = false
+        yield* Durable.retry(Order, id)
+        const { payload } = yield* Durable.wait(Order, id)
+        assert.strictEqual(bank.keys.get(payload), "paid")
+      }).pipe(Effect.provide(services))
+      yield* end
+      assert.deepStrictEqual([bank.paid, bank.refunded], [1, 1])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a payment that was cancelled, as its answer was lost, is asked for under another key", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      let tries = 0
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ run, to }) =>
+          Effect.flatMap(bank.pay(run.key), (key) =>
+            tries++ === 0 ? Effect.fail(new Busy()) : Effect.succeed(to.Ship(key))
+          )
+        )
+          .compensate({}, { unfinished: ({ run }) => bank.refund(run.workKey) })
+          .retry({ times: 1 }),
+        Ship
+      })
+      const { end, services } = yield* begin(yield* make, Durable.layer(order))
+      const { payload } = yield* Effect.provide(Order.run(1, { id }), services)
+      yield* end
+      assert.deepStrictEqual([bank.keys.get(payload), bank.paid, bank.refunded], ["paid", 1, 1])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("an item keeps what was done for it, whoever has joined the list when the next process goes on", () =>
+    Effect.gen(function* () {
+      const { isKept, open } = keeping(yield* make, "item")
+      const paid: Array<string> = []
+      // A name that was cut within a character, behind one that PostgreSQL has not.
+      const bob = "bob\0\ud83d"
+      const people = [bob, "carl"]
+      const order = (last: (name: string) => Effect.Effect<string>) =>
+        Order.implement({
+          Pay: Order.forEach(
+            "Pay",
+            () => [...people].sort(),
+            ({ item }) => {
+              paid.push(item)
+              return item === "carl" ? last(item) : Effect.succeed(item)
+            },
+            { name: ({ item }) => item }
+          )
+            .journal(Schema.String)
+            .join(Join.all, ({ results, to }) => to.Ship(results.join())),
+          Ship
+        })
+      const before = Durable.layer(
+        order(() => Effect.never),
+        dies
+      )
+      yield* during(open, before, Effect.andThen(Durable.start(Order, 1, { id }), isKept))
+      people.push("ada")
+      const { payload } = yield* during(open, Durable.layer(order(Effect.succeed)), Durable.wait(Order, id))
+      assert.deepStrictEqual([payload, paid], [["ada", bob, "carl"].join(), [bob, "carl", "ada", "carl"]])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("an order goes on with the payment that it has called, whatever its state is called and would pay now", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      const bank = new Bank()
+      const before = Durable.layer(Order.implement({ Pay, Ship }), { stopWithin: 0 })
+      const first = yield* begin(open, Layer.provideMerge(before, payment(bank)))
+      yield* Effect.provide(Durable.start(Order, 2, { id }), first.services)
+      const paying = until(Durable.list(Payment), ([run]) => run?.state === "Confirm" && run.status === "waiting")
+      const [called] = yield* Effect.provide(paying, first.services)
+      yield* first.end
+      const renamed = Renamed.implement({
+        TakePayment: Renamed.call("TakePayment", Payment, ({ payload }) => payload + 50, {
+          Paid: ({ result, to }) => to.Ship(result)
+        }),
+        Ship: Renamed.task("Ship", ({ payload, to }) => to.Shipped(payload))
+      })
+      const migrations = [
+        Durable.migrate(Order, Renamed, { states: { Pay: ({ payload, to }) => to.TakePayment(payload) } })
+      ]
+      const { end, services } = yield* begin(
+        open,
+        Layer.provideMerge(Durable.layer(renamed, { migrations }), payment(bank))
+      )
+      yield* Effect.gen(function* () {
+        yield* Durable.signal(Payment, called!.id, { signal: "Confirmed", payload: undefined })
+        assert.strictEqual((yield* Durable.wait(Renamed, id))._tag, "Shipped")
+        assert.strictEqual((yield* Durable.list(Payment)).length, 1)
+      }).pipe(Effect.provide(services))
+      yield* end
+      assert.deepStrictEqual([bank.paid, bank.refunded], [1, 0])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a run that waits is asked again when its handler waits for something else", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      const { Approved, Released } = {
+        Approved: Order.wait("Ship", { Approved: ({ payload, to }) => to.Shipped(payload) }),
+        Released: Order.wait("Ship", { Released: ({ payload, to }) => to.Shipped(payload) })
+      }
+      const charge = Order.task("Pay", ({ to }) => to.Ship("paid"))
+      const first = yield* begin(open, Durable.layer(Order.implement({ Pay: charge, Ship: Approved })))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Order, 1, { id })
+        yield* until(Durable.get(Order, id), ({ status }) => status === "waiting")
+        yield* Durable.signal(Order, id, { signal: "Released", payload: undefined })
+      }).pipe(Effect.provide(first.services))
+      yield* first.end
+      const { end, services } = yield* begin(open, Durable.layer(Order.implement({ Pay: charge, Ship: Released })))
+      const ended = Effect.timeoutOption(Durable.wait(Order, id), "30 seconds")
+      assert.strictEqual((yield* Effect.provide(ended, services))._tag, "Some")
+      yield* end
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a timeout that a deploy puts within another one has a deadline of its own", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      const charge = Order.task("Pay", ({ to }) => to.Ship("paid"))
+      const waiting = Order.wait("Ship", { Approved: ({ payload, to }) => to.Shipped(payload) })
+      const late = {
+        StateTimeout: ({ to }: Workflow.CatchContext<typeof Order, "Ship", unknown>) => to.Shipped("late")
+      }
+      const before = Order.implement({ Pay: charge, Ship: waiting.timeout("1 hour").catchTags(late) })
+      const after = Order.implement({
+        Pay: charge,
+        Ship: waiting.timeout("1 minute").timeout("1 hour").catchTags(late)
+      })
+      const { wakeAt } = yield* during(
+        open,
+        Durable.layer(before),
+        Effect.andThen(Durable.start(Order, 1, { id }), isWaiting)
+      )
+      const soon = DateTime.add(yield* DateTime.now, { seconds: 50 })
+      // A run that is woken is due at once, until it waits again.
+      const isSooner = until(Durable.get(Order, id), (run) =>
+        DateTime.between(run.wakeAt ?? wakeAt!, { minimum: soon, maximum: DateTime.subtract(wakeAt!, { minutes: 30 }) })
+      )
+      yield* during(open, Durable.layer(after), isSooner)
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a guard counts a call once, however long it takes", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const seen: Array<string> = []
+      const guarded = Pay.guard((call) =>
+        Effect.ensuring(
+          Effect.andThen(
+            Effect.sync(() => seen.push("begins")),
+            call
+          ),
+          Effect.sync(() => seen.push("ends"))
+        )
+      )
+      const { end, services } = yield* begin(
+        yield* make,
+        Layer.provideMerge(Durable.layer(Order.implement({ Pay: guarded, Ship })), payment(bank))
+      )
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Order, 2, { id })
+        const [called] = yield* until(Durable.list(Payment), ([run]) => run?.status === "waiting")
+        assert.deepStrictEqual(seen, ["begins"])
+        yield* Durable.signal(Payment, called!.id, { signal: "Confirmed", payload: undefined })
+        yield* Durable.wait(Order, id)
+      }).pipe(Effect.provide(services))
+      yield* end
+      assert.deepStrictEqual(seen, ["begins", "ends"])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a shelf that was given back is held again under another key, also by the next process", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      const bank = new Bank()
+      const order = (call: () => Effect.Effect<number, Busy>) =>
+        Order.implement({
+          Pay: Order.split("Pay", { shelf: ({ run }) => bank.pay(run.key), courier: call })
+            .journal({ shelf: Schema.String })
+            .compensate({ shelf: ({ run }) => bank.refund(run.workKey) })
+            .join(Join.all, ({ results, to }) => to.Ship(results.shelf))
+            .retry({ times: 1 }),
+          Ship
+        })
+      let calls = 0
+      // The shelf is held by the time that the courier refuses.
+      const refuse = Effect.delay(Effect.fail(new Busy()), 20)
+      const before = order(() => (calls++ === 0 ? refuse : Effect.never))
+      const isCalledAgain = until(
+        Effect.sync(() => calls),
+        (calls) => calls === 2
+      )
+      yield* during(open, Durable.layer(before, dies), Effect.andThen(Durable.start(Order, 1, { id }), isCalledAgain))
+      const after = order(() => Effect.succeed(1))
+      const { payload } = yield* during(open, Durable.layer(after), Durable.wait(Order, id))
+      assert.deepStrictEqual([bank.keys.get(payload), bank.paid, bank.refunded], ["paid", 1, 1])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a bank that was asked by an earlier process, and that the next one does without, gives the money back", () =>
+    Effect.gen(function* () {
+      const { isKept, open } = keeping(yield* make, "branch")
+      const bank = new Bank()
+      const banks = (other: Effect.Effect<string>) =>
+        Order.split("Pay", { other: () => other, first: ({ run }) => bank.pay(run.key) })
+          .journal({ first: Schema.String })
+          .compensate({ first: ({ value }) => bank.refund(value) })
+      const before = banks(Effect.never).join(Join.all, ({ to }) => to.Ship("both"))
+      const after = banks(Effect.succeed("the other"))
+        .join(Join.any, ({ results, to }) => to.Ship(results.value))
+        .catchTag("AllBranchesFailed", Effect.die)
+      yield* during(
+        open,
+        Durable.layer(Order.implement({ Pay: before, Ship }), dies),
+        Effect.andThen(Durable.start(Order, 1, { id }), isKept)
+      )
+      const next = Durable.layer(Order.implement({ Pay: after, Ship }))
+      const { payload } = yield* during(open, next, Durable.wait(Order, id))
+      assert.deepStrictEqual([payload, bank.paid, bank.refunded], ["the other", 0, 1])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("each item is undone with what was done for it, whatever the list has become", () =>
+    Effect.gen(function* () {
+      const { isKept, open } = keeping(yield* make, "item")
+      const log: Array<string> = []
+      // JSON does not give a date back: such an item is found in the list again.
+      const person = (name: string) => ({ name, since: new Date(0) })
+      const people = [person("bob"), person("carl")]
+      const order = (last: Effect.Effect<string>) =>
+        Order.implement({
+          Pay: Order.forEach(
+            "Pay",
+            () => people,
+            ({ item: { name } }) => (name === "carl" ? last : Effect.succeed(`receipt of ${name}`)),
+            { concurrency: 1 }
+          )
+            .journal(Schema.String)
+            .compensate(({ item, value }) => void log.push(`${item.name}: ${value}`))
+            .join(Join.all, ({ to }) => to.Ship("")),
+          Ship
+        })
+      yield* during(
+        open,
+        Durable.layer(order(Effect.never), dies),
+        Effect.andThen(Durable.start(Order, 1, { id }), isKept)
+      )
+      people.unshift(person("ada"))
+      yield* during(open, Durable.client(Order), Durable.cancel(Order, id))
+      yield* during(open, Durable.layer(order(Effect.never)), Effect.exit(Durable.wait(Order, id)))
+      assert.deepStrictEqual(log, ["bob: receipt of bob"])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a payment that the code cannot undo any more is reported", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      const bank = new Bank()
+      const charge = Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.key), to.Ship))
+      const rest = Order.pause("Ship", "1 hour", ({ payload, to }) => to.Shipped(payload))
+      const before = Order.implement({
+        Pay: charge.compensate({ Ship: ({ run }) => bank.refund(run.workKey) }),
+        Ship: rest
+      })
+      yield* during(open, Durable.layer(before), Effect.andThen(Durable.start(Order, 1, { id }), isWaiting))
+      const error = yield* during(
+        open,
+        Durable.layer(Order.implement({ Pay: charge, Ship: rest })),
+        Effect.andThen(Durable.cancel(Order, id), Effect.flip(Durable.wait(Order, id)))
+      )
+      assert.instanceOf(error, CompensationFailed)
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a state that is renamed keeps its deadline and its key", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      const keys: Array<string> = []
+      const hour = ({ run }: { readonly run: Workflow.RunInfo }) => {
+        keys.push(run.key)
+        return "1 hour" as const
+      }
+      const before = Order.implement({
+        Pay: Order.wait("Pay", { Approved: ({ to }) => to.Ship("") })
+          .timeout(hour)
+          .catchTag("StateTimeout", Effect.die),
+        Ship
+      })
+      const after = Renamed.implement({
+        TakePayment: Renamed.wait("TakePayment", { Approved: ({ to }) => to.Ship("") })
+          .timeout(hour)
+          .catchTag("StateTimeout", Effect.die),
+        Ship: Renamed.task("Ship", ({ payload, to }) => to.Shipped(payload))
+      })
+      const migrations = [
+        Durable.migrate(Order, Renamed, { states: { Pay: ({ payload, to }) => to.TakePayment(payload) } })
+      ]
+      const first = yield* during(
+        open,
+        Durable.layer(before),
+        Effect.andThen(Durable.start(Order, 1, { id }), isWaiting)
+      )
+      // A run that is read before the second call may still wait in its old state.
+      const waitsAgain = Effect.andThen(
+        until(Effect.void, () => keys.length === 2),
+        until(Durable.get(Renamed, id), ({ status }) => status === "waiting")
+      )
+      const second = yield* during(open, Durable.layer(after, { migrations }), waitsAgain)
+      assert.deepStrictEqual([second.wakeAt, keys[1]], [first.wakeAt, keys[0]])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a retry that waits within a guard goes on waiting in the next process", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      let tries = 0
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ payload, to }) => {
+          tries++
+          return payload === 0 ? Effect.succeed(to.Ship("")) : Effect.fail(new Busy())
+        })
+          .retry({ times: 1, schedule: Schedule.spaced("1 hour") })
+          .guard((effect) => effect),
+        Ship
+      })
+      const isTried = until(
+        Effect.sync(() => tries),
+        (tries) => tries === 1
+      )
+      yield* during(open, Durable.layer(order, dies), Effect.andThen(Durable.start(Order, 1, { id }), isTried))
+      const { attempt } = yield* during(open, Durable.layer(order), isWaiting)
+      assert.deepStrictEqual([attempt, tries], [2, 1])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a run whose failure JSON cannot write has failed, and is undone first", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const request: Record<string, unknown> = {}
+      request.response = { request }
+      const causes = [
+        Object.assign(new Error("socket hang up"), { request }),
+        { at: new Date(0) },
+        Number.NaN,
+        12n,
+        "no text: \0 \ud800"
+      ]
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ payload, run, to }) =>
+          Effect.as(bank.pay(run.key), to.Ship(String(payload)))
+        ).compensate({ Ship: ({ run }) => bank.refund(run.workKey) }),
+        Ship: ({ payload, to }) =>
+          payload === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Busy({ cause: causes[Number(payload)] }))
+      })
+      const statuses = yield* during(
+        yield* make,
+        Durable.layer(order),
+        Effect.forEach(
+          causes,
+          (_, index) =>
+            Effect.gen(function* () {
+              const id = `c-${index}`
+              yield* Durable.start(Order, index, { id })
+              assert.isTrue(Exit.isFailure(yield* Effect.exit(Durable.wait(Order, id))))
+              return (yield* Durable.get(Order, id)).status
+            }),
+          { concurrency: "unbounded" }
+        )
+      )
+      assert.deepStrictEqual([new Set(statuses), bank.paid, bank.refunded], [new Set(["failed"]), 0, causes.length])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a run that was told to end while it was about to is cancelled, and undone", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const open = changed(yield* make, ({ commit, send }) => ({
+        commit: (change) => {
+          const cancel = send({ workflow: "Order", id }, { kind: "cancel", name: "", payload: "null", at: 0 })
+          return Effect.andThen(change.next?.place === "Shipped" ? cancel : Effect.void, commit(change))
+        }
+      }))
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.key), to.Ship)).compensate({
+          Ship: ({ run }) => bank.refund(run.workKey)
+        }),
+        Ship
+      })
+      yield* during(
+        open,
+        Durable.layer(order),
+        Effect.gen(function* () {
+          assert.isTrue(Exit.hasInterrupts(yield* Effect.exit(Order.run(1, { id }))))
+          assert.strictEqual((yield* Durable.get(Order, id)).status, "cancelled")
+        })
+      )
+      assert.deepStrictEqual([bank.paid, bank.refunded], [0, 1])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a signal is never obeyed whose sender was told that nobody waits for it", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      const charge = Order.task("Pay", ({ to }) => to.Ship("paid"))
+      const claim = Order.wait("Ship", { Claim: ({ payload, to }) => to.Shipped(payload).reply("yes") })
+      const works = Durable.layer(Order.implement({ Pay: charge, Ship: claim }))
+      yield* during(open, works, Effect.andThen(Durable.start(Order, 1, { id }), isWaiting))
+      // The run is blocked as soon as the signal is in its inbox.
+      const blocking = changed(open, ({ find, revise, send }) => ({
+        send: (run, message) =>
+          Effect.gen(function* () {
+            const sent = yield* send(run, message)
+            const { key, visit } = (yield* find("Order", id))!
+            const standing = {
+              status: "blocked",
+              since: 0,
+              wakeAt: undefined,
+              waitsFor: [],
+              notes: undefined,
+              reason: ""
+            } as const
+            yield* revise({ run: key, seq: visit.seq, standing }, ["waiting"])
+            return sent
+          })
+      }))
+      const asking = Durable.signal(Order, id, { signal: "Claim", payload: undefined })
+      assert.instanceOf(yield* during(blocking, Durable.client(Order), Effect.flip(asking)), NotWaiting)
+      assert.strictEqual((yield* during(open, works, isWaiting)).state, "Ship")
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a payment that is terminated with its order is not confirmed any more, and not undone", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      yield* during(
+        yield* make,
+        Layer.provideMerge(Durable.layer(Order.implement({ Pay, Ship })), payment(bank)),
+        Effect.gen(function* () {
+          yield* Durable.start(Order, 2, { id })
+          yield* until(Durable.list(Payment), ([run]) => run?.status === "waiting")
+          yield* Durable.terminate(Order, id)
+          yield* until(Durable.list(Payment), ([run]) => run?.status === "cancelled")
+        })
+      )
+      assert.deepStrictEqual([bank.paid, bank.refunded], [1, 0])
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a payment of which the journal has nothing any more is a failure to undo it", () =>
+    Effect.gen(function* () {
+      let isGone = false
+      const open = changed(yield* make, ({ find }) => ({
+        find: (workflow, id) => (isGone && workflow === "Payment" ? Effect.succeed(undefined) : find(workflow, id))
+      }))
+      const rest = Order.pause("Ship", "1 hour", ({ payload, to }) => to.Shipped(payload))
+      const error = yield* during(
+        open,
+        Layer.provideMerge(Durable.layer(Order.implement({ Pay, Ship: rest })), payment(new Bank())),
+        Effect.gen(function* () {
+          yield* Durable.start(Order, 1, { id })
+          yield* until(Durable.get(Order, id), ({ state, status }) => state === "Ship" && status === "waiting")
+          isGone = true
+          yield* Durable.cancel(Order, id)
+          return yield* Effect.flip(Durable.wait(Order, id))
+        })
+      )
+      assert.instanceOf(error, CompensationFailed)
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("a branch that succeeds too late is undone before the run goes on", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const paid = Latch.makeUnsafe()
+      const order = Order.implement({
+        Pay: Order.split("Pay", {
+          slow: ({ run }) => Effect.andThen(paid.await, Effect.delay(bank.pay(run.key), 40)),
+          fast: ({ run }) => Effect.delay(Effect.tap(bank.pay(run.key), paid.open), 10)
+        })
+          .journal({ slow: Schema.String, fast: Schema.String })
+          .compensate(
+            { slow: ({ value }) => bank.refund(value), fast: ({ value }) => bank.refund(value) },
+            { uninterruptible: true }
+          )
+          .join(Join.any, ({ results, to }) => to.Ship(results.value))
+          .catchTag("AllBranchesFailed", Effect.die),
+        Ship: Order.task("Ship", ({ payload, to }) => to.Shipped(`${payload} ${bank.paid}`))
+      })
+      const { end, services } = yield* begin(yield* make, Durable.layer(order))
+      const { payload } = yield* Effect.provide(Order.run(1, { id }), services)
+      yield* end
+      assert.match(payload, /\.fast 1$/)
+    }).pipe(Effect.scoped)
+  )
+})
+
+class Booking extends Workflow.define("Booking")
+  .failure(Failure)
+  .state("Book", Schema.Int, ["Booked"])
+  .exit("Booked", Schema.Void)
+  .start("Book") {}
+
+class Refund extends Workflow.define("Refund")
+  .failure(Failure)
+  .state("Book", Schema.Int, ["Booked"])
+  .exit("Booked", Schema.Void)
+  .start("Book") {}
+
+const book = (cents: number) => SqlClient.SqlClient.use((sql) => sql`insert into account (cents) values (${cents})`)
+
+describe("SQL that is written once", () => {
+  const inFile = Effect.map(newFile, (filename) =>
+    Layer.merge(SqliteJournal.layer({ filename }), SqliteJournal.sqlClient({ filename }))
+  )
+  const inServer = Effect.sync(() =>
+    Layer.provideMerge(PostgresJournal.layer(), PgClient.layer({ url: Redacted.make(server().url) }))
+  )
+
+  it.live.each([
+    ["a file", inFile],
+    ["a server", inServer]
+  ] as const)(
+    "in %s is written again after it was undone, by another workflow, and by a new run of an id",
+    ([, make]) => {
+      let isDown = true
+      const booking = Booking.implement({
+        Book: Booking.task(
+          "Book",
+          Durable.once(({ payload, to }) => Effect.as(book(payload), to.Booked()))
+        )
+          .compensate({ Booked: ({ input }) => book(-input) })
+          .guard((effect) =>
+            Effect.tap(effect, () => {
+              const wasDown = isDown
+              isDown = false
+              return wasDown ? Effect.fail(new Busy()) : Effect.void
+            })
+          )
+          .retry({ times: 1 })
+          .catchTag("SqlError", Effect.die)
+      })
+      const refund = Refund.implement({
+        Book: Refund.task(
+          "Book",
+          Durable.once(({ payload, to }) => Effect.as(book(payload), to.Booked()))
+        ).catchTag("SqlError", Effect.die)
+      })
+      return Effect.gen(function* () {
+        const live = Layer.provideMerge(Layer.merge(Durable.layer(booking), Durable.layer(refund)), yield* make)
+        yield* Effect.gen(function* () {
+          const sql = yield* SqlClient.SqlClient
+          yield* sql`create table account (cents integer)`
+          yield* Booking.run(5, { id })
+          yield* Refund.run(7, { id })
+          const journal = yield* Journal
+          yield* journal.purge("Refund", "done", Date.now() + 1, 1)
+          yield* Refund.run(9, { id })
+          const booked = yield* sql<{ readonly cents: number }>`select cents from account`
+          assert.deepStrictEqual(
+            booked.map(({ cents }) => cents),
+            [5, -5, 5, 7, 9]
+          )
+        }).pipe(Effect.provide(live))
+      }).pipe(Effect.scoped)
+    }
+  )
+})

@@ -1,0 +1,189 @@
+/** Neither a hedge nor a retry pays twice, wherever the policy is. */
+import { assert, describe, it } from "@effect/vitest"
+import { Cause, Effect, Exit, Layer, Logger, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { everywhere, keepUp, passing } from "../../../support/processes.ts"
+
+const define = <const Name extends string>(name: Name) => Workflow.define(name).failure(Schema.Unknown)
+
+/** What a charge does after an hour: it fails before its final state or in it, or it succeeds. */
+type Way = "early" | "fails" | "succeeds"
+
+const places = ["state", "join", "branch", "item", "items", "shared"] as const
+
+type Place = (typeof places)[number]
+
+type Work<A, E, R> = Effect.Effect<A, E, R>
+
+const guards = {
+  hedge: <A, E, R>(work: Work<A, E, R>) => Effect.race(work, Effect.delay(work, "1 minute")),
+  three: <A, E, R>(work: Work<A, E, R>) => Effect.raceAll([work, work, work]),
+  first: <A, E, R>(work: Work<A, E, R>) => Effect.raceFirst(work, work),
+  /** The first start is cut off in the final state of its callee. */
+  impatient: <A, E, R>(work: Work<A, E, R>) => Effect.raceAll([Effect.timeout(work, "90 minutes"), work, work])
+}
+
+interface Case {
+  readonly place: Place
+  readonly policy: keyof typeof guards | "retry"
+  readonly way: Way
+  /** Whether the order calls the charge through another workflow, which retries it. */
+  readonly isNested?: boolean
+  readonly isFinal?: boolean
+  readonly isTolerant?: boolean
+}
+
+const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, policy, way }: Case) => {
+  const Charge = define("Charge")
+    .state("Send", Schema.Void, ["Mail"])
+    .state("Mail", Schema.Void, ["Done"], { final: isFinal })
+    .exit("Done")
+    .start("Send")
+  const Middle = define("Middle").state("Pay", Schema.Void, ["Done"]).exit("Done").start("Pay")
+  const Order = define("Order").state("Pay", Schema.Void, ["Done"]).exit("Done", Schema.String).start("Pay")
+  const keys = new Set<string>()
+  const later = (fails: boolean) => Effect.delay(fails ? Effect.fail("down") : Effect.void, "1 hour")
+  const charge = Charge.implement({
+    Send: ({ run, to }) => {
+      keys.add(run.idempotencyKey)
+      return Effect.as(later(way === "early"), to.Mail())
+    },
+    Mail: ({ to }) => Effect.as(later(way === "fails"), to.Done())
+  })
+  const middle = Middle.implement({
+    Pay: Middle.call("Pay", Charge, () => undefined, { Done: ({ to }) => to.Done() }).retry({ times: 1 })
+  })
+  // Both callees have the same input and the same exit.
+  const Callee = (isNested ? Middle : Charge) as typeof Charge
+  // Each policy leaves the type of its work as it is, as far as these tests use it.
+  const around = <S>(step: S): S => {
+    const { guard, retry } = step as Record<"guard" | "retry", (given: unknown) => S>
+    return policy === "retry" ? retry.call(step, { times: 1 }) : guard.call(step, guards[policy])
+  }
+  const rule = (isTolerant ? Join.allSettled : Join.all) as typeof Join.all
+  const call = Order.call("Pay", Callee, () => undefined, { Done: ({ to }) => to.Done("done") })
+  const pay = Workflow.call(Callee, () => undefined)
+  const [split, each] = [Order.split("Pay", { pay }), Order.forEach("Pay", () => ["a.b/c"], pay)]
+  const Pay = {
+    state: () => around(call),
+    join: () => around(split.join(rule, ({ to }) => to.Done("done"))),
+    branch: () => split.policy({ pay: around }).join(rule, ({ to }) => to.Done("done")),
+    item: () => each.policy(around).join(rule, ({ to }) => to.Done("done")),
+    items: () => around(each.join(rule, ({ to }) => to.Done("done"))),
+    shared: () => call
+  }[place]() as typeof call
+  const order = Order.implement({ Pay }, { policy: (step) => (place === "shared" ? around(step) : step) })
+  // A guard keeps its run in a process, so each death is a recovery.
+  const options = { maxRecoveries: 100 }
+  const middles = Layer.provideMerge(Durable.layer(middle, options), Durable.layer(charge, options))
+  const orders = Durable.layer(order, options)
+  const memory = new Memory()
+  const fromOutside = () => Layer.succeed(Durable.Journal, make(memory))
+  const run = (layer: Layer.Layer<never, never, Durable.Journal>, dies: boolean) => {
+    return Effect.gen(function* () {
+      yield* keepUp(memory, layer, undefined, everywhere([dies]))
+      yield* Durable.start(Order, undefined, { id: "o" })
+      yield* Effect.sleep("10 days")
+      return yield* Effect.exit(Durable.wait(Order, "o"))
+    }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), fromOutside())))
+  }
+  const callees = Layer.provideMerge(Workflow.layer(middle), Workflow.layer(charge))
+  const clients = Layer.provide(Layer.merge(Durable.client(Middle), Durable.client(Charge)), fromOutside())
+  const runs = {
+    memory: Effect.provide(Effect.exit(Order.run(undefined)), Layer.provide(Workflow.layer(order), callees)),
+    journal: run(Layer.provide(orders, middles), false),
+    deaths: run(Layer.provide(orders, middles), true),
+    clients: run(Layer.provide(Layer.provide(orders, clients), middles), false)
+  }
+  return { keys, runs }
+}
+
+describe.each(["memory", "journal", "deaths", "clients"] as const)("with %s", (kind) => {
+  /** Checks the end of an order, and the number of keys under which it has charged. */
+  const check = (given: Case, charges: number, end: RegExp) =>
+    Effect.gen(function* () {
+      const { keys, runs } = setUp(given)
+      const exit = (yield* runs[kind].pipe(Effect.provide(Logger.layer([])), passing))!
+      assert.match(Exit.isSuccess(exit) ? exit.value.payload : Cause.pretty(exit.cause), end)
+      assert.strictEqual(keys.size, charges)
+    })
+
+  describe.each(kind === "memory" || kind === "deaths" ? places : (["state", "item"] as const))(
+    "a policy of the %s",
+    (place) => {
+      it.effect.each([
+        ["hedge", "succeeds", false, 1, /^done$/],
+        ["hedge", "succeeds", true, 1, /^done$/],
+        ["three", "succeeds", false, 1, /^done$/],
+        ["hedge", "fails", false, 1, /down/],
+        ["three", "fails", true, 1, /down/],
+        ["hedge", "early", false, 1, /down/],
+        ["impatient", "succeeds", false, 1, /^done$|has final steps/],
+        ["retry", "fails", false, 1, /has final steps/],
+        ["retry", "fails", true, 1, /has final steps/],
+        ["retry", "early", false, 1, /down/]
+      ] as const)("%s, %s, nested: %s", ([policy, way, isNested, charges, end]) =>
+        check({ place, policy, way, isNested }, charges, end)
+      )
+
+      it.effect("a hedge calls a callee without final places once", () =>
+        check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
+      )
+    }
+  )
+
+  it.effect("a start that the guard interrupts while it waits calls nothing", () =>
+    kind === "deaths"
+      ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
+      : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
+  )
+
+  it.effect("a hedge through another workflow without final places calls once", () =>
+    check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
+  )
+
+  it.effect.each([
+    ["branch", "retry", false],
+    ["branch", "hedge", false],
+    ["item", "retry", true],
+    ["item", "hedge", true],
+    ["join", "retry", true]
+  ] as const)("a tolerant join counts a failure that was not repeated: %s, %s", ([place, policy, isNested]) =>
+    check(
+      { place, policy, way: "fails", isNested, isTolerant: true },
+      1,
+      // After a restart, the first start may fail before the second one begins. The guard then starts the work again.
+      kind === "deaths" && policy === "hedge" ? /^done$|has final steps/ : /^done$/
+    )
+  )
+})
+
+it.effect("a hedge in a final state undoes the start that loses, and nothing before the state", () =>
+  Effect.gen(function* () {
+    const Ship = define("Ship")
+      .state("Pay", Schema.Void, ["Send"])
+      .state("Send", Schema.Void, ["Lost"], { final: true })
+      .exit("Lost", Schema.Void, { rollback: true })
+      .start("Pay")
+    const [done, undone]: [Array<string>, Array<string>] = [[], []]
+    const work = (key: string) => Effect.suspend(() => Effect.delay(Effect.succeed(done.push(key)), "1 hour"))
+    const undo = ({ run }: { readonly run: { readonly workKey: string } }) =>
+      Effect.sync(() => undone.push(run.workKey))
+    const ship = Ship.implement({
+      Pay: Ship.task("Pay", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Send()))
+        .compensate({ Send: undo }, { unfinished: undo })
+        .guard(guards.hedge),
+      Send: Ship.task("Send", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Lost()))
+        .compensate({ Lost: undo }, { unfinished: undo })
+        .guard(guards.hedge)
+    })
+    const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+    for (const layer of [Workflow.layer(ship), Layer.provide(Durable.layer(ship), journal)]) {
+      yield* passing(Effect.provide(Ship.run(undefined), layer))
+      const [, secondPay, send, secondSend] = done.splice(0)
+      assert.deepStrictEqual(undone.splice(0), [secondPay, secondSend, send])
+    }
+  })
+)

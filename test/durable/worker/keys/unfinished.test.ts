@@ -1,0 +1,105 @@
+/** `unfinished` receives the key that the work has now, also after a timeout inside it has undone a late success. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { CompensationFailed, Rejected, StateTimeout, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../../support/processes.ts"
+
+class Order extends Workflow.define("Order")
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Void)
+  .failure(Rejected)
+  .failure(StateTimeout)
+  .failure(CompensationFailed)
+  .start("Pay") {}
+
+type Context = Workflow.Context<typeof Order, "Pay">
+type Ending = "late" | "lost" | "paid" | "hangs"
+
+/** Each charge reaches the partner, and ends as the next of `endings` says. A late one succeeds when it is aborted. */
+const partner = (...endings: Array<Ending>) => {
+  const log: Array<string> = []
+  const note = (what: string, key: string) => void log.push(`${what} ${key.split("/").at(-1)}`)
+  const charge = async ({ abortSignal, run, to }: Pick<Context, "abortSignal" | "run" | "to">) => {
+    note("charge", run.idempotencyKey)
+    const ending = endings.shift()
+    if (ending === "late" || ending === "hangs")
+      await new Promise((resolve) => abortSignal.addEventListener("abort", resolve))
+    if (ending === "lost" || ending === "hangs") throw new Error("The response was lost")
+    return to.Paid()
+  }
+  const refund = ({ run }: { readonly run: { readonly workKey: string } }) => note("refund", run.workKey)
+  return { log, charge, refund }
+}
+
+const retry = { times: 1, delay: 1 }
+const chains = {
+  "timeout, retry, compensate": ({ charge, refund }) =>
+    Order.task("Pay", charge).timeout("1 minute").retry(retry).compensate({ Paid: refund }, { unfinished: refund }),
+  "compensate, timeout, retry, unfinished": ({ charge, refund }) =>
+    Order.task("Pay", charge)
+      .compensate({ Paid: refund })
+      .timeout("1 minute")
+      .retry(retry)
+      .compensate({}, { unfinished: refund }),
+  "timeout, catch, compensate": ({ charge, refund }) =>
+    Order.task("Pay", charge).timeout("1 minute").catch(charge).compensate({ Paid: refund }, { unfinished: refund }),
+  "timeout, retry, guard, compensate": ({ charge, refund }) =>
+    Order.task("Pay", charge)
+      .timeout("1 minute")
+      .retry(retry)
+      .guard((work) => work)
+      .compensate({ Paid: refund }, { unfinished: refund })
+} satisfies Record<string, (given: ReturnType<typeof partner>) => unknown>
+
+const journalOf = (memory: Memory) =>
+  Layer.merge(
+    Layer.sync(Durable.Journal, () => make(memory)),
+    Logger.layer([])
+  )
+
+describe.each(Object.entries(chains))("%s", (_, chain) => {
+  it.effect.each([
+    ["lost", "memory"],
+    ["lost", "a journal"],
+    ["paid", "memory"],
+    ["paid", "a journal"]
+  ] as const)("the charge after a late one is refunded only if it is lost: %s", ([ending, where]) =>
+    Effect.gen(function* () {
+      const given = partner("late", ending)
+      const order = Order.implement({ Pay: chain(given) })
+      const durable = Layer.provide(Durable.layer(order), journalOf(new Memory()))
+      yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
+      const last = ending === "lost" ? ["refund 0.2"] : []
+      assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
+    }).pipe(passing)
+  )
+})
+
+it.effect("the charge of a catch is refunded after a guard has discarded a success", () =>
+  Effect.gen(function* () {
+    const { charge, log, refund } = partner("paid", "lost")
+    const Pay = Order.task("Pay", charge)
+      .guard((work) => Effect.andThen(work, Effect.fail("refused")))
+      .catch(charge)
+      .compensate({ Paid: refund }, { unfinished: refund })
+    yield* Effect.exit(Order.implement({ Pay }).run())
+    assert.deepStrictEqual(log, ["charge 0", "refund 0", "charge 0.2", "refund 0.2"])
+  })
+)
+
+it.effect("the next process refunds the charge after a late one", () =>
+  Effect.gen(function* () {
+    const given = partner("late", "hangs")
+    const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })
+    const memory = new Memory()
+    const process = () => Layer.provide(Durable.layer(order, { stopWithin: 0 }), journalOf(memory))
+    const start = Durable.start(Order, undefined, { id: "o-1" })
+    yield* Effect.provide(Effect.andThen(start, Effect.sleep("90 seconds")), process())
+    yield* Effect.provide(Durable.cancel(Order, "o-1"), Layer.provide(Durable.client(Order), journalOf(memory)))
+    yield* Effect.provide(Effect.exit(Durable.wait(Order, "o-1")), process())
+    assert.deepStrictEqual(given.log.slice(0, 3), ["charge 0", "refund 0", "charge 0.2"])
+    assert.include(given.log, "refund 0.2")
+  }).pipe(passing)
+)

@@ -1,0 +1,220 @@
+/** Debits and credits by `Durable.once`, judged by the lines of a ledger. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Schema, type Scope } from "effect"
+import { SqlClient } from "effect/sql"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import type { Handler, ServiceOf } from "sluice/types"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { keepUp, passing } from "../../../support/processes.ts"
+import { newFile } from "../../files.ts"
+import { durableHosts, serve } from "../../hosts.ts"
+
+const book = (cents: number) => SqlClient.SqlClient.use((sql) => sql`insert into ledger values (${cents})`)
+const lines = SqlClient.SqlClient.use((sql) => Effect.map(sql`select cents from ledger`.values, (rows) => rows.flat()))
+
+/** A client whose commit of a line takes effect at once, and is confirmed after a minute. */
+const slow = (sql: SqlClient.SqlClient): SqlClient.SqlClient => {
+  const count = Effect.map(Effect.orDie(sql`select cents from ledger`), ({ length }) => length)
+  const withTransaction: typeof sql.withTransaction = (effect) =>
+    Effect.uninterruptibleMask((restore) =>
+      Effect.gen(function* () {
+        const before = yield* count
+        const result = yield* sql.withTransaction(restore(effect))
+        if ((yield* count) > before) yield* Effect.sleep("1 minute")
+        return result
+      })
+    )
+  return new Proxy(sql, { get: (_, name) => (name === "withTransaction" ? withTransaction : Reflect.get(sql, name)) })
+}
+
+/** Returns the lines of the ledger a day after a scenario. */
+const ledgerAfter = <E>(
+  scenario: (database: Layer.Layer<SqlClient.SqlClient>) => Effect.Effect<unknown, E, Scope.Scope>
+) =>
+  SqlClient.SqlClient.use((sql) =>
+    Effect.gen(function* () {
+      yield* sql`create table ledger (cents integer)`
+      const played = Effect.andThen(scenario(Layer.succeed(SqlClient.SqlClient, slow(sql))), Effect.sleep("1 day"))
+      return yield* passing(Effect.andThen(played, lines))
+    })
+  ).pipe(
+    Effect.provide(Layer.unwrap(Effect.map(newFile, (filename) => SqliteJournal.sqlClient({ filename })))),
+    Effect.scoped
+  )
+
+class Transfer extends Workflow.define("Transfer")
+  .failure(Schema.Unknown)
+  .signal("Go")
+  .signal("Stop")
+  .store({ credits: Schema.Int }, { credits: 0 })
+  .state("Debit", Schema.Void, ["Send", "Stopped"])
+  .state("Send", Schema.Void, ["Refused"])
+  .exit("Stopped")
+  .exit("Refused", Schema.Void, { rollback: true })
+  .start("Debit") {}
+
+type Context = Pick<Workflow.Context<typeof Transfer, "Debit">, "to">
+type Debit = Handler<typeof Transfer, "Debit", "Send" | "Stopped", unknown, SqlClient.SqlClient>
+
+const debit = Durable.once(({ to }: Context) => Effect.as(book(-100), to.Send()))
+const credit = Durable.once(() => Effect.asVoid(book(100)))
+const stop = ({ to }: Context) => to.Stopped()
+const task = Transfer.task("Debit", debit).compensate({ Send: credit })
+const transferOf = (Debit: Debit) => Transfer.implement({ Debit, Send: ({ to }) => to.Refused() })
+
+const id = "t"
+const plain = task.catch(stop)
+const soon = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.delay(effect, "10 seconds")
+const go = Effect.delay(Transfer.signal(id, "Go"), 1)
+
+type Act = Effect.Effect<unknown, unknown, ServiceOf<typeof Transfer>>
+
+const cases: ReadonlyArray<readonly [what: string, debit: Debit, act: Act]> = [
+  ["at an exit", plain, Effect.void],
+  ["after a timeout during its commit", task.timeout("10 seconds").catch(stop), Effect.void],
+  ["after a signal during its commit", task.on({ Stop: stop }), soon(Transfer.signal(id, "Stop"))],
+  [
+    "by `unfinished` alone, if that covers it",
+    Transfer.task("Debit", debit)
+      .compensate({ Send: credit }, { unfinished: credit })
+      .timeout("10 seconds")
+      .catch(stop),
+    Effect.void
+  ],
+  [
+    "if it is in a function that does more",
+    Transfer.task("Debit", (context) => Effect.tap(debit(context), Effect.sleep("1 hour")))
+      .compensate({ Send: credit })
+      .timeout("10 minutes")
+      .catch(stop),
+    Effect.void
+  ]
+]
+
+const inMemory = (pay: Debit, act: Act, database: Layer.Layer<SqlClient.SqlClient>) =>
+  Effect.provide(
+    Effect.all([Transfer.run(undefined, { id }), act], { concurrency: 2 }),
+    Layer.provide(Workflow.layer(transferOf(pay)), database)
+  )
+
+describe("a debit is credited once", () => {
+  it.effect.each(cases)("in memory, %s", ([, pay, act]) =>
+    Effect.map(
+      ledgerAfter((database) => inMemory(pay, act, database)),
+      (lines) => assert.deepStrictEqual(lines, [-100, 100])
+    )
+  )
+
+  it.effect("in memory, after an interruption during its commit", () =>
+    Effect.gen(function* () {
+      const bare = Transfer.task(
+        "Debit",
+        Durable.once(({ payload, to }) => Effect.as(book(-100), payload === undefined ? to.Send() : to.Stopped()))
+      )
+      const interrupted = (database: Layer.Layer<SqlClient.SqlClient>) =>
+        Effect.flatMap(Effect.forkChild(inMemory(bare.compensate({ Send: credit }), Effect.void, database)), (fiber) =>
+          soon(Fiber.interrupt(fiber))
+        )
+      assert.deepStrictEqual(yield* ledgerAfter(interrupted), [-100, 100])
+    })
+  )
+
+  const cancel = soon(Durable.cancel(Transfer, id))
+  const cancelled: typeof cases = [
+    ["after a cancellation during its commit", plain, cancel],
+    [
+      "in a wait that is cancelled",
+      Transfer.wait("Debit", { Go: debit, Stop: stop }).compensate({ Send: credit }),
+      Effect.andThen(go, cancel)
+    ],
+    [
+      "in a signal handler that `unfinished` covers",
+      Transfer.task("Debit", ({ to }) => Effect.as(Effect.never, to.Stopped()))
+        .on({ Go: debit })
+        .compensate(
+          { Send: credit },
+          { unfinished: (context) => (context.run.workKey.includes("signal") ? credit(context) : Effect.void) }
+        ),
+      Effect.andThen(go, cancel)
+    ],
+    [
+      "in a signal handler that is cancelled",
+      Transfer.wait("Debit", { Stop: stop }).on({ Go: debit }).compensate({ Send: credit }),
+      Effect.andThen(go, cancel)
+    ]
+  ]
+
+  it.effect.each([...cases, ...cancelled])("in a journal, %s", ([, pay, act]) =>
+    Effect.gen(function* () {
+      const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
+        const journal = yield* serve("one process", Layer.provide(Durable.layer(transferOf(pay)), database))
+        yield* Effect.provide(
+          Effect.andThen(Durable.start(Transfer, undefined, { id }), act),
+          Layer.provide(Durable.client(Transfer), journal)
+        )
+      })
+      assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
+    })
+  )
+
+  it.effect.each([...cases.slice(0, -1), ...cancelled])("if its process dies after the commit, %s", ([, pay, act]) =>
+    Effect.gen(function* () {
+      const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
+        const memory = new Memory()
+        const process = keepUp(memory, Layer.provide(Durable.layer(transferOf(pay)), database))
+        const client = Layer.provide(Durable.client(Transfer), Layer.succeed(Durable.Journal, make(memory)))
+        yield* Effect.forkScoped(
+          Effect.provide(Effect.andThen(Durable.start(Transfer, undefined, { id }), act), client)
+        )
+        yield* Effect.scoped(Effect.andThen(process, Effect.sleep("5 seconds")))
+        yield* Effect.delay(process, "1 hour")
+      })
+      assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
+    })
+  )
+})
+
+describe.each(durableHosts)("in %s", (host) => {
+  it.effect("each item is credited once, also if its compensation times out, and changes the store once", () =>
+    Effect.gen(function* () {
+      const Debit = Transfer.forEach(
+        "Debit",
+        () => [1, 2, 3],
+        ({ item }) => item
+      )
+        .journal(Schema.Int)
+        .compensate(
+          Durable.once(function* ({ store }) {
+            yield* store.update("credits", (count) => count + 1)
+            yield* book(yield* store.get("credits"))
+          }),
+          { timeout: "10 seconds", retry: { times: 1 } }
+        )
+        .join(Join.all, ({ results, to }) => (results.length > 0 ? to.Send() : to.Stopped()))
+      const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
+        const journal = yield* serve(host, Layer.provide(Durable.layer(transferOf(Debit)), database))
+        const outcome = yield* Effect.provide(Transfer.run(), Layer.provide(Durable.client(Transfer), journal))
+        assert.strictEqual(outcome._tag, "Refused")
+      })
+      assert.deepStrictEqual(yield* ledgerAfter(scenario), [1, 2, 3])
+    })
+  )
+})
+
+it.effect("a child in memory that is called again credits each of its debits", () =>
+  Effect.gen(function* () {
+    class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
+    const again = () => Effect.fail("again")
+    const parent = Parent.implement({
+      Call: Parent.task(
+        "Call",
+        Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Done(), Refused: again })
+      ).retry({ times: 1 })
+    })
+    const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
+      Effect.exit(Effect.provide(parent.run(), Layer.provide(Workflow.layer(transferOf(plain)), database)))
+    assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100, -100, 100])
+  })
+)

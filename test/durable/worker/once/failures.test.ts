@@ -1,0 +1,128 @@
+/** What a function of `Durable.once` leaves if its SQL is not written. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { SqlClient } from "effect/sql"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import type { Handler } from "sluice/types"
+import { passing } from "../../../support/processes.ts"
+import { newFile } from "../../files.ts"
+
+class Bill extends Workflow.define("Bill")
+  .failure(Schema.Unknown)
+  .store({ total: Schema.Int }, { total: 0 })
+  .state("Book", Schema.Void, ["Sum"])
+  .state("Sum", Schema.Void, ["Summed"])
+  .exit("Summed", Schema.Int, { rollback: true })
+  .start("Book") {}
+
+type Context = Pick<Workflow.Context<typeof Bill, "Book">, "store" | "to">
+
+const insert = (cents: number) =>
+  Effect.asVoid(SqlClient.SqlClient.use((sql) => sql`insert into ledger values (${cents})`))
+
+/** Books an amount in the ledger and in the store. The first call continues with `trouble`. */
+const book = (cents: number, trouble: Effect.Effect<void, unknown> = Effect.void) => {
+  let calls = 0
+  return Durable.once(function* ({ store, to }: Context) {
+    yield* insert(cents)
+    yield* store.update("total", (total) => total + cents)
+    if (calls++ === 0) yield* trouble
+    return to.Sum()
+  })
+}
+
+describe.each(["memory", "a journal"])("in %s", (where) => {
+  const play = Effect.fnUntraced(function* (Book: Handler<typeof Bill, "Book", "Sum", unknown, SqlClient.SqlClient>) {
+    const Sum = Bill.task("Sum", ({ store, to }) => Effect.map(store.get("total"), to.Summed))
+    const bill = Bill.implement({ Book, Sum })
+    const running =
+      where === "memory"
+        ? bill.run()
+        : Effect.provide(Bill.run(), Layer.provide(Durable.layer(bill), MemoryJournal.layer))
+    const log: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
+    return yield* Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      yield* sql`create table ledger (cents integer)`
+      const total = (yield* passing(running))?.payload
+      return { total, lines: (yield* sql`select cents from ledger`.values).flat(), log }
+    }).pipe(Effect.provide([SqliteJournal.sqlClient({ filename: yield* newFile }), logger]))
+  })
+
+  it.effect.each([
+    ["fails", Effect.fail("deadlock")],
+    ["times out", Effect.never]
+  ] as const)("the store is rolled back with the SQL if the function %s", ([, trouble]) =>
+    Effect.map(play(Bill.task("Book", book(100, trouble)).timeout("1 minute").retry({ times: 1 })), (result) =>
+      expect(result).toEqual({ total: 100, lines: [100], log: [] })
+    )
+  )
+
+  it.effect("the store is rolled back with the SQL if a compensation times out", () => {
+    let calls = 0
+    const credit = Durable.once(function* ({ store }: Pick<Context, "store">) {
+      yield* insert(yield* store.update("total", (total) => total - 100))
+      if (calls++ === 0) yield* Effect.never
+    })
+    const Book = Bill.task("Book", book(100)).compensate({ Sum: credit }, { timeout: "1 minute", retry: { times: 1 } })
+    return Effect.map(play(Book), ({ lines }) => expect(lines).toEqual([100, 0]))
+  })
+
+  it.effect("the change of a handler beside it stays", () => {
+    const Book = Bill.task("Book", book(100, Effect.never))
+      .timeout("1 minute")
+      .retry({ times: 1 })
+      .after("1 second", ({ stay, store }) =>
+        Effect.as(
+          store.update("total", (total) => total + 5),
+          stay()
+        )
+      )
+    const kept = { total: 205, log: [expect.stringContaining("keeps the changes of the store")] }
+    return Effect.map(play(Book), (result) =>
+      expect(result).toMatchObject(where === "memory" ? kept : { total: 105, log: [] })
+    )
+  })
+
+  it.effect("a handler with two functions dies, instead of skipping one", () =>
+    Effect.gen(function* () {
+      const made = Bill.task("Book", (context) => Effect.andThen(book(1)(context), book(2)(context)))
+      const inline = Bill.task("Book", function* (context) {
+        yield* book(1)(context)
+        return yield* Durable.once(({ to }: Context) => Effect.as(insert(2), to.Sum()))(context)
+      })
+      for (const Book of [made, inline])
+        expect(String(yield* Effect.exit(play(Book)))).toMatch(/Die.*has not written the SQL/s)
+    })
+  )
+
+  it.effect("a handler that repeats itself may choose another function", () => {
+    const ways = [book(1), book(2)]
+    const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
+    const Book = Bill.task("Book", (context) =>
+      Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
+    )
+    return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
+  })
+
+  it.effect("a second function under one key is not skipped in silence", () => {
+    const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context))).compensate({
+      Sum: (context) =>
+        Effect.forEach([-1, -2], (cents) => Durable.once(() => insert(cents))(context), { discard: true })
+    })
+    const warning = expect.stringContaining("has not written the SQL")
+    return Effect.map(play(Book), (result) =>
+      expect(result).toEqual({ total: 1, lines: [1, -1], log: [warning, warning] })
+    )
+  })
+
+  it.effect("a function that each attempt makes anew is no second one", () => {
+    let attempts = 0
+    const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
+    const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })
+    return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
+  })
+})

@@ -1,0 +1,283 @@
+/** `Durable.once` when other steps come between its transaction and its repetition. */
+import { assert, it } from "@effect/vitest"
+import { Cause, Effect, Exit, Fiber, Latch, Layer, Schema, Scope } from "effect"
+import { SqlClient } from "effect/sql"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { newFile } from "../../files.ts"
+
+const column = (query: string) =>
+  SqlClient.SqlClient.use((sql) => Effect.map(sql.unsafe(query).values, (rows) => rows.flat()))
+const book = (what: string) => column(`insert into ledger values ('${what}')`)
+const booked = column("select what from ledger order by what")
+const withLedger = <A, E, R>(test: Effect.Effect<A, E, R>) =>
+  column("create table ledger (what text)").pipe(
+    Effect.andThen(test),
+    Effect.scoped,
+    Effect.provide(Layer.unwrap(Effect.map(newFile, (filename) => SqliteJournal.sqlClient({ filename }))))
+  )
+
+/** Returns an Effect that stops until the test lets it continue. */
+const newHalt = () => {
+  const [reached, left] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+  return { halt: Effect.andThen(reached.open, left.await), reached: reached.await, resume: left.open }
+}
+
+const layerOf = (journal: Journal) => Layer.succeed(Durable.Journal, journal)
+const atOnce = { shutdownTimeout: 0 }
+
+class Till extends Workflow.define("Till")
+  .signal("Add", Schema.Int, { reply: Schema.Int })
+  .store({ sum: Schema.Int }, { sum: 0 })
+  .state("Work", Schema.Void, ["Count"])
+  .state("Count", Schema.Void, ["Done"])
+  .exit("Done", Schema.Int)
+  .start("Work") {}
+
+const Count = Till.task("Count", ({ store, to }) => Effect.map(store.get("sum"), (sum) => to.Done(sum)))
+const endless = Till.task("Work", ({ to }) => Effect.as(Effect.never, to.Count()))
+const work = Durable.once(function* ({ store, to }: Workflow.Context<typeof Till, "Work">) {
+  yield* book("work")
+  yield* store.update("sum", (sum) => sum + 1)
+  return to.Count()
+})
+const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work", "Add">) =>
+  Effect.map(
+    store.update("sum", (sum) => sum + signal),
+    stay
+  )
+
+it.live("a function beside the work leaves its row where a0f98d6 and bd7158e look for it", () =>
+  Effect.gen(function* () {
+    let key = ""
+    const Work = endless.on({
+      Add: (context) => {
+        key = context.run.idempotencyKey
+        return Effect.orDie(Durable.once(add)(context))
+      }
+    })
+    const live = Layer.provide(Durable.layer(Till.implement({ Work, Count }), atOnce), layerOf(make(new Memory())))
+    const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
+    yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
+    const [origin] = key.split("/signal/")
+    assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [
+      origin,
+      key,
+      `${origin} beside`,
+      key
+    ])
+  }).pipe(withLedger)
+)
+
+class Inner extends Workflow.define("Inner")
+  .state("A", Schema.Void, ["B"])
+  .state("B", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("A") {}
+class Outer extends Workflow.define("Outer").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
+
+const inner = Inner.implement({
+  A: (context) => Effect.orDie(Durable.once(() => Effect.as(book("a"), context.to.B()))(context)),
+  B: (context) => Effect.orDie(Durable.once(() => Effect.as(book("b"), context.to.Done()))(context))
+})
+
+it.effect("a caller in memory that repeats a durable callee finds the rows of that one's callee in memory", () =>
+  Effect.gen(function* () {
+    const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
+    const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
+    // Another `once` deletes the rows that nothing needs.
+    const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
+    const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
+    const root = Root.implement({
+      Call: Root.call("Call", Outer, () => undefined, {
+        Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
+      }).retry({ times: 1 })
+    })
+    const callees = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new Memory()))])
+    yield* Effect.provide(root.run(), callees)
+    assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
+  }).pipe(withLedger)
+)
+
+it.effect.each(["a retry", "a restart"])("a callee in memory that %s repeats writes its SQL once", (how) =>
+  Effect.gen(function* () {
+    const outer = (after: Effect.Effect<unknown, string>) =>
+      Outer.implement({
+        Call: Outer.task(
+          "Call",
+          Workflow.call(Inner, () => undefined, { Done: ({ to }) => Effect.as(after, to.Done()) })
+        )
+          .retry({ times: 1 })
+          .catch(Effect.die)
+      })
+    if (how === "a retry") {
+      let calls = 0
+      yield* outer(Effect.suspend(() => (++calls === 1 ? Effect.fail("lost") : Effect.void))).run()
+    } else {
+      const memory = new Memory()
+      const { halt, reached } = newHalt()
+      const run = (after: Effect.Effect<unknown>) =>
+        Effect.provide(
+          Outer.run(undefined, { id: "o" }),
+          Layer.provide(Durable.layer(outer(after), atOnce), layerOf(make(memory)))
+        )
+      yield* Effect.raceFirst(run(halt), reached)
+      yield* run(Effect.void)
+    }
+    assert.deepStrictEqual(yield* booked, ["a", "b"])
+    // Only the row of this run stays.
+    yield* TestClock.adjust("1 second")
+    yield* inner.run()
+    assert.deepStrictEqual(yield* column("select count(*) from sluice_once"), [1])
+  }).pipe(Effect.provide(Workflow.layer(inner)), withLedger)
+)
+
+it.effect.each(["beside the work", "of a wait"])("a frozen process does not repeat a time %s", (where) =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    const [frozen, second, ended] = [newHalt(), newHalt(), Latch.makeUnsafe()]
+    const process = (journal: Journal, before: Effect.Effect<unknown>) => {
+      const keys = new Set<string>()
+      const state = where === "of a wait" ? Till.wait("Work", { Add: add }) : endless
+      // Both kinds of state have this method.
+      const Work = (state as typeof endless).after(0, (context) => {
+        const { size } = keys.add(context.run.idempotencyKey)
+        const tick = Durable.once(() => Effect.as(book(`tick ${size}`), context.stay.after(0)))
+        return before.pipe(
+          Effect.andThen(Effect.orDie(tick(context))),
+          Effect.tap(size === 3 ? second.halt : Effect.void)
+        )
+      })
+      return Layer.build(Layer.provide(Durable.layer(Till.implement({ Work, Count }), atOnce), layerOf(journal)))
+    }
+    const [journal, lease] = [make(memory), yield* Scope.make()]
+    let isFrozen = false
+    // The process does not notice that its lease has ended.
+    const own: Journal["own"] = (changed) => Scope.provide(journal.own(changed), lease)
+    const commit: Journal["commit"] = (change) => (isFrozen ? Effect.as(ended.open, "Lost") : journal.commit(change))
+    const first = yield* process({ ...journal, own, commit }, frozen.halt)
+    yield* Effect.provide(Durable.start(Till, undefined), first)
+    yield* frozen.reached
+    isFrozen = true
+    yield* Scope.close(lease, Exit.void)
+    yield* process(make(memory), Effect.void)
+    yield* second.reached
+    yield* frozen.resume
+    yield* ended.await
+    assert.deepStrictEqual(yield* booked, ["tick 1", "tick 2", "tick 3"])
+    assert.notInclude((yield* column("select visit from sluice_once")).join(), ".2")
+  }).pipe(withLedger)
+)
+
+class Desk extends Workflow.define("Desk")
+  .signal("Pay", Schema.Int)
+  .state("Open", Schema.Void, ["Note", "Closed"])
+  .state("Note", Schema.Void, ["Again"])
+  .state("Again", Schema.Void, ["Closed"])
+  .exit("Closed")
+  .start("Open") {}
+
+it.live.each(["in memory", "durable"])("a signal that is put back finds its row after another `once`: %s", (how) =>
+  Effect.gen(function* () {
+    const pay = Durable.once(({ signal, to }: Workflow.SignalContext<typeof Desk, "Again", "Pay">) =>
+      Effect.as(book(`pay ${signal}`), to.Closed())
+    )
+    const desk = Desk.implement({
+      // The first signal of a wait has the key of its visit.
+      Open: Desk.wait("Open", {
+        Pay: (context) =>
+          context.signal === 0
+            ? context.stay()
+            : Durable.once(() => Effect.as(book("pay 5"), context.to.Closed()))(context).pipe(
+                Effect.tap(Effect.fail("lost"))
+              )
+      }).catch(({ to }) => to.Note()),
+      Note: (context) => Effect.orDie(Durable.once(() => Effect.as(book("note"), context.to.Again()))(context)),
+      Again: Desk.task("Again", () => Effect.never).on({ Pay: (context) => Effect.orDie(pay(context)) })
+    })
+    if (how === "in memory") {
+      const run = yield* desk.fork(undefined, { id: "d" })
+      for (const sum of [0, 5]) yield* desk.signal("d", "Pay", sum)
+      yield* Fiber.join(run.fiber)
+    } else
+      yield* Effect.gen(function* () {
+        const id = yield* Durable.start(Desk, undefined)
+        for (const sum of [0, 5]) yield* Desk.signal(id, "Pay", sum)
+        yield* Durable.wait(Desk, id)
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(desk), layerOf(make(new Memory())))))
+    assert.deepStrictEqual(yield* booked, ["note", "pay 5"])
+  }).pipe(withLedger)
+)
+
+it.live.each(["during the commit", "before the repetition", "during a transaction that is repeated"])(
+  "the work keeps what a function has added to the store %s",
+  (when) => {
+    const memory = new Memory()
+    type Hooks = Partial<Record<"before" | "check" | "after", Effect.Effect<unknown, Durable.JournalUnavailable>>>
+    const process = ({ after = Effect.void, before = Effect.void, check = Effect.void }: Hooks) =>
+      SqlClient.SqlClient.use((sql) => {
+        const journal = make(memory)
+        let isDead = false
+        const find: Journal["find"] = (...run) =>
+          Effect.flatMap(Effect.serviceOption(sql.transactionService), ({ _tag }) =>
+            Effect.andThen(_tag === "Some" ? check : Effect.void, journal.find(...run))
+          )
+        // A process that dies writes nothing at its end.
+        const commit: Journal["commit"] = (change) => (isDead ? Effect.succeed("Lost") : journal.commit(change))
+        const die = Effect.sync(() => {
+          isDead = after !== Effect.void
+        })
+        const Work = Till.task("Work", (context) =>
+          before.pipe(Effect.andThen(work(context)), Effect.tap(die), Effect.tap(after), Effect.orDie)
+        ).on({ Add: add })
+        const live = Durable.layer(Till.implement({ Work, Count }), atOnce)
+        return Layer.build(Layer.provide(live, layerOf({ ...journal, find, commit })))
+      })
+    return Effect.gen(function* () {
+      const [paused, written] = [newHalt(), newHalt()]
+      const id = yield* Durable.start(Till, undefined)
+      const adding = paused.reached.pipe(Effect.andThen(Till.signal(id, "Add", 10)), Effect.andThen(paused.resume))
+      const crashing = (hooks: Hooks) =>
+        Effect.scoped(Effect.andThen(process({ ...hooks, after: written.halt }), written.reached))
+      yield* Effect.forkChild(adding)
+      if (when === "during the commit") yield* Effect.andThen(crashing({ check: paused.halt }), process({}))
+      else if (when === "before the repetition") yield* Effect.andThen(crashing({}), process({ before: paused.halt }))
+      else {
+        let checks = 0
+        const away = Effect.andThen(paused.halt, Effect.fail(new Durable.JournalUnavailable({ reason: "away" })))
+        yield* process({ check: Effect.suspend(() => (++checks === 1 ? away : Effect.void)) })
+      }
+      assert.deepStrictEqual([(yield* Durable.wait(Till, id)).payload, yield* booked], [11, ["work"]])
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Till), layerOf(make(memory)))), withLedger)
+  }
+)
+
+it.live("a second attempt in memory keeps what a function has added to the store", () =>
+  Effect.gen(function* () {
+    const { halt, reached, resume } = newHalt()
+    const Work = Till.task("Work", (context) =>
+      Effect.tap(work(context), context.attempt === 1 ? Effect.andThen(halt, Effect.fail("lost")) : Effect.void)
+    )
+      .retry({ times: 1 })
+      .on({ Add: add })
+    const till = Till.implement({ Work, Count })
+    const run = yield* Effect.forkChild(till.run(undefined, { id: "t" }))
+    yield* reached.pipe(Effect.andThen(till.signal("t", "Add", 10)), Effect.andThen(resume))
+    assert.deepStrictEqual([(yield* Fiber.join(run)).payload, yield* booked], [11, ["work"]])
+  }).pipe(withLedger)
+)
+
+it.effect.each([1, undefined])("a branch with the result %s is told why it cannot use `once`", (result) =>
+  Effect.gen(function* () {
+    const Call = Outer.split("Call", { a: Durable.once(() => Effect.as(book("a"), result)) }).join(Join.all, ({ to }) =>
+      to.Done()
+    )
+    const cause = yield* Effect.flip(Effect.sandbox(Outer.implement({ Call }).run()))
+    assert.match(Cause.pretty(cause), /State 'Call' .* has returned no transition.*let the branch call a workflow/)
+    assert.deepStrictEqual(yield* booked, [])
+  }).pipe(withLedger)
+)

@@ -1,0 +1,110 @@
+/** `Durable.once` beside other functions, and in the steps that a retry repeats. */
+import { assert, it } from "@effect/vitest"
+import { Effect, Latch, Layer, Logger, Schema } from "effect"
+import { SqlClient } from "effect/sql"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { newFile } from "../../files.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(CompensationFailed)
+  .signal("Add", Schema.Int, { reply: Schema.Int })
+  .store({ sum: Schema.Int }, { sum: 0 })
+  .state("Reserve", Schema.Void, ["Pay"])
+  .state("Pay", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Int, ["Done"])
+  .exit("Done", Schema.Int)
+  .start("Reserve") {}
+
+const book = (what: string) => SqlClient.SqlClient.use((sql) => sql`insert into ledger values (${what})`)
+const booked = SqlClient.SqlClient.use((sql) =>
+  Effect.map(sql`select what from ledger order by what`.values, (rows) => rows.flat())
+)
+const withLedger = <A, E, R>(test: Effect.Effect<A, E, R>) =>
+  SqlClient.SqlClient.use((sql) => sql`create table ledger (what text)`).pipe(
+    Effect.andThen(test),
+    Effect.scoped,
+    Effect.provide(Layer.unwrap(Effect.map(newFile, (filename) => SqliteJournal.sqlClient({ filename }))))
+  )
+
+const pay = Durable.once(function* ({ store, to }: Workflow.Context<typeof Order, "Pay">) {
+  yield* book("pay")
+  return to.Ship(yield* store.update("sum", (sum) => sum + 1))
+})
+
+it.live("the work and the functions beside it write their SQL and their changes once across a restart", () => {
+  const memory = new Memory()
+  const journal = () => Layer.succeed(Durable.Journal, make(memory))
+  const add = Durable.once(function* ({ signal, stay, store }: Workflow.SignalContext<typeof Order, "Pay", "Add">) {
+    yield* book(`add ${signal}`)
+    return stay(yield* store.update("sum", (sum) => sum + signal))
+  })
+  const process = (after: Effect.Effect<unknown>) => {
+    const order = Order.implement({
+      Reserve: ({ to }) => to.Pay(),
+      Pay: Order.task("Pay", (context) => Effect.tap(Effect.orDie(pay(context)), after)).on({
+        Add: (context) => Effect.orDie(add(context))
+      }),
+      Ship: ({ store, to }) => Effect.map(store.get("sum"), (sum) => to.Done(sum))
+    })
+    return Layer.build(Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journal()))
+  }
+  return Effect.gen(function* () {
+    const paid = Latch.makeUnsafe()
+    const id = yield* Durable.start(Order, undefined)
+    yield* Effect.scoped(
+      Effect.gen(function* () {
+        yield* process(Effect.andThen(paid.open, Effect.never))
+        yield* paid.await
+        for (const sum of [10, 100]) yield* Order.signal(id, "Add", sum)
+      })
+    )
+    yield* process(Effect.void)
+    assert.deepStrictEqual(yield* Durable.wait(Order, id), { _tag: "Done", payload: 111 })
+    assert.deepStrictEqual(yield* booked, ["add 10", "add 100", "pay"])
+  }).pipe(Effect.provide(Layer.provide(Durable.client(Order), journal())), withLedger)
+})
+
+/** Executes an order that fails twice after the SQL of its last step, and retries it. Returns the warnings. */
+const retried = (journal: Journal, isPaymentUndone = false) => {
+  const warnings: Array<string> = []
+  let tries = 0
+  const ship = Durable.once(({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
+    Effect.as(book("ship"), to.Done(payload))
+  )
+  const Pay = Order.task("Pay", (context) => Effect.orDie(pay(context)))
+  const order = Order.implement({
+    Reserve: Order.task(
+      "Reserve",
+      Durable.once(({ to }) => Effect.as(book("reserve"), to.Pay()))
+    )
+      .catchTag("SqlError", Effect.die)
+      .compensate({ Pay: () => Effect.void }),
+    Pay: isPaymentUndone ? Pay.compensate({ Ship: () => Effect.void }) : Pay,
+    Ship: (context) => Effect.tap(Effect.orDie(ship(context)), () => (++tries < 3 ? Effect.die("lost") : Effect.void))
+  })
+  const logger = Logger.make(({ logLevel, message }) => void (logLevel === "Warn" && warnings.push(String(message))))
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Order, undefined)
+    for (let n = 0; n < 2; n++) yield* Effect.andThen(Effect.exit(Durable.wait(Order, id)), Durable.retry(Order, id))
+    assert.deepStrictEqual(yield* Durable.wait(Order, id), { _tag: "Done", payload: 1 })
+    assert.deepStrictEqual((yield* Durable.get(Order, id)).store, { sum: 1 })
+    return warnings.filter((warning) => warning.includes("Durable.once"))
+  }).pipe(
+    Effect.provide(Layer.provide(Durable.layer(order), Layer.succeed(Durable.Journal, journal))),
+    Effect.provide(Logger.layer([logger]))
+  )
+}
+
+it.live.each([
+  [false, ["pay", "reserve", "reserve", "reserve", "ship"]],
+  [true, ["pay", "pay", "pay", "reserve", "reserve", "reserve", "ship"]]
+] as const)("a retry repeats only the SQL that was undone (the payment: %s)", ([isUndone, rows]) =>
+  Effect.gen(function* () {
+    assert.deepStrictEqual(yield* retried(make(new Memory()), isUndone), [])
+    assert.deepStrictEqual(yield* booked, [...rows])
+  }).pipe(withLedger)
+)

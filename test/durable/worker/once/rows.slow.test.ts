@@ -1,0 +1,219 @@
+/** Rows of `Durable.once`: when they are deleted, and that the SQL of a step is written once nevertheless. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Latch, Layer, Schema, Scope } from "effect"
+import { SqlClient } from "effect/sql"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { newFile } from "../../files.ts"
+import { connect, serverOfTests } from "../../postgres.ts"
+
+class Booking extends Workflow.define("Booking")
+  .store({ calls: Schema.Int })
+  .state("Book", Schema.Int, ["Booked"])
+  .exit("Booked", Schema.Int)
+  .start("Book") {}
+
+interface Process {
+  /** Effect within the transaction, before the SQL of the step. */
+  readonly before?: Effect.Effect<unknown>
+  /** Returns an Effect between the transaction and the transition. */
+  readonly after?: (cents: number) => Effect.Effect<unknown>
+  readonly journal?: Journal
+}
+
+/** Starts a process that books sums, and returns its function for that. A run ends with the number of calls that its store has counted. */
+const begin = ({ after = () => Effect.void, before = Effect.void, journal = make(new Memory()) }: Process = {}) => {
+  const book = Durable.once(function* ({ payload, store, to }: Workflow.Context<typeof Booking, "Book">) {
+    const sql = yield* SqlClient.SqlClient
+    yield* before
+    yield* sql`insert into account values (${payload})`
+    const calls = 1 + (yield* Effect.orElseSucceed(store.get("calls"), () => 0))
+    yield* store.set("calls", calls)
+    return to.Booked(calls)
+  })
+  const Book = Booking.task("Book", (context) => Effect.tap(Effect.orDie(book(context)), after(context.payload)))
+  const live = Durable.layer(Booking.implement({ Book }), { shutdownTimeout: 0 })
+  return Effect.map(
+    Layer.build(Layer.provide(live, Layer.succeed(Durable.Journal, journal))),
+    (services) =>
+      (cents: number, id = `b-${cents}`) =>
+        Effect.provide(Booking.run(cents, { id }), services)
+  )
+}
+
+const column = (query: string) =>
+  SqlClient.SqlClient.use((sql) => Effect.map(sql.unsafe(query).values, (rows) => rows.flat()))
+const booked = column("select cents from account order by cents")
+const runsWithRows = Effect.map(column("select run from sluice_once order by run"), (names) =>
+  names.map((name) => String(name).split("/")[0])
+)
+
+const server = serverOfTests()
+
+const inFile = Layer.unwrap(Effect.map(newFile, (filename) => SqliteJournal.sqlClient({ filename })))
+const inServer = Layer.effect(
+  SqlClient.SqlClient,
+  Effect.suspend(() => TestClock.withLive(connect(server().url)))
+)
+
+/** Provides a database with an empty account. */
+const withAccount =
+  (database: Layer.Layer<SqlClient.SqlClient, unknown>) =>
+  <A, E, R>(test: Effect.Effect<A, E, R>) =>
+    Effect.forEach(
+      ["drop table if exists sluice_once", "drop table if exists account", "create table account (cents integer)"],
+      column
+    ).pipe(Effect.andThen(test), Effect.scoped, Effect.provide(database))
+
+/** Returns an Effect that stops until the test lets it continue. */
+const newHalt = () => {
+  const [reached, left] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+  return { halt: Effect.andThen(reached.open, left.await), reached: reached.await, resume: left.open }
+}
+
+describe.each([
+  ["a file", inFile],
+  ["a server", inServer]
+] as const)("in %s", (_, database) => {
+  it.effect("a row is deleted after its transition is in the journal, and not before", () =>
+    Effect.gen(function* () {
+      const { halt, reached, resume } = newHalt()
+      const book = yield* begin({ after: (cents) => (cents === 1 ? halt : Effect.void) })
+      const first = yield* Effect.forkChild(book(1))
+      yield* reached
+      yield* book(2)
+      yield* book(3)
+      assert.deepStrictEqual(yield* runsWithRows, ["b-1", "b-3"])
+      yield* resume
+      yield* Fiber.join(first)
+      yield* TestClock.adjust("1 second")
+      yield* book(4)
+      assert.deepStrictEqual(yield* runsWithRows, ["b-4"])
+    }).pipe(withAccount(database))
+  )
+
+  it.effect.each([3, 495, 3000])("a step that restarts finds its row, with an id of %s characters", (length) =>
+    Effect.gen(function* () {
+      const [memory, id] = [new Memory(), "x".repeat(length)]
+      const { halt, reached } = newHalt()
+      yield* Effect.scoped(
+        Effect.flatMap(begin({ after: () => halt, journal: make(memory) }), (book) =>
+          Effect.raceFirst(book(1, id), reached)
+        )
+      )
+      // Other runs use the same client before the step restarts.
+      const other = yield* begin()
+      for (const cents of [2, 3]) yield* Effect.andThen(TestClock.adjust("1 second"), other(cents))
+      const book = yield* begin({ journal: make(memory) })
+      yield* book(1, id)
+      yield* TestClock.adjust("1 second")
+      yield* book(4)
+      assert.deepStrictEqual(yield* booked, [1, 2, 3, 4])
+      assert.deepStrictEqual(yield* runsWithRows, ["b-4"])
+    }).pipe(withAccount(database))
+  )
+})
+
+it.effect("a transaction that cannot read the journal is repeated, without its changes to the store", () =>
+  Effect.gen(function* () {
+    const journal = make(new Memory())
+    let calls = 0
+    let isAway = false
+    const find: Journal["find"] = (workflow, id) => {
+      if (!isAway) return journal.find(workflow, id)
+      isAway = false
+      return Effect.fail(new Durable.JournalUnavailable({ reason: "away" }))
+    }
+    const before = Effect.sync(() => {
+      isAway = ++calls === 1
+    })
+    const book = yield* begin({ before, journal: { ...journal, find } })
+    assert.strictEqual((yield* book(1)).payload, 1)
+    assert.deepStrictEqual([calls, yield* booked], [2, [1]])
+  }).pipe(withAccount(inFile))
+)
+
+it.effect.each(["exists", "is deleted"])("a frozen process writes nothing if the row of the next owner %s", (row) =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    const [frozen, next, ended] = [newHalt(), newHalt(), Latch.makeUnsafe()]
+    const journal = make(memory)
+    const lease = yield* Scope.make()
+    // The process does not notice that its lease has ended. Its first write is the end of its step.
+    const own: Journal["own"] = (changed) => Scope.provide(journal.own(changed), lease)
+    const commit: Journal["commit"] = () => Effect.as(ended.open, "Lost")
+    const first = yield* begin({ before: frozen.halt, journal: { ...journal, own, commit } })
+    yield* Effect.forkChild(first(1))
+    yield* frozen.reached
+    yield* Scope.close(lease, Exit.void)
+    const book = yield* begin({ after: () => (row === "exists" ? next.halt : Effect.void), journal: make(memory) })
+    yield* row === "exists" ? next.reached : Effect.andThen(book(1), book(2))
+    assert.deepStrictEqual(yield* runsWithRows, [row === "exists" ? "b-1" : "b-2"])
+    yield* frozen.resume
+    yield* ended.await
+    assert.deepStrictEqual(yield* booked, row === "exists" ? [1] : [1, 2])
+  }).pipe(withAccount(inServer))
+)
+
+it.effect("a transaction whose journal does not answer is rolled back, and repeated", () =>
+  Effect.gen(function* () {
+    const real = make(new Memory())
+    let transactions = 0
+    // The journal needs the connection of the first transaction.
+    const find: Journal["find"] = (...run) =>
+      Effect.flatMap(Effect.serviceOption(sql.transactionService), (transaction) =>
+        transaction._tag === "Some" && transactions === 1 ? Effect.never : real.find(...run)
+      )
+    const sql = yield* SqlClient.SqlClient
+    const book = yield* begin({ before: Effect.sync(() => transactions++), journal: { ...real, find } })
+    assert.deepStrictEqual(yield* book(7), { _tag: "Booked", payload: 1 })
+    assert.deepStrictEqual([transactions, yield* booked], [2, [7]])
+  }).pipe(withAccount(inFile))
+)
+
+it.effect("the failure of a function stays a failure if its connection is lost before the rollback", () =>
+  Effect.gen(function* () {
+    const sql = yield* SqlClient.SqlClient
+    const cut = Effect.ignore(sql`select pg_terminate_backend(pg_backend_pid())`)
+    const Book = Booking.task(
+      "Book",
+      Durable.once(({ to }) => Effect.andThen(cut, Effect.as(Effect.fail("overdrawn"), to.Booked(0))))
+    )
+    yield* (yield* begin())(1)
+    assert.strictEqual(yield* Effect.flip(Booking.implement({ Book }).run(2)), "overdrawn")
+  }).pipe(withAccount(inServer))
+)
+
+it.live.each(["stays", "leaves"])(
+  "a function for a signal that %s writes its SQL once, and gives its reply after a restart",
+  (how) => {
+    class Till extends Workflow.define("Till")
+      .signal("Pay", Schema.Int, { reply: Schema.Int })
+      .state("Open", Schema.Void, ["Closed"])
+      .exit("Closed")
+      .start("Open") {}
+    const pay = Durable.once(function* ({ signal, stay, to }: Workflow.SignalContext<typeof Till, "Open", "Pay">) {
+      const sql = yield* SqlClient.SqlClient
+      yield* sql`insert into account values (${signal})`
+      return how === "stays" ? stay(signal + 1) : to.Closed().reply(signal + 1)
+    })
+    const memory = new Memory()
+    const journal = () => Layer.succeed(Durable.Journal, make(memory))
+    const process = (after: Effect.Effect<unknown>) => {
+      const Open = Till.wait("Open", { Pay: (context) => Effect.tap(Effect.orDie(pay(context)), after) })
+      return Layer.build(Layer.provide(Durable.layer(Till.implement({ Open }), { shutdownTimeout: 0 }), journal()))
+    }
+    return Effect.gen(function* () {
+      const { halt, reached } = newHalt()
+      const id = yield* Durable.start(Till, undefined)
+      const asking = yield* Effect.forkChild(Till.signal(id, "Pay", 100), { startImmediately: true })
+      yield* Effect.scoped(Effect.andThen(process(halt), reached))
+      yield* process(Effect.void)
+      assert.deepStrictEqual([yield* Fiber.join(asking), yield* booked], [101, [100]])
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Till), journal())), withAccount(inFile))
+  }
+)

@@ -1,0 +1,342 @@
+/** Runs behind the limits of a tag, in each kind of journal: what may pass the queue, which input wins, and what never gets a turn. */
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, DateTime, Duration, Effect, Fiber, Latch, Layer, Logger, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { TagOptions } from "../../../../src/core/builder/Builder.ts"
+import type { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { memoryJournal, sqliteJournal } from "../../kinds.ts"
+import { connect, newSchema, openWith, postgresJournal, serverOfTests, until } from "../../postgres.ts"
+
+const server = serverOfTests()
+
+const Input = Schema.Struct({ shop: Schema.String, n: Schema.Int })
+const tags = ({ input }: { readonly input: typeof Input.Type }) => ({ shop: input.shop })
+
+/** Makes a workflow whose runs note their numbers, and end when `gate` is open. Runs with a negative number fail. */
+const setUp = (journal: Journal, limits: TagOptions) =>
+  Effect.gen(function* () {
+    class Copy extends Workflow.define("Copy")
+      .tag("shop", Schema.String, limits)
+      .failure(Schema.String)
+      .signal("Progress", Schema.Void, { reply: Schema.String })
+      .signal("Nudge", Schema.Void, { early: "drop" })
+      .state("Work", Input, ["Done"])
+      .exit("Done", Schema.Int)
+      .start("Work") {}
+    const begun: Array<number> = []
+    const gate = Latch.makeUnsafe()
+    const copy = Copy.implement({
+      Work: Copy.task("Work", function* ({ payload: { n }, to }) {
+        begun.push(n)
+        if (n < 0) return yield* Effect.fail("broken")
+        yield* gate.await
+        return to.Done(n)
+      }).on({ Progress: ({ stay }) => stay("copying"), Nudge: ({ stay }) => stay() })
+    })
+    /** Ids of the runs, each time that the worker has taken one. */
+    const taken: Array<string> = []
+    const counted: Journal = {
+      ...journal,
+      take: (...given) =>
+        Effect.tap(journal.take(...given), (runs) => Effect.sync(() => taken.push(...runs.map(({ id }) => id))))
+    }
+    const given = Layer.succeed(Durable.Journal, counted)
+    const outside = Effect.provide(yield* Layer.build(Layer.provide(Durable.client(Copy, { tags }), given)))
+    const options = { tags, concurrency: 10, shutdownTimeout: 0 }
+    const worker = Layer.build(Layer.provide(Durable.layer(copy, options), given))
+    /** Starts a worker, and executes an Effect with its service. */
+    const working = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+      Effect.flatMap(worker, (live) => Effect.provide(effect, live))
+    const start = (n: number, options?: Durable.StartOptions) => Durable.start(Copy, { shop: "s-1", n }, options)
+    const reaches = (id: string, status: Durable.RunStatus) =>
+      until(Durable.get(Copy, id), (run) => run.status === status)
+    const hasBegun = (count: number) => until(Effect.void, () => begun.length >= count)
+    return { Copy, begun, gate, hasBegun, journal, outside, reaches, start, taken, working }
+  })
+
+/** Returns a clock that is ahead of the real one by the time that was skipped. Sleepers check it every few milliseconds. */
+const skipping = Effect.map(Clock.clockWith(Effect.succeed), (real) => {
+  let skipped = 0
+  const now = () => real.currentTimeMillisUnsafe() - 7_200_000 + skipped
+  const sleepUntil = (end: number): Effect.Effect<void> =>
+    Effect.suspend(() => (now() >= end ? Effect.void : Effect.andThen(real.sleep(Duration.millis(5)), sleepUntil(end))))
+  const clock: Clock.Clock = Object.assign(Object.create(real), {
+    currentTimeMillisUnsafe: now,
+    currentTimeMillis: Effect.sync(now),
+    sleep: (duration: Duration.Duration) => Effect.suspend(() => sleepUntil(now() + Duration.toMillis(duration)))
+  })
+  const skipHour = Effect.sync(() => {
+    skipped += 3_600_000
+  })
+  return {
+    skipHour,
+    inHour: DateTime.makeUnsafe(now() + 3_600_000),
+    withClock: Effect.provideService(Clock.Clock, clock)
+  }
+})
+
+const kinds = { memory: memoryJournal, "a file": sqliteJournal, "a server": postgresJournal(() => server().url) }
+
+describe.each(Object.entries(kinds))("in %s", (_, kind) => {
+  const open = Effect.flatten(kind)
+  const limited = (limits: TagOptions) => Effect.flatMap(open, (journal) => setUp(journal, limits))
+
+  it.live.each<TagOptions>([{ concurrency: 1 }, { rate: { limit: 1, window: "1 day" } }])(
+    "a request lets no run pass the limit %j, and does not wake it again and again",
+    (limits) =>
+      Effect.gen(function* () {
+        const { Copy, begun, journal, outside, reaches, start, taken, working } = yield* limited(limits)
+        const ids = yield* outside(Effect.forEach([0, 1, 2], (n) => start(n)))
+        for (const id of ids) yield* outside(Copy.signal(id, "Nudge"))
+        const ask = (id: string) => Effect.catch(Copy.signal(id, "Progress"), ({ _tag }) => Effect.succeed(_tag))
+        const asking = yield* outside(Effect.forEach(ids, (id) => Effect.forkScoped(ask(id))))
+        const keys = (yield* journal.list({}, undefined, 3)).map(({ key }) => key)
+        yield* until(journal.inbox(keys), ({ length }) => length === 6)
+        yield* working(
+          Effect.gen(function* () {
+            expect(yield* Fiber.joinAll(asking)).toEqual(["copying", "NotWaiting", "NotWaiting"])
+            yield* reaches(ids[2]!, "queued")
+            expect(begun).toEqual([0])
+            expect(taken.filter((id) => id === ids[2]).length).toBeLessThanOrEqual(1)
+          })
+        )
+      })
+  )
+
+  it.live(
+    "a run that is resumed, retried or past its deadline does not pass the queue, with signals in its inbox",
+    () =>
+      Effect.gen(function* () {
+        const { Copy, begun, gate, hasBegun, outside, reaches, start, working } = yield* limited({ concurrency: 1 })
+        const ids = yield* outside(Effect.forEach([0, 1, 2, 3], (n) => start(n, n === 3 ? { timeout: 1 } : {})))
+        const [, paused, cancelled, late] = ids
+        for (const id of ids) yield* outside(Copy.signal(id, "Nudge"))
+        yield* working(
+          Effect.gen(function* () {
+            yield* hasBegun(1)
+            yield* Durable.pause(Copy, paused!)
+            yield* Durable.cancel(Copy, cancelled!)
+            yield* Effect.all([reaches(paused!, "paused"), reaches(cancelled!, "cancelled"), reaches(late!, "failed")])
+            yield* Durable.resume(Copy, paused!)
+            yield* Durable.retry(Copy, cancelled!)
+            yield* Effect.all([reaches(paused!, "queued"), reaches(cancelled!, "queued")])
+            expect(begun).toEqual([0])
+            yield* gate.open
+            yield* reaches(cancelled!, "done")
+            expect(begun).toEqual([0, 1, 2])
+          })
+        )
+      })
+  )
+
+  it.live("a run that is resumed before its start takes no place, and holds up no other run", () =>
+    Effect.gen(function* () {
+      const { Copy, begun, gate, reaches, start, working } = yield* limited({ concurrency: 1 })
+      yield* gate.open
+      yield* working(
+        Effect.gen(function* () {
+          const later = yield* start(0, { at: DateTime.add(yield* DateTime.now, { days: 1 }) })
+          yield* Durable.pause(Copy, later)
+          yield* reaches(later, "paused")
+          yield* Durable.resume(Copy, later)
+          yield* reaches(yield* start(1), "done")
+          expect(begun).toEqual([1])
+          expect((yield* Durable.get(Copy, later)).status).toBe("waiting")
+        })
+      )
+    })
+  )
+
+  it.live("a run of a small customer begins after a few of a large one were taken, however many there are", () =>
+    Effect.gen(function* () {
+      const { Copy, begun, hasBegun, outside, start, taken, working } = yield* limited({ concurrency: 3 })
+      const large = Array.from({ length: 300 }, (_, n) => n)
+      yield* outside(Effect.forEach(large, (n) => start(n), { concurrency: 50 }))
+      const small = yield* outside(Durable.start(Copy, { shop: "s-2", n: 1000 }))
+      yield* working(hasBegun(4))
+      expect(begun).toContain(1000)
+      expect(taken.lastIndexOf(small)).toBeLessThan(50)
+      expect(yield* outside(Durable.counts(Copy))).toEqual({ running: 4, queued: 297 })
+    })
+  )
+
+  it.live.each([1e9, 2 ** 31, Number.MAX_SAFE_INTEGER, 1e30])("a limit of %d lets all runs begin", (limit) =>
+    Effect.gen(function* () {
+      const rate = { limit, window: Number.MAX_SAFE_INTEGER }
+      const { begun, hasBegun, start, working } = yield* limited({ concurrency: limit, rate })
+      yield* working(
+        Effect.andThen(
+          Effect.forEach([0, 1, 2], (n) => start(n)),
+          hasBegun(3)
+        )
+      )
+      expect(begun.toSorted()).toEqual([0, 1, 2])
+    })
+  )
+
+  it.live("a run waits for a window that ends after the last date", () =>
+    Effect.gen(function* () {
+      const { Copy, hasBegun, start, working } = yield* limited({ rate: { limit: 1, window: Number.MAX_SAFE_INTEGER } })
+      yield* working(
+        Effect.gen(function* () {
+          yield* Effect.andThen(start(0), hasBegun(1))
+          const run = yield* until(Durable.get(Copy, yield* start(1)), ({ status }) => status === "queued")
+          expect(DateTime.formatIso(run.wakeAt!)).toBe("+275760-09-13T00:00:00.000Z")
+        })
+      )
+    })
+  )
+
+  describe("`latest`", () => {
+    const latest = limited({ concurrency: 1, latest: true })
+
+    it.live("gives no new input to a run that has begun and is retried", () =>
+      Effect.gen(function* () {
+        const { Copy, begun, gate, outside, reaches, start, working } = yield* latest
+        yield* gate.open
+        const failed = yield* Effect.scoped(working(Effect.tap(start(-1), (id) => reaches(id, "failed"))))
+        yield* outside(Durable.retry(Copy, failed))
+        const next = yield* outside(start(1))
+        expect(next).not.toBe(failed)
+        yield* working(reaches(next, "done"))
+        expect(begun).toEqual([-1, -1, 1])
+      })
+    )
+
+    it.live("gives no input to a run that is before a separate one", () =>
+      Effect.gen(function* () {
+        const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
+        yield* working(
+          Effect.gen(function* () {
+            yield* Effect.andThen(start(0), hasBegun(1))
+            yield* start(1)
+            yield* Copy.fork({ shop: "s-1", n: 2 })
+            const last = yield* start(3)
+            expect(yield* start(4)).toBe(last)
+            yield* gate.open
+            yield* reaches(last, "done")
+            expect(begun).toEqual([0, 1, 2, 4])
+          })
+        )
+      })
+    )
+
+    it.live("lets no run begin before an older one that is paused", () =>
+      Effect.gen(function* () {
+        const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
+        yield* working(
+          Effect.gen(function* () {
+            const first = yield* Effect.tap(start(0), hasBegun(1))
+            const paused = yield* start(1)
+            yield* Effect.andThen(Durable.pause(Copy, paused), reaches(paused, "paused"))
+            const last = yield* Effect.tap(start(2), (id) => reaches(id, "queued"))
+            yield* Effect.andThen(gate.open, reaches(first, "done"))
+            yield* Durable.resume(Copy, paused)
+            yield* reaches(last, "done")
+            expect(begun).toEqual([0, 1, 2])
+          })
+        )
+      })
+    )
+
+    it.live("gives a run with `at` the input of the run that has overtaken it", () =>
+      Effect.gen(function* () {
+        const { inHour, skipHour, withClock } = yield* skipping
+        const { Copy, begun, gate, start, working } = yield* latest
+        yield* gate.open
+        yield* Effect.gen(function* () {
+          const delayed = yield* start(0, { at: inHour })
+          yield* Copy.run({ shop: "s-1", n: 1 })
+          yield* skipHour
+          expect((yield* Durable.wait(Copy, delayed)).payload).toBe(1)
+          expect(begun).toEqual([1, 1])
+        }).pipe(working, Effect.scoped, withClock)
+      })
+    )
+  })
+
+  describe("callers that have all places", () => {
+    /** Starts callers that call their own workflow with a tag, as soon as all of them have begun. */
+    const calling = (concurrency: number, callers: number, calleeShop: string) =>
+      Effect.gen(function* () {
+        class Tree extends Workflow.define("Tree")
+          .tag("shop", Schema.String, { concurrency })
+          .signal("Go", Schema.Void)
+          .state("Wait", Input, ["Call"])
+          .state("Call", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Wait") {}
+        const tree = Tree.implement({
+          Wait: Tree.wait("Wait", { Go: ({ to }) => to.Call() }),
+          Call: Workflow.call(Tree, () => ({ shop: calleeShop, n: 1 }), { Done: ({ to }) => to.Done() })
+        })
+        const logged: Array<unknown> = []
+        const logger = Logger.layer([Logger.make(({ message }) => logged.push(message))])
+        const journal = Layer.succeed(Durable.Journal, yield* open)
+        const live = yield* Layer.build(Layer.provide(Durable.layer(tree, { tags }), [journal, logger]))
+        const settled = (count: number) =>
+          until(
+            Durable.list(Tree),
+            (runs) =>
+              runs.length === count && runs.every(({ status, wakeAt }) => status !== "running" && wakeAt === undefined)
+          )
+        return yield* Effect.gen(function* () {
+          const ids = yield* Effect.replicateEffect(Durable.start(Tree, { shop: "s-1", n: 0 }), callers)
+          for (const [n, id] of ids.entries()) {
+            yield* settled(callers + n)
+            yield* Tree.signal(id, "Go")
+          }
+          return { logged, stalled: (yield* settled(2 * callers)).map(({ stalled }) => stalled) }
+        }).pipe(Effect.provide(live))
+      })
+
+    it.live.each([1, 2])("are stalled with their callees, and that is logged: %i", (places) =>
+      Effect.gen(function* () {
+        const { logged, stalled } = yield* calling(places, places, "s-1")
+        for (const reason of stalled) expect(reason).toContain("wait for called runs that need one of these places")
+        yield* until(Effect.void, () =>
+          String(logged).includes("of workflow 'Tree' is stalled: callers have all places")
+        )
+      })
+    )
+
+    it.live("are not stalled if a run that their callees wait for can end", () =>
+      Effect.gen(function* () {
+        expect((yield* calling(2, 2, "s-2")).stalled.join("")).toBe("")
+        expect((yield* calling(3, 2, "s-1")).stalled.join("")).toBe("")
+      })
+    )
+  })
+})
+
+it.live("`latest` gives no input to a run that is before one from a transaction", () =>
+  Effect.gen(function* () {
+    const sql = yield* connect(server().url)
+    const journal = yield* openWith(sql, { schema: newSchema() })
+    const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
+    const last = yield* outside(start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2))))
+    yield* gate.open
+    yield* working(reaches(last, "done"))
+    expect(begun).toEqual([0, 1, 2])
+  })
+)
+
+it.effect.each<readonly [TagOptions, number]>([
+  [{ concurrency: 1 }, 1],
+  [{ rate: { limit: 1, window: "1 second" } }, 1],
+  [{}, 0]
+])("a Layer in memory warns if it ignores the limits of a tag: %j", ([limits, warnings]) =>
+  Effect.gen(function* () {
+    class Copy extends Workflow.define("Copy")
+      .tag("shop", Schema.String, limits)
+      .state("Work", Schema.Void, ["Done"])
+      .exit("Done", Schema.Void)
+      .start("Work") {}
+    const logged: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
+    const live = Layer.provide(Workflow.layer(Copy.implement({ Work: ({ to }) => to.Done() })), logger)
+    expect((yield* Effect.provide(Copy.run(undefined), live))._tag).toBe("Done")
+    expect(logged).toEqual(Array(warnings).fill(expect.stringContaining("the limits of tag 'shop' do not apply")))
+  })
+)

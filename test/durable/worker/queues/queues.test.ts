@@ -1,0 +1,273 @@
+/** Durable runs that have a tag in common, and its limits. */
+import { assert, describe, expect, it } from "@effect/vitest"
+import { Cause, Clock, DateTime, Duration, Effect, Exit, Fiber, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { TagOptions } from "../../../../src/core/builder/Builder.ts"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { keepUp } from "../../../support/processes.ts"
+
+const Input = Schema.Struct({ customer: Schema.String, takes: Schema.Finite })
+
+class Payment extends Workflow.define("Payment")
+  .tag("customer", Schema.String, { concurrency: 1 })
+  .signal("Approval", Schema.Void)
+  .state("Book", Input, ["Approve"])
+  .state("Approve", Schema.Void, ["Booked"])
+  .exit("Booked", Schema.Void)
+  .start("Book") {}
+
+const log: Array<string> = []
+
+const payment = Payment.implement({
+  Book: ({ payload, run, to }) => {
+    log.push(`${run.id} begins`)
+    return Effect.delay(Effect.succeed(to.Approve()), payload.takes)
+  },
+  Approve: Payment.wait("Approve", {
+    Approval: ({ run, to }) => {
+      log.push(`${run.id} ends`)
+      return to.Booked()
+    }
+  })
+})
+
+const tags = ({ input }: { readonly input: typeof Input.Type }) => ({ customer: input.customer })
+const live = Durable.layer(payment, { tags })
+
+/** Does something from outside while processes work on payments; gives what kills the present one. */
+const paying = <A, E>(use: (kill: () => void) => Effect.Effect<A, E, Payment>) =>
+  Effect.gen(function* () {
+    log.length = 0
+    const memory = new Memory()
+    const kill = yield* keepUp(memory, live)
+    const outside = Layer.provide(Durable.client(Payment, { tags }), Layer.succeed(Durable.Journal, make(memory)))
+    return yield* Effect.provide(use(kill), outside)
+  })
+
+const start = (id: string, customer: string, options: Durable.StartOptions = {}) =>
+  Effect.andThen(Durable.start(Payment, { customer, takes: 1000 }, { id, ...options }), TestClock.adjust(1))
+
+it.effect("each run begins when the one before it has ended, also when a process dies", () =>
+  paying((kill) =>
+    Effect.gen(function* () {
+      for (const id of ["a1", "a2", "a3"]) yield* start(id, "Ada")
+      yield* start("b1", "Bob")
+      assert.deepStrictEqual(log, ["a1 begins", "b1 begins"])
+      kill()
+      yield* TestClock.adjust("1 hour")
+      assert.deepStrictEqual(log.splice(0), ["a1 begins", "b1 begins", "a1 begins", "b1 begins"])
+      assert.deepStrictEqual(yield* Durable.counts(Payment), { waiting: 2, queued: 2 })
+      for (const id of ["a1", "a2", "a3"]) {
+        kill()
+        yield* Payment.signal(id, "Approval")
+        yield* TestClock.adjust("1 hour")
+      }
+      assert.deepStrictEqual(log, ["a1 ends", "a2 begins", "a2 ends", "a3 begins", "a3 ends"])
+    })
+  )
+)
+
+it.effect("a run that begins later, or is told to end, holds up nobody", () =>
+  paying(() =>
+    Effect.gen(function* () {
+      yield* start("tomorrow", "Ada", { at: DateTime.makeUnsafe(24 * 3600 * 1000) })
+      for (const id of ["first", "cancelled", "late", "last"])
+        yield* start(id, "Ada", id === "late" ? { timeout: "1 hour" } : {})
+      yield* Durable.cancel(Payment, "cancelled")
+      yield* TestClock.adjust("2 hours")
+      const statuses = (yield* Durable.list(Payment)).map(({ id, status }) => [id, status])
+      assert.deepStrictEqual(Object.fromEntries(statuses), {
+        tomorrow: "waiting",
+        first: "waiting",
+        cancelled: "cancelled",
+        late: "failed",
+        last: "queued"
+      })
+      yield* TestClock.adjust("1 day")
+      assert.strictEqual((yield* Durable.get(Payment, "tomorrow")).status, "queued")
+      // It was started before the last one, and is there in time for its turn.
+      yield* Payment.signal("first", "Approval")
+      yield* TestClock.adjust("1 minute")
+      assert.deepStrictEqual(log, ["first begins", "first ends", "tomorrow begins"])
+    })
+  )
+)
+
+const Change = Schema.Struct({ shop: Schema.String, n: Schema.Int })
+
+/** Workflows of changes that take a minute, each with its limits. */
+const changes = (name: string, options: TagOptions, version = 1) => {
+  class Copy extends Workflow.define(name, { version: version as 1 })
+    .tag("shop", Schema.String, options)
+    .failure(Schema.String)
+    .state("Work", Change, ["Done"])
+    .exit("Done", Change)
+    .start("Work") {}
+  const copy = Copy.implement({
+    Work: ({ payload, run, to }) =>
+      Effect.gen(function* () {
+        log.push(`${(yield* Clock.currentTimeMillis) / 60_000}: ${payload.shop} ${payload.n}`)
+        yield* Effect.sleep("1 minute")
+        return run.id === "fails" ? yield* Effect.fail("broken") : to.Done(payload)
+      })
+  })
+  return { Copy, copy }
+}
+
+const ofShop = { tags: ({ input }: { readonly input: typeof Change.Type }) => ({ shop: input.shop }) }
+
+const minutes = (n: number) => TestClock.adjust(Duration.minutes(n))
+
+it.effect(
+  "as many runs execute at once as the tag says, and one that has ended in any way gives its place to the next",
+  () =>
+    Effect.gen(function* () {
+      log.length = 0
+      const { Copy, copy } = changes("Copy", { concurrency: 2 })
+      const memory = new Memory()
+      const kill = yield* keepUp(memory, Durable.layer(copy, ofShop))
+      const outside = Layer.provide(Durable.client(Copy, ofShop), Layer.succeed(Durable.Journal, make(memory)))
+      yield* Effect.gen(function* () {
+        for (const [n, id] of ["fails", "cancelled", "c", "d", "e"].entries())
+          yield* Durable.start(Copy, { shop: "s-1", n }, { id })
+        yield* minutes(0)
+        const [last] = yield* Durable.list(Copy)
+        expect(last).toMatchObject({ status: "queued", queuedFor: 'other runs with shop "s-1": at most 2 at a time' })
+        yield* Durable.cancel(Copy, "cancelled")
+        yield* minutes(0.5)
+        expect(log.splice(0)).toEqual(["0: s-1 0", "0: s-1 1", "0: s-1 2"])
+        // What is done again after a crash has its place.
+        kill()
+        yield* minutes(0.25)
+        expect(log.splice(0).sort()).toEqual(["0.5: s-1 0", "0.5: s-1 2"])
+        yield* minutes(9)
+        expect(log).toEqual(["1.5: s-1 3", "1.5: s-1 4"])
+      }).pipe(Effect.provide(outside))
+    })
+)
+
+it.effect("a changed limit holds for the runs that wait, also in another version", () =>
+  Effect.gen(function* () {
+    log.length = 0
+    const memory = new Memory()
+    const journal = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
+    const before = changes("Copy", { concurrency: 1 })
+    yield* Effect.gen(function* () {
+      for (const n of [0, 1, 2, 3]) yield* Durable.start(before.Copy, { shop: "s-1", n })
+      yield* minutes(0)
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(before.copy, { ...ofShop, shutdownTimeout: 0 }), journal)))
+    const { Copy, copy } = changes("Copy", { concurrency: 3 }, 2)
+    const migrations = [Durable.migrate(before.Copy, Copy as never, {} as never)]
+    yield* Effect.gen(function* () {
+      yield* minutes(0.5)
+      expect(log.splice(0).sort()).toEqual(["0: s-1 0", "0: s-1 0", "0: s-1 1", "0: s-1 2"])
+      // All end before their process does, which would wait for them.
+      yield* minutes(9)
+      expect(log).toEqual(["1: s-1 3"])
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(copy, { ...ofShop, migrations } as never), journal)))
+  })
+)
+
+it.effect("a run of a customer waits for one from before a deploy that has reordered the limited tags", () =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    const deploy = (first: "shop" | "customer", id: string) => {
+      // Both orders have the same tags, and so the same type.
+      class Refund extends Workflow.define("Refund")
+        .tag(first as "shop", Schema.String, { concurrency: 1 })
+        .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
+        .signal("Approval", Schema.Void)
+        .state("Approve", Schema.Void, ["Refunded"])
+        .exit("Refunded", Schema.Void)
+        .start("Approve") {}
+      const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
+      const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
+      return Durable.start(Refund, undefined, { id }).pipe(
+        Effect.andThen(minutes(1)),
+        Effect.andThen(Durable.counts(Refund)),
+        Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
+      )
+    }
+    expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
+    expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
+  })
+)
+
+it.effect("as many runs begin in any window as the tag says", () =>
+  Effect.gen(function* () {
+    log.length = 0
+    const { Copy, copy } = changes("Copy", { rate: { limit: 2, window: "10 minutes" } })
+    const live = Layer.provide(
+      Durable.layer(copy, ofShop),
+      Layer.sync(Durable.Journal, () => make())
+    )
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Copy, { shop: "s-1", n: 0 })
+      yield* minutes(4)
+      const rest = yield* Effect.forEach([1, 2, 3, 4], (n) => Durable.start(Copy, { shop: "s-1", n }))
+      yield* Durable.start(Copy, { shop: "s-2", n: 0 })
+      yield* minutes(1)
+      expect(yield* Durable.get(Copy, rest[1]!)).toMatchObject({
+        status: "queued",
+        wakeAt: DateTime.makeUnsafe(600_000),
+        queuedFor: 'its turn: at most 2 runs with shop "s-1" can start within 10m'
+      })
+      // One that never begins takes no turn.
+      yield* Durable.cancel(Copy, rest[2]!)
+      yield* minutes(60)
+      expect(log).toEqual(["0: s-1 0", "4: s-1 1", "4: s-2 0", "10: s-1 2", "14: s-1 4"])
+    }).pipe(Effect.provide(live))
+  })
+)
+
+describe("`latest`", () => {
+  const { Copy, copy } = changes("Copy", { concurrency: 1, latest: true })
+  const live = () =>
+    Layer.provide(
+      Durable.layer(copy, ofShop),
+      Layer.sync(Durable.Journal, () => make())
+    )
+
+  it.effect("gives the run that waits to begin the newest input, and each start its id", () =>
+    Effect.gen(function* () {
+      log.length = 0
+      const ids: Array<string> = []
+      for (const n of [0, 1, 2, 3]) {
+        ids.push(yield* Durable.start(Copy, { shop: "s-1", n }))
+        yield* minutes(0.1)
+      }
+      expect(new Set(ids.slice(1)).size).toBe(1)
+      expect(ids[0]).not.toBe(ids[1])
+      // Whoever waits for a run of its own gets that.
+      const own = yield* Effect.forkChild(Copy.run({ shop: "s-1", n: 4 }))
+      yield* minutes(9)
+      expect(log).toEqual(["0: s-1 0", "1: s-1 3", "2: s-1 4"])
+      expect((yield* Durable.wait(Copy, ids[1]!)).payload.n).toBe(3)
+      expect((yield* Fiber.join(own)).payload.n).toBe(4)
+      // A name of their operator makes no difference.
+    }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
+  )
+
+  it.effect("with `at`, collects inputs until that time, which stays", () =>
+    Effect.gen(function* () {
+      log.length = 0
+      for (const n of [0, 1, 2, 3, 4]) {
+        const at = DateTime.makeUnsafe((n + 3) * 60_000)
+        yield* Durable.start(Copy, { shop: "s-1", n }, { at })
+        yield* minutes(1)
+      }
+      yield* minutes(9)
+      expect(log).toEqual(["3: s-1 2", "6: s-1 4"])
+    }).pipe(Effect.provide(live()))
+  )
+
+  it.effect("takes no id for a start", () =>
+    Effect.gen(function* () {
+      const exit = yield* Effect.exit(Durable.start(Copy, { shop: "s-1", n: 0 }, { id: "own" }))
+      expect(exit).toMatchObject({ _tag: "Failure" })
+      expect(String(Exit.isFailure(exit) && Cause.squash(exit.cause))).toContain("remove `id`: a tag has `latest`")
+    }).pipe(Effect.provide(live()))
+  )
+})

@@ -1,0 +1,660 @@
+/** Durable runs that hear signals and times while they work, wait, or call other workflows, also where processes die. */
+import { assert, describe, it } from "@effect/vitest"
+import { DateTime, Duration, Effect, Fiber, Layer, Schedule, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { NotWaiting, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { Deeds, everywhere, keepUp, passing } from "../../../support/processes.ts"
+import { storedClient } from "../../storedClient.ts"
+
+class Parcel extends Workflow.define("Parcel")
+  .signal("Picked", Schema.Void)
+  .state("Wait", Schema.Void, ["Gone"])
+  .exit("Gone")
+  .start("Wait") {}
+
+class Order extends Workflow.define("Order")
+  .failure(Errors.CompensationFailed)
+  .signal("Cancel", Schema.Void, { reply: Schema.String })
+  .signal("Add", Schema.Int, { reply: Schema.Int })
+  .signal("Skip", Schema.Void, { early: "drop" })
+  .store({ count: Workflow.cell(Schema.Int, { initial: 0 }) })
+  .state("Charge", Schema.String, ["Pack"])
+  .state("Pack", Schema.String, ["Call"])
+  .state("Call", Schema.String, ["Sent"])
+  .exit("Sent", Schema.Int)
+  .exit("Cancelled", Schema.String)
+  .fallback(["Cancelled"])
+  .start("Charge") {}
+
+const deeds = new Deeds()
+/** Keys under which the partner has charged something. */
+const charged = new Set<string>()
+const note = (what: string) => Effect.sync(() => deeds.add(what))
+
+const parcel = Parcel.implement({ Wait: Parcel.wait("Wait", { Picked: ({ to }) => to.Gone() }) })
+
+const order = Order.implement(
+  {
+    // It takes an hour, and then fails once: the next attempt is a day off.
+    Charge: Order.task("Charge", ({ attempt, payload, run, store, to }) =>
+      Effect.gen(function* () {
+        charged.add(run.idempotencyKey)
+        yield* store.update("count", (count) => count + 100)
+        yield* Effect.sleep("1 hour")
+        if (attempt === 1) return yield* Effect.fail("busy")
+        return to.Pack(payload)
+      })
+    )
+      .retry(Schedule.spaced("1 day"))
+      .compensate(
+        { Pack: () => note("refund") },
+        { unfinished: ({ workKey }) => Effect.sync(() => charged.delete(workKey)) }
+      ),
+    Pack: ({ payload, to }) => to.Call.after("1 hour", payload),
+    Call: Workflow.call(Parcel, () => undefined, {
+      Gone: ({ store, to }) => Effect.map(store.get("count"), to.Sent)
+    })
+  },
+  {
+    policy: (step) =>
+      step
+        .on({
+          Cancel: ({ state, to }) => to.Cancelled(state).reply(state),
+          Add: ({ signal, stay, store }) =>
+            Effect.map(
+              store.update("count", (count) => count + signal),
+              stay
+            ),
+          Skip: ({ stay }) => Effect.as(note("skip"), stay())
+        })
+        .catch(({ to }) => to.Cancelled("failed"))
+  }
+)
+
+const live = Layer.provideMerge(Durable.layer(order, { stopWithin: 0 }), Durable.layer(parcel, { stopWithin: 0 }))
+const client = Layer.mergeAll(Durable.client(Order), Durable.client(Parcel))
+
+/** Does something beside processes that die where the pattern says. */
+const beside = <A, E>(pattern: ReadonlyArray<boolean> | undefined, effect: Effect.Effect<A, E, Order | Parcel>) => {
+  const memory = new Memory()
+  deeds.takeAll()
+  charged.clear()
+  return passing(
+    Effect.gen(function* () {
+      yield* keepUp(memory, live, deeds, pattern && everywhere(pattern))
+      return yield* effect
+    }).pipe(Effect.provide(Layer.provide(client, Layer.succeed(Durable.Journal, make(memory)))))
+  )
+}
+
+/** Waits until a run is in a state, however often its processes die. */
+const until = (id: string, state: string) =>
+  Effect.repeat(Effect.andThen(Effect.sleep("5 minutes"), Durable.get(Order, id)), {
+    until: (run) => run.state === state
+  })
+
+const start = Durable.start(Order, "book", { id: "o" })
+const ask = (n: number) => Durable.signal(Order, "o", { signal: "Add", payload: n, id: `add-${n}` })
+const cancel = Durable.signal(Order, "o", { signal: "Cancel", payload: undefined, id: "cancel" })
+const outcome = Durable.wait(Order, "o")
+
+const patterns = {
+  "no process dies": undefined,
+  "each dies everywhere": [true],
+  "some die": [false, true, true, false, false]
+}
+
+describe.each(Object.entries(patterns))("where %s, a durable run", (_, pattern) => {
+  it.effect("is cancelled while it works, and its work undone", () =>
+    Effect.gen(function* () {
+      const done = yield* beside(
+        pattern,
+        Effect.gen(function* () {
+          yield* start
+          yield* Effect.sleep("10 minutes")
+          const reply = yield* cancel
+          return [reply, yield* outcome, charged.size, deeds.count("refund")]
+        })
+      )
+      assert.deepStrictEqual(done, ["Charge", { _tag: "Cancelled", payload: "Charge" }, 0, 0])
+    })
+  )
+
+  it.effect("is cancelled while it waits for the next attempt", () =>
+    Effect.gen(function* () {
+      const done = yield* beside(
+        pattern,
+        Effect.gen(function* () {
+          yield* start
+          yield* Effect.sleep("20 hours")
+          const { status, waitsFor } = yield* Durable.get(Order, "o")
+          const reply = yield* cancel
+          return [status, [...waitsFor].sort(), reply, yield* outcome, charged.size, deeds.count("refund")]
+        })
+      )
+      assert.deepStrictEqual(done, [
+        "waiting",
+        ["Add", "Cancel", "Skip"],
+        "Charge",
+        { _tag: "Cancelled", payload: "Charge" },
+        0,
+        0
+      ])
+    })
+  )
+
+  it.effect("is cancelled while it waits for a transition, and while it calls another one", () =>
+    Effect.gen(function* () {
+      const done = yield* beside(
+        pattern,
+        Effect.gen(function* () {
+          yield* start
+          yield* Durable.start(Order, "pen", { id: "p" })
+          const { status } = yield* until("o", "Call")
+          const early = yield* cancel
+          yield* until("p", "Call")
+          yield* Effect.sleep("2 hours")
+          const called = yield* Durable.list(Parcel)
+          const late = yield* Durable.signal(Order, "p", { signal: "Cancel", payload: undefined, id: "cancel" })
+          const callees = yield* Durable.list(Parcel)
+          return [status, early, called.map(({ status }) => status), late, callees.map(({ status }) => status)]
+        })
+      )
+      assert.deepStrictEqual(done, ["waiting", "Call", ["waiting"], "Call", ["cancelled"]])
+    })
+  )
+
+  it.effect("has each function that lets it continue applied once, beside what its work stores", () =>
+    Effect.gen(function* () {
+      const done = yield* beside(
+        pattern,
+        Effect.gen(function* () {
+          yield* start
+          yield* Effect.sleep("10 minutes")
+          const replies = yield* Effect.forEach([1, 2, 3], ask)
+          yield* Effect.sleep("5 hours")
+          yield* ask(4)
+          yield* until("o", "Call")
+          yield* Effect.sleep("2 hours")
+          yield* Effect.forEach(yield* Durable.list(Parcel), ({ id }) =>
+            Durable.signal(Parcel, id, { signal: "Picked", payload: undefined })
+          )
+          return { isEqual: (yield* ask(2)) === replies[1], outcome: yield* outcome }
+        })
+      )
+      // The work is done twice. A process that dies in it has it begin again with the store that it has begun with.
+      assert.deepStrictEqual(done, { isEqual: true, outcome: { _tag: "Sent", payload: 210 } })
+    })
+  )
+})
+
+describe("a durable run", () => {
+  it.effect("drops a click that its state does not hear, and refuses a request", () =>
+    Effect.gen(function* () {
+      const done = yield* beside(
+        undefined,
+        Effect.gen(function* () {
+          yield* start
+          yield* Effect.sleep("10 minutes")
+          yield* Durable.signal(Order, "o", { signal: "Skip", payload: undefined })
+          yield* Effect.sleep("10 minutes")
+          yield* Durable.pause(Order, "o")
+          yield* Effect.sleep("2 hours")
+          yield* Durable.signal(Order, "o", { signal: "Skip", payload: undefined })
+          const refused = yield* Effect.flip(cancel)
+          yield* Durable.resume(Order, "o")
+          yield* Effect.sleep("1 minute")
+          return [refused instanceof NotWaiting, deeds.count("skip")]
+        })
+      )
+      assert.deepStrictEqual(done, [true, 1])
+    })
+  )
+
+  it.effect("drops a click and keeps a request, also from a program without the definition", () =>
+    Effect.gen(function* () {
+      class Review extends Workflow.define("Review")
+        .signal("Go", Schema.Void)
+        .signal("Skip", Schema.Void, { early: "drop" })
+        .signal("Ask", Schema.Void, { reply: Schema.String, early: "keep" })
+        .state("First", Schema.Void, ["Second"])
+        .state("Second", Schema.Void, ["Done"])
+        .exit("Done", Schema.String)
+        .start("First") {}
+      const review = Review.implement({
+        First: Review.wait("First", { Go: ({ to }) => to.Second() }),
+        Second: Review.wait("Second", {
+          Skip: ({ to }) => to.Done("skipped"),
+          Ask: ({ to }) => to.Done("asked").reply("yes")
+        })
+      })
+      const memory = new Memory()
+      const done = yield* passing(
+        Effect.gen(function* () {
+          yield* keepUp(memory, Durable.layer(review))
+          yield* Durable.start(Review, undefined, { id: "r" })
+          yield* Effect.sleep("1 minute")
+          const client = yield* storedClient("Review")
+          yield* client.signal("r", "Skip", undefined)
+          const asking = yield* Effect.forkChild(client.signal("r", "Ask", undefined))
+          yield* Effect.sleep("1 minute")
+          yield* client.signal("r", "Go", undefined)
+          return [yield* Fiber.join(asking), yield* Durable.wait(Review, "r")]
+        }).pipe(
+          Effect.provide(Layer.provideMerge(Durable.client(Review), Layer.succeed(Durable.Journal, make(memory))))
+        )
+      )
+      assert.deepStrictEqual(done, ["yes", { _tag: "Done", payload: "asked" }])
+    })
+  )
+
+  it.effect("drops what came before its transition took effect, where a wait drops what came early", () =>
+    Effect.gen(function* () {
+      class Quiz extends Workflow.define("Quiz")
+        .signal("Buzz", Schema.String)
+        .state("Ask", Schema.Void, ["Listen"])
+        .state("Listen", Schema.Void, ["Answered"])
+        .exit("Answered", Schema.String)
+        .start("Ask") {}
+      const quiz = Quiz.implement({
+        Ask: ({ to }) => to.Listen.after("1 hour"),
+        Listen: Quiz.wait("Listen", { Buzz: ({ signal, to }) => to.Answered(signal) }, { early: "drop" })
+      })
+      const memory = new Memory()
+      const answered = yield* passing(
+        Effect.gen(function* () {
+          yield* keepUp(memory, Durable.layer(quiz))
+          const id = yield* Durable.start(Quiz, undefined)
+          yield* Effect.sleep("30 minutes")
+          yield* Durable.signal(Quiz, id, { signal: "Buzz", payload: "too early" })
+          yield* Effect.sleep("1 hour")
+          yield* Durable.signal(Quiz, id, { signal: "Buzz", payload: "Ada" })
+          return yield* Durable.wait(Quiz, id)
+        }).pipe(Effect.provide(Layer.provide(Durable.client(Quiz), Layer.succeed(Durable.Journal, make(memory)))))
+      )
+      assert.deepStrictEqual(answered, { _tag: "Answered", payload: "Ada" })
+    })
+  )
+})
+
+describe("the times of a durable run", () => {
+  class Job extends Workflow.define("Job")
+    .signal("Approval", Schema.Void)
+    .state("Pack", Schema.Void, ["Approve", "Escalated"])
+    .state("Approve", Schema.Void, ["Done", "Escalated"])
+    .exit("Done")
+    .exit("Escalated", Schema.String)
+    .start("Pack") {}
+
+  const remind = (who: string, key: string) => note([who, ...(/after.*/.exec(key) ?? [])].join(" "))
+  const job = Job.implement({
+    Pack: Job.task("Pack", ({ to }) => Effect.delay(Effect.succeed(to.Approve.after("1 day")), "36 hours"))
+      .after("1 day", ({ run, stay }) => Effect.as(remind("packer", run.idempotencyKey), stay()))
+      .after("30 days", ({ to }) => to.Escalated("Pack")),
+    Approve: Job.wait("Approve", { Approval: ({ to }) => to.Done() })
+      .after("1 day", ({ run, stay }) => Effect.as(remind("boss", run.idempotencyKey), stay.after("1 day")))
+      .after("2 days", ({ run, stay }) => Effect.as(remind("owner", run.idempotencyKey), stay()))
+      .after("3.5 days", ({ to }) => to.Escalated("Approve"))
+  })
+
+  it.effect.each(Object.entries(patterns))("come once each, where %s", ([, pattern]) =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      deeds.takeAll()
+      const done = yield* passing(
+        Effect.gen(function* () {
+          // Its work takes longer than a process that dies again and again is up.
+          yield* keepUp(memory, Durable.layer(job, { stopWithin: 0 }), undefined, pattern && everywhere(pattern))
+          const id = yield* Durable.start(Job, undefined)
+          return yield* Durable.wait(Job, id)
+        }).pipe(Effect.provide(Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))))
+      )
+      assert.deepStrictEqual(done, { _tag: "Escalated", payload: "Approve" })
+      const called = deeds.takeAll()
+      assert.deepStrictEqual(
+        [...new Set(called)],
+        ["packer after/86400000", "boss", "owner after/172800000", "boss after/wait.2", "boss after/wait.3"]
+      )
+      if (pattern === undefined) assert.strictEqual(called.length, 5)
+    })
+  )
+
+  it.effect("come once each, where a process stops while the run works", () =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      const journal = Layer.sync(Durable.Journal, () => make(memory))
+      const process = Layer.fresh(Layer.provide(Durable.layer(job, { stopWithin: 0 }), journal))
+      deeds.takeAll()
+      yield* Effect.provide(Effect.andThen(Durable.start(Job, undefined), TestClock.adjust("30 hours")), process)
+      yield* Effect.provide(TestClock.adjust("1 hour"), process)
+      assert.deepStrictEqual(deeds.takeAll(), ["packer after/86400000"])
+    })
+  )
+})
+
+describe("a deadline that counts from the first visit of a state", () => {
+  class Watch extends Workflow.define("Watch")
+    .state("Look", Schema.Void, ["Look", "Late"])
+    .exit("Late")
+    .start("Look") {}
+  class Renamed extends Workflow.define("Watch", { version: 2 })
+    .state("Observe", Schema.Void, ["Observe", "Late"])
+    .exit("Late")
+    .start("Observe") {}
+
+  const watch = Watch.implement({
+    Look: Watch.task("Look", ({ to }) => Effect.delay(Effect.succeed(to.Look()), "5 hours"))
+      .after("1 hour", ({ stay }) => stay())
+      .after("1 day", ({ to }) => to.Late(), { since: "first" })
+  })
+  const renamed = Renamed.implement({
+    Observe: Renamed.task("Observe", ({ to }) => Effect.delay(Effect.succeed(to.Observe()), "5 hours"))
+      .after("1 hour", ({ stay }) => stay())
+      .after("1 day", ({ to }) => to.Late(), { since: "first" })
+  })
+  const migration = Durable.migrate(Watch, Renamed, { states: { Look: ({ to }) => to.Observe() } })
+  const processes: Record<string, Layer.Layer<never, never, Durable.Journal>> = {
+    "the same code": Durable.layer(watch, { stopWithin: 0 }),
+    "code with another name for the state": Durable.layer(renamed, { migrations: [migration], stopWithin: 0 })
+  }
+
+  it.effect.each(
+    Object.entries(processes).flatMap(([code, next]) =>
+      // The function for the first hour has been called in the first visit, and not yet in the second one.
+      [2, 5.5].map((hours) => ({ code, hours, next }))
+    )
+  )("is kept by $code, where a process dies after $hours hours", ({ hours, next }) =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      const ended = yield* passing(
+        Effect.gen(function* () {
+          yield* Effect.scoped(
+            Effect.gen(function* () {
+              yield* keepUp(memory, Durable.layer(watch, { stopWithin: 0 }))
+              yield* Durable.start(Watch, undefined, { id: "w" })
+              yield* Effect.sleep(Duration.hours(hours))
+            })
+          )
+          yield* keepUp(memory, next)
+          yield* Effect.sleep("3 days")
+          const { since, startedAt, status } = yield* Durable.get(Watch, "w")
+          return [status, Duration.toHours(DateTime.distance(startedAt, since))]
+        }).pipe(Effect.provide(Layer.provide(Durable.client(Watch), Layer.succeed(Durable.Journal, make(memory)))))
+      )
+      assert.deepStrictEqual(ended, ["done", 24])
+    })
+  )
+})
+
+describe("a durable wait with several times", () => {
+  class Request extends Workflow.define("Request")
+    .signal("Approval", Schema.Void)
+    .state("Approve", Schema.Void, ["Done", "Expired"])
+    .exit("Done")
+    .exit("Expired")
+    .start("Approve") {}
+
+  it.effect("takes a signal that has come in time, also where no process was up until later", () =>
+    Effect.gen(function* () {
+      const request = Request.implement({
+        Approve: Request.wait("Approve", { Approval: ({ to }) => to.Done() })
+          .after("1 day", ({ stay }) => stay())
+          .after("14 days", ({ to }) => to.Expired())
+      })
+      const memory = new Memory()
+      const journal = Layer.succeed(Durable.Journal, make(memory))
+      const done = yield* passing(
+        Effect.gen(function* () {
+          yield* Effect.scoped(
+            Effect.gen(function* () {
+              yield* keepUp(memory, Durable.layer(request, { stopWithin: 0 }))
+              yield* Durable.start(Request, undefined, { id: "r" })
+              yield* Effect.sleep("2 days")
+            })
+          )
+          yield* Durable.signal(Request, "r", { signal: "Approval", payload: undefined })
+          yield* Effect.sleep("20 days")
+          yield* keepUp(memory, Durable.layer(request, { stopWithin: 0 }))
+          return yield* Durable.wait(Request, "r")
+        }).pipe(Effect.provide(Layer.provide(Durable.client(Request), journal)))
+      )
+      assert.deepStrictEqual(done, { _tag: "Done", payload: undefined })
+    })
+  )
+})
+
+describe("in a durable wait, each function", () => {
+  class Bill extends Workflow.define("Bill")
+    .signal("Pay", Schema.Boolean)
+    .state("Ask", Schema.Void, ["Paid"])
+    .exit("Paid")
+    .start("Ask") {}
+
+  /** Bill whose functions take an hour, and note their idempotency keys without the origin of the run. */
+  const bill = Bill.implement({
+    Ask: Bill.wait("Ask", {
+      Pay: ({ run, signal, stay, to }) =>
+        Effect.delay(Effect.succeed(signal ? to.Paid() : stay()), "1 hour").pipe(withKey("pay", run))
+    }).after("1 day", ({ run, stay }) =>
+      Effect.delay(Effect.succeed(stay.after("9 days")), "1 hour").pipe(withKey("fee", run))
+    )
+  })
+
+  function withKey(what: string, { id, idempotencyKey }: { readonly id: string; readonly idempotencyKey: string }) {
+    // Signals of all runs are numbered together.
+    const key = idempotencyKey.slice(`${id}/12345678`.length).replace(/signal.*/, "signal")
+    return <A>(effect: Effect.Effect<A>) => Effect.andThen(note(`${what} ${key}`), effect)
+  }
+
+  const pay = (payload: boolean) => Durable.signal(Bill, "b", { signal: "Pay", payload })
+
+  /** Sends signals to a bill, and returns the keys of its functions when it is paid. */
+  const keysOf = (act: (memory: Memory, kill: () => void) => Effect.Effect<unknown, unknown, Bill>) => {
+    const memory = new Memory()
+    deeds.takeAll()
+    return passing(
+      Effect.gen(function* () {
+        const kill = yield* keepUp(memory, Durable.layer(bill, { stopWithin: 0 }))
+        yield* Durable.start(Bill, undefined, { id: "b" })
+        yield* act(memory, kill)
+        yield* Durable.wait(Bill, "b")
+        return deeds.takeAll()
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory)))))
+    )
+  }
+
+  it.effect("has an idempotency key of its own, whichever is called first", () =>
+    Effect.gen(function* () {
+      const feeFirst = yield* keysOf(() => Effect.andThen(Effect.sleep("2 days"), pay(true)))
+      assert.deepStrictEqual(feeFirst, ["fee /0", "pay /signal"])
+      const payFirst = yield* keysOf(() => Effect.andThen(pay(false), Effect.delay(pay(true), "2 days")))
+      assert.deepStrictEqual(payFirst, ["pay /0", "fee /0/after/wait", "pay /signal"])
+    })
+  )
+
+  it.effect("keeps its key after a crash, also if its signal has come during another function", () =>
+    Effect.gen(function* () {
+      const keys = yield* keysOf((_, kill) =>
+        Effect.gen(function* () {
+          yield* Effect.sleep("24.5 hours")
+          yield* pay(true)
+          yield* Effect.sleep("1 hour")
+          kill()
+        })
+      )
+      assert.deepStrictEqual(keys, ["fee /0", "pay /signal", "pay /signal"])
+    })
+  )
+
+  it.effect.each([
+    { first: "the deadline", refusals: 0, expected: ["fee /0", "fee /0", "pay /signal"] },
+    { first: "a signal", refusals: 1, expected: ["pay /0", "fee /0/after/wait", "fee /0/after/wait", "pay /signal"] }
+  ])("is finished after a crash before a signal that has come meanwhile, with $first first", ({ expected, refusals }) =>
+    Effect.gen(function* () {
+      const keys = yield* keysOf((_, kill) =>
+        Effect.gen(function* () {
+          // The function for this signal ends after the deadline.
+          yield* Effect.sleep("23.75 hours")
+          if (refusals > 0) yield* pay(false)
+          yield* Effect.sleep("1.1 hours")
+          yield* pay(true)
+          kill()
+        })
+      )
+      assert.deepStrictEqual(keys, expected)
+    })
+  )
+
+  it.effect("keeps the key that an earlier release has given it", () =>
+    Effect.gen(function* () {
+      const keys = yield* keysOf((memory) =>
+        Effect.gen(function* () {
+          yield* pay(false)
+          yield* Effect.sleep("2 hours")
+          const [run] = memory.runs.values()
+          const { firstCall: _, keyHolder, ...notes } = JSON.parse(run!.standing.notes!)
+          assert.strictEqual(keyHolder, "signal")
+          run!.standing = { ...run!.standing, notes: JSON.stringify(notes) }
+          yield* Effect.sleep("2 days")
+          yield* pay(true)
+        })
+      )
+      assert.deepStrictEqual(keys, ["pay /0", "fee /0", "pay /signal"])
+    })
+  )
+})
+
+describe.each(["in memory", "in a journal"])("a wait that is retried %s", (where) => {
+  class Bill extends Workflow.define("Bill")
+    .signal("Pay")
+    .state("Ask", Schema.Void, ["Paid"])
+    .exit("Paid")
+    .start("Ask") {}
+
+  /** Returns the calls of a wait whose deadline function gives these results, and which is paid after five days and an hour. */
+  const callsOf = (results: ReadonlyArray<"stays" | "fails">) => {
+    const calls: Array<string> = []
+    const call = (what: string, key: string) =>
+      Effect.map(DateTime.now, (now) =>
+        calls.push(`day ${DateTime.getPartUtc(now, "day") - 1}: ${what} ${key.replace(/^b\/\w+|(?<=signal).*/g, "")}`)
+      )
+    const bill = Bill.implement({
+      Ask: Bill.wait("Ask", { Pay: ({ run, to }) => Effect.as(call("pay", run.idempotencyKey), to.Paid()) })
+        .after("2 days", ({ run, stay }) =>
+          Effect.flatMap(call("fee", run.idempotencyKey), (count) =>
+            results[count - 1] === "stays"
+              ? Effect.succeed(stay.after(count === 1 ? "1 hour" : "9 days"))
+              : Effect.fail("busy")
+          )
+        )
+        .retry({ times: 9 })
+        .orDie()
+    })
+    const layer =
+      where === "in memory"
+        ? Workflow.layer(bill)
+        : Layer.provide(Durable.layer(bill), Layer.succeed(Durable.Journal, make(new Memory())))
+    const paid = Effect.gen(function* () {
+      const run = yield* Bill.fork(undefined, { id: "b" })
+      yield* Effect.delay(run.signal("Pay"), "121 hours")
+      yield* run.await
+      return calls
+    })
+    return passing(Effect.provide(paid, layer))
+  }
+
+  it.effect("gives a signal another key than the function for the deadline, which has failed", () =>
+    Effect.map(callsOf([]), (calls) =>
+      assert.deepStrictEqual(calls, ["day 2: fee /0", "day 4: fee /0", "day 5: pay /signal"])
+    )
+  )
+
+  it.effect("repeats the call that has failed with its key, and not an earlier one", () =>
+    Effect.map(callsOf(["stays", "fails", "stays"]), (calls) =>
+      assert.deepStrictEqual(calls, [
+        "day 2: fee /0",
+        "day 2: fee /0/after/wait.2",
+        "day 2: fee /0/after/wait.2",
+        "day 5: pay /signal"
+      ])
+    )
+  )
+})
+
+describe("after the function for a deadline has failed", () => {
+  class Bill extends Workflow.define("Bill")
+    .signal("Pay")
+    .state("Ask", Schema.Void, ["Paid", "Expired"])
+    .exit("Paid")
+    .exit("Expired")
+    .start("Ask") {}
+
+  it.effect("a crash lets the function of a signal finish, with a key that the previous release gives it, too", () => {
+    const memory = new Memory()
+    const calls: Array<string> = []
+    const call = (what: string) => Effect.suspend(() => Effect.as(Effect.sleep("1 hour"), calls.push(what)))
+    const bill = Bill.implement({
+      Ask: Bill.wait("Ask", { Pay: ({ to }) => Effect.as(call("pay"), to.Paid()) })
+        .after("1 day", ({ to }) =>
+          Effect.flatMap(call("expire"), (count) => (count === 1 ? Effect.fail("busy") : Effect.succeed(to.Expired())))
+        )
+        .retry({ times: 1 })
+        .orDie()
+    })
+    const paid = Effect.gen(function* () {
+      const kill = yield* keepUp(memory, Durable.layer(bill))
+      yield* Durable.start(Bill, undefined, { id: "b" })
+      yield* Effect.delay(Bill.signal("b", "Pay"), "24.5 hours")
+      yield* Effect.sleep("1 hour")
+      const notes = JSON.parse([...memory.runs.values()][0]!.standing.notes!)
+      kill()
+      return { outcome: (yield* Durable.wait(Bill, "b"))._tag, calls, notes }
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory)))))
+    return Effect.map(passing(paid), (paid) => {
+      assert.deepInclude(paid, { outcome: "Paid", calls: ["expire", "pay", "pay"] })
+      assert.include(paid!.notes, { hasRefused: true, keyHolder: "time" })
+    })
+  })
+})
+
+describe("a function that wakes a run within its second attempt", () => {
+  class Offer extends Workflow.define("Offer")
+    .signal("Accept")
+    .signal("Withdraw")
+    .state("Open", Schema.Void, ["Closed"])
+    .exit("Closed", Schema.Array(Schema.Int))
+    .start("Open") {}
+
+  it.effect.each(["timer", "signal"] as const)("sees that attempt, as does its catch: a %s", (by) => {
+    const seen: Array<number> = []
+    const see = ({ attempt }: { readonly attempt: number }) => seen.push(attempt)
+    const giveUp = (context: { readonly attempt: number }) =>
+      Effect.andThen(
+        Effect.sync(() => see(context)),
+        Effect.fail("over" as const)
+      )
+    const offer = Offer.implement({
+      Open: Offer.wait("Open", { Accept: ({ to }) => to.Closed([]) })
+        .timeout("1 hour")
+        .retry(Schedule.spaced("1 hour"))
+        .after("130 minutes", (context) =>
+          Effect.as(
+            Effect.sync(() => see(context)),
+            context.stay()
+          )
+        )
+        .after("150 minutes", giveUp)
+        .on({ Withdraw: giveUp })
+        .catch(({ attempt, to }) => to.Closed([...seen, attempt]))
+    })
+    const closed = Effect.gen(function* () {
+      yield* Durable.start(Offer, undefined, { id: "o" })
+      if (by === "signal") yield* Effect.delay(Offer.signal("o", "Withdraw"), "140 minutes")
+      return (yield* Durable.wait(Offer, "o")).payload
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(offer), Layer.succeed(Durable.Journal, make(new Memory())))))
+    return Effect.map(passing(closed), (attempts) => assert.deepEqual(attempts, [2, 2, 2]))
+  })
+})

@@ -1,0 +1,143 @@
+/** Runs that were sent more signals than are read with them. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { expectTypeOf } from "vitest"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { checkRuns } from "../../../../src/durable/versions/checkRuns.ts"
+
+const table = Workflow.define("Tally")
+  .signal("Go", Schema.Void)
+  .signal("Add", Schema.Int)
+  .signal("Subtract", Schema.Int)
+  .signal("Ask", Schema.Void, { reply: Schema.Int })
+  .state("Begin", Schema.Void, ["Count"])
+  .state("Count", Schema.Array(Schema.Int), ["Count", "Done"])
+  .exit("Done", Schema.Array(Schema.Int))
+
+class Tally extends table.start("Begin") {}
+
+/** Waits for `Go`, and takes then what was sent, until there is nothing for an hour. */
+const tally = (early?: "drop") =>
+  Tally.implement({
+    Begin: Tally.wait("Begin", { Go: ({ to }) => to.Count([]) }),
+    Count: Tally.wait(
+      "Count",
+      {
+        Add: ({ payload, signal, to }) => to.Count([...payload, signal]),
+        Subtract: ({ payload, signal, to }) => to.Count([...payload, -signal]),
+        Ask: ({ payload, to }) => to.Count(payload).reply(payload.length)
+      },
+      early && { early }
+    ).after("1 hour", ({ payload, to }) => to.Done(payload))
+  })
+
+const setUp = () => {
+  const memory = new Memory()
+  const journal = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
+  const outside = Layer.provide(Durable.client(Tally), journal)
+  return { memory, journal, outside }
+}
+
+/** Sends numbers from one on, some of them by each signal, and gives them as they are to be counted. */
+const send = (from: number, to: number) =>
+  Effect.forEach(
+    Array.from({ length: to - from }, (_, i) => from + i),
+    (n) =>
+      n % 3 === 0
+        ? Effect.as(Durable.signal(Tally, "t", { signal: "Subtract", payload: n }), -n)
+        : Effect.as(Durable.signal(Tally, "t", { signal: "Add", payload: n }), n)
+  )
+
+it.effect("a run takes all of them in their order, also those that come meanwhile", () => {
+  const { journal, outside } = setUp()
+  return Effect.gen(function* () {
+    const before = yield* Effect.gen(function* () {
+      yield* Durable.start(Tally, undefined, { id: "t" })
+      const sent = yield* send(1, 500)
+      // What the run waits for first has come last.
+      yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+      return sent
+    }).pipe(Effect.provide(outside))
+    yield* Effect.gen(function* () {
+      const meanwhile = yield* send(500, 700)
+      yield* TestClock.adjust("1 minute")
+      expect(yield* Durable.signal(Tally, "t", { signal: "Ask", payload: undefined })).toBe(699)
+      const after = yield* send(700, 710)
+      yield* TestClock.adjust("2 hours")
+      expect((yield* Durable.wait(Tally, "t")).payload).toEqual([...before, ...meanwhile, ...after])
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(tally()), journal)))
+  })
+})
+
+it.effect("a state that drops what came too early drops all of it", () => {
+  const { journal, outside } = setUp()
+  return Effect.gen(function* () {
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Tally, undefined, { id: "t" })
+      yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+      yield* send(1, 500)
+    }).pipe(Effect.provide(outside))
+    yield* Effect.gen(function* () {
+      yield* TestClock.adjust("1 minute")
+      expect(yield* Durable.get(Tally, "t")).toMatchObject({ state: "Count", status: "waiting", payload: [] })
+      yield* send(500, 501)
+      yield* TestClock.adjust("2 hours")
+      expect((yield* Durable.wait(Tally, "t")).payload).toEqual([500])
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(tally("drop")), journal)))
+  })
+})
+
+it.effect("a run sets one aside that cannot be read, as soon as it waits for it", () => {
+  class Changed extends Workflow.define("Tally")
+    .signal("Go", Schema.Struct({ by: Schema.String }))
+    .signal("Add", Schema.Int)
+    .state("Begin", Schema.Void, ["Done"])
+    .exit("Done", Schema.Array(Schema.Int))
+    .start("Begin") {}
+  const changed = Changed.implement({ Begin: Changed.wait("Begin", { Go: ({ to }) => to.Done([]) }) })
+  const { journal, memory, outside } = setUp()
+  return Effect.gen(function* () {
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Tally, undefined, { id: "t" })
+      for (let n = 0; n < 200; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
+      yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+    }).pipe(Effect.provide(outside))
+    const problem = "The stored value of 'Go' does not match its schema: SchemaError: Expected object"
+    const { stranded } = yield* checkRuns(make(memory), [{ graph: changed.graph, migrations: [] }])
+    expect(stranded).toMatchObject([{ id: "t", problem }])
+    yield* Effect.provide(TestClock.adjust("1 minute"), Layer.provide(Durable.layer(changed), journal))
+    expect(yield* Effect.provide(Durable.get(Tally, "t"), outside)).toMatchObject({
+      status: "waiting",
+      setAside: [{ signal: "Go", reason: "Expected object" }]
+    })
+  })
+})
+
+it.effect("who sends one too many is told, by a failure that was always there", () => {
+  const { journal, outside } = setUp()
+  return Effect.gen(function* () {
+    yield* Durable.start(Tally, undefined, { id: "t" })
+    for (let n = 0; n < 1000; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
+    const error = yield* Effect.flip(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }))
+    expect(error).toBeInstanceOf(Durable.InboxFull)
+    expect(error).toMatchObject({ _tag: "JournalUnavailable", workflow: "Tally", runId: "t" })
+    expect(error.message).toBe(
+      "Run 't' of workflow 'Tally' has 1000 unread signals 'Add', which is the limit: send this one again later"
+    )
+    // A program of the first release handles all failures that there are.
+    const handled = Effect.catchTags(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }), {
+      JournalUnavailable: () => Effect.succeed("later"),
+      RunNotFound: () => Effect.succeed("never")
+    })
+    expectTypeOf<Effect.Error<typeof handled>>().toBeNever()
+    expect(yield* handled).toBe("later")
+    // Others are not in the way of what the run waits for.
+    yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+    const looking = Effect.andThen(Effect.yieldNow, Durable.get(Tally, "t"))
+    const counts = Effect.repeat(looking, { until: ({ state }) => state === "Count" })
+    yield* Effect.provide(counts, Layer.provide(Durable.layer(tally()), journal))
+  }).pipe(Effect.provide(outside))
+})

@@ -1,0 +1,250 @@
+/**
+ * Messages that reach a run at the very moment of a write: each takes effect, and nothing is lost, done twice or undone twice.
+ */
+import { assert, describe, it } from "@effect/vitest"
+import { Cause, DateTime, Effect, Exit, Layer, Schema, Scope } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(Errors.CompensationFailed)
+  .signal("Paid", Schema.Void)
+  .state("Reserve", Schema.Void, ["Pay"])
+  .state("Pay", Schema.Void, ["Rest"])
+  .state("Rest", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Shipped"])
+  .exit("Shipped", Schema.Void)
+  .start("Reserve") {}
+
+const shopOf = (log: Array<string>) =>
+  Order.implement({
+    Reserve: Order.task("Reserve", ({ run, to }) => {
+      log.push(`${run.id} is reserved`)
+      return to.Pay()
+    }).compensate({
+      Pay: ({ run }) =>
+        Effect.delay(
+          Effect.sync(() => void log.push(`${run.id} is given back`)),
+          "1 minute"
+        )
+    }),
+    Pay: Order.wait("Pay", { Paid: ({ to }) => to.Rest() }),
+    Rest: Order.pause("Rest", "1 hour", ({ to }) => to.Ship()),
+    Ship: ({ run, to }) => {
+      log.push(`${run.id} is shipped`)
+      return to.Shipped()
+    }
+  })
+
+/** Works on one order; `told` is done when the journal has written so many changes, before the run hears of the last of them. */
+const order = (commits: number, told: (process: Scope.Closeable) => Effect.Effect<unknown, unknown, Order>) =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    const log: Array<string> = []
+    const process = yield* Scope.make()
+    let written = 0
+    let tell: Effect.Effect<unknown> = Effect.void
+    const open = (isFirst: boolean) => {
+      const journal = make(memory)
+      const commit: typeof journal.commit = (change) =>
+        Effect.tap(journal.commit(change), () => (isFirst && ++written === commits ? tell : Effect.void))
+      const live = Durable.layer(shopOf(log), { stopWithin: 0 })
+      return Layer.fresh(Layer.provide(live, Layer.succeed(Durable.Journal, { ...journal, commit })))
+    }
+    const services = yield* Layer.buildWithScope(open(true), process)
+    // Another run that is due has the process look for more.
+    const others = Durable.start(Order, undefined, { id: "other", at: DateTime.makeUnsafe(1) })
+    tell = Effect.ignore(Effect.provide(Effect.all([told(process), others, Effect.sleep("1 second")]), services))
+    yield* Effect.provide(Durable.start(Order, undefined, { id: "o" }), services)
+    yield* Effect.ignore(Effect.provide(Order.signal("o", "Paid"), services))
+    yield* TestClock.adjust("1 day")
+    const outside = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
+    const left = (yield* Effect.provide(Durable.get(Order, "o"), outside)).status
+    // Whoever comes next ends what was left.
+    yield* Scope.close(process, Exit.void)
+    const { exit, status } = yield* Effect.gen(function* () {
+      const waiting = yield* Effect.forkChild(Effect.exit(Durable.wait(Order, "o")), { startImmediately: true })
+      yield* TestClock.adjust("1 day")
+      return { exit: waiting.pollUnsafe(), status: (yield* Durable.get(Order, "o")).status }
+    }).pipe(Effect.provide(open(false)))
+    return {
+      exit: exit === undefined || Exit.isFailure(exit) ? undefined : exit.value,
+      left,
+      log: log.filter((line) => line.startsWith("o ")),
+      status
+    }
+  })
+
+describe.each([1, 2, 3, 4, 5, 6])("when change %s is written", (commits) => {
+  it.effect("a run that is cancelled is undone once, or is done, by the process that has it", () =>
+    Effect.gen(function* () {
+      const { exit, left, log, status } = yield* order(commits, () => Durable.cancel(Order, "o"))
+      assert.isDefined(exit)
+      assert.strictEqual(left, status)
+      if (status === "done") assert.deepStrictEqual([exit._tag, log], ["Success", ["o is reserved", "o is shipped"]])
+      else {
+        assert.strictEqual(status, "cancelled")
+        assert.isTrue(Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause))
+        assert.deepStrictEqual(log, ["o is reserved", "o is given back"])
+      }
+    })
+  )
+
+  it.effect("a process that stops leaves it as it stands", () =>
+    Effect.gen(function* () {
+      const { exit, log, status } = yield* order(commits, (process) =>
+        Effect.forkDetach(Scope.close(process, Exit.void), { startImmediately: true })
+      )
+      assert.strictEqual(exit?._tag, "Success")
+      assert.deepStrictEqual([status, log], ["done", ["o is reserved", "o is shipped"]])
+    })
+  )
+})
+
+/** A process that works on orders, whose journal does this to some of what it is asked; and a client in another process. */
+const processes = (delayed: (journal: Durable.Journal) => Partial<Durable.Journal>, log: Array<string> = []) => {
+  const memory = new Memory()
+  const journal = make(memory)
+  return {
+    process: Layer.fresh(
+      Layer.provide(
+        Durable.layer(shopOf(log), { stopWithin: "1 second" }),
+        Layer.succeed(Durable.Journal, { ...journal, ...delayed(journal) })
+      )
+    ),
+    next: Layer.fresh(
+      Layer.provide(
+        Durable.layer(shopOf(log)),
+        Layer.sync(Durable.Journal, () => make(memory))
+      )
+    ),
+    outside: Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
+  }
+}
+
+/** Has the answer of the journal come late: what it says is written by then. */
+const late = <A, E>(answer: Effect.Effect<A, E>) => Effect.tap(answer, () => Effect.sleep("2 seconds"))
+
+it.effect("a run goes on whose starter is interrupted as it is written", () =>
+  Effect.gen(function* () {
+    const { process } = processes((journal) => ({ create: (run) => late(journal.create(run)) }))
+    yield* Effect.gen(function* () {
+      const starting = Effect.timeoutOption(Durable.start(Order, undefined, { id: "o" }), "1 second")
+      yield* Effect.forkChild(starting, { startImmediately: true })
+      yield* TestClock.adjust("1 minute")
+      const { state, status } = yield* Durable.get(Order, "o")
+      assert.deepStrictEqual([status, state], ["waiting", "Pay"])
+    }).pipe(Effect.provide(process))
+  })
+)
+
+it.effect("a run does not begin whose process stops as it is written", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const { next, process } = processes((journal) => ({ create: (run) => late(journal.create(run)) }), log)
+    const scope = yield* Scope.make()
+    const services = yield* Layer.buildWithScope(process, scope)
+    yield* Effect.forkChild(Effect.provide(Durable.start(Order, undefined, { id: "o" }), services), {
+      startImmediately: true
+    })
+    yield* TestClock.adjust("1 second")
+    yield* Effect.forkChild(Scope.close(scope, Exit.void), { startImmediately: true })
+    yield* TestClock.adjust("1 minute")
+    assert.deepStrictEqual(log, [])
+    yield* Effect.andThen(Effect.yieldNow, TestClock.adjust("1 minute")).pipe(Effect.provide(next))
+    assert.deepStrictEqual(log, ["o is reserved"])
+  })
+)
+
+class Watch extends Workflow.define("Watch")
+  .state("Look", Schema.Void, ["Seen"])
+  .exit("Seen", Schema.Void)
+  .start("Look") {}
+
+it.effect.each(["create", "take"] as const)(
+  "a run is cancelled although its process, which has asked for it by '%s', has not got it yet",
+  (call) =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      const journal = make(memory)
+      const slow: Durable.Journal = {
+        ...journal,
+        create: (run) => (call === "create" ? late(journal.create(run)) : journal.create(run)),
+        take: (served, now, limit) => late(journal.take(served, now, limit))
+      }
+      const watch = Watch.implement({ Look: ({ to }) => Effect.as(Effect.never, to.Seen()) })
+      const live = Layer.provide(Durable.layer(watch, { stopWithin: 0 }), Layer.succeed(Durable.Journal, slow))
+      const outside = Layer.provide(Durable.client(Watch), Layer.succeed(Durable.Journal, make(memory)))
+      yield* Effect.gen(function* () {
+        // The process has looked for runs.
+        yield* TestClock.adjust("1 minute")
+        const starting = Durable.start(Watch, undefined, { id: "w" })
+        yield* Effect.forkChild(call === "create" ? starting : Effect.provide(starting, outside), {
+          startImmediately: true
+        })
+        yield* TestClock.adjust("1 second")
+        yield* Effect.provide(Durable.cancel(Watch, "w"), outside)
+        yield* TestClock.adjust("1 minute")
+        assert.strictEqual((yield* Durable.get(Watch, "w")).status, "cancelled")
+      }).pipe(Effect.provide(live))
+    })
+)
+
+it.effect.each([true, false])("a cancelled run does not end at its delayed exit (undone: %s)", (compensate) =>
+  Effect.gen(function* () {
+    class Sale extends Workflow.define("Sale")
+      .failure(Errors.CompensationFailed)
+      .state("Charge", Schema.Void, ["Sold"])
+      .exit("Sold", Schema.Void)
+      .start("Charge") {}
+    const undone: Array<string> = []
+    const sale = Sale.implement({
+      Charge: Sale.task("Charge", ({ to }) => to.Sold.after("1 hour")).compensate({
+        Sold: ({ run }) => void undone.push(run.id)
+      })
+    })
+    const memory = new Memory()
+    const journal = make(memory)
+    const take: typeof journal.take = (...due) => late(journal.take(...due))
+    const live = Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, { ...journal, take }))
+    const outside = Layer.provide(Durable.client(Sale), Layer.succeed(Durable.Journal, make(memory)))
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Sale, undefined, { id: "s" })
+      yield* TestClock.adjust("1 hour")
+      // The process has asked for the run, and does not have it yet.
+      yield* Effect.provide(Durable.cancel(Sale, "s", { compensate }), outside)
+      yield* TestClock.adjust("1 minute")
+      assert.strictEqual((yield* Durable.get(Sale, "s")).status, "cancelled")
+      assert.deepStrictEqual(undone, compensate ? ["s"] : [])
+    }).pipe(Effect.provide(live))
+  })
+)
+
+it.effect("a run that is to pause when its process stops is paused, and one that is to end before that ends", () =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    const journal = Layer.sync(Durable.Journal, () => make(memory))
+    const watch = Watch.implement({ Look: ({ to }) => Effect.as(Effect.sleep("1 day"), to.Seen()) })
+    const live = Layer.fresh(Layer.provide(Durable.layer(watch, { stopWithin: "1 second" }), journal))
+    const statuses = Effect.forEach(["paused", "cancelled"], (id) =>
+      Effect.map(Durable.get(Watch, id), ({ status }) => status)
+    )
+    const scope = yield* Scope.make()
+    const services = yield* Layer.buildWithScope(live, scope)
+    yield* Effect.gen(function* () {
+      for (const id of ["paused", "cancelled"]) yield* Durable.start(Watch, undefined, { id })
+      yield* TestClock.adjust("1 second")
+      yield* Durable.pause(Watch, "paused")
+    }).pipe(Effect.provide(services))
+    yield* Effect.forkChild(Scope.close(scope, Exit.void), { startImmediately: true })
+    yield* TestClock.adjust("1 minute")
+    yield* Effect.gen(function* () {
+      for (const tell of [Durable.cancel, Durable.pause]) yield* tell(Watch, "cancelled")
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Watch), journal)))
+    const later = Effect.andThen(TestClock.adjust("1 minute"), statuses)
+    assert.deepStrictEqual(yield* Effect.provide(later, live), ["paused", "cancelled"])
+  })
+)

@@ -1,0 +1,37 @@
+/** No process runs from before the timeout of a wait until after its deadline. */
+import { assert, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { minute, Office, options } from "../office.ts"
+
+class Offer extends Workflow.define("Offer")
+  .signal("Accept")
+  .signal("Cancel")
+  .state("Open", Schema.Void, ["Closed", "Charged"])
+  .exit("Closed")
+  .exit("Charged")
+  .start("Open") {}
+
+it.effect("a signal that was sent after both does not cut off the catch of the timeout", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const offer = Offer.implement({
+      Open: Offer.wait("Open", { Accept: ({ to }) => to.Closed() })
+        .after("20 minutes", ({ to }) => to.Closed())
+        .timeout("10 minutes")
+        .catch((c) =>
+          office.bank.pay("fee", c).pipe(Effect.andThen(Effect.sleep("1 second")), Effect.as(c.to.Charged()))
+        )
+        .on({ Cancel: ({ to }) => to.Closed() })
+    })
+    const layer = Durable.layer(offer, options)
+    yield* office.process(layer, Durable.start(Offer, undefined, { id: "o" }))
+    yield* TestClock.adjust("25 minutes")
+    yield* office.process(Durable.client(Offer), Durable.signal(Offer, "o", { signal: "Cancel" }))
+    const run = yield* office.process(layer, Effect.andThen(minute, Durable.get(Offer, "o")))
+    assert.strictEqual(run.state, "Charged")
+    office.bank.check("fee")
+  })
+)

@@ -1,0 +1,256 @@
+/** A deploy gives no timer the time, the calls or the keys of another one. */
+import { assert, describe, it } from "@effect/vitest"
+import { Clock, Effect, Layer, Schedule, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { assertBlocked, ends, Failure, minute, Office, options } from "../office.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(Failure)
+  .signal("Go")
+  .store({ count: Schema.Int }, { count: 0 })
+  .state("Open", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Open") {}
+
+/** What a timer does, and its limit in seconds. A reminder comes again after 100 seconds, a fee or a mail does not. */
+type Timer = `${"remind" | "fee" | "mail" | "drop"} ${number}${"" | " computed"}`
+
+/** Hides the list of timers, which earlier releases do not write. */
+const asEarlier = Layer.effect(
+  Durable.Journal,
+  Effect.map(
+    Effect.service(Durable.Journal),
+    (journal): Durable.Journal => ({
+      ...journal,
+      commit: ({ standing, ...change }) => {
+        if (standing?.notes === undefined) return journal.commit({ ...change, standing })
+        const notes = JSON.stringify({ ...JSON.parse(standing.notes), timers: undefined })
+        return journal.commit({ ...change, standing: { ...standing, notes } })
+      }
+    })
+  )
+)
+
+class Shop {
+  readonly office = new Office()
+  readonly calls: Array<string> = []
+  readonly keys = new Set<string>()
+
+  layer(timers: ReadonlyArray<Timer>) {
+    let Open = Order.wait("Open", { Go: ({ to }) => to.Done() })
+    for (const timer of timers) {
+      const [what, seconds, computed] = timer.split(" ")
+      const limit = `${Number(seconds)} seconds` as const
+      Open = Open.after(computed ? () => limit : limit, ({ run, stay, to }) =>
+        Effect.map(Clock.currentTimeMillis, (now) => {
+          this.calls.push(`${what} ${now / 1000}`)
+          this.keys.add(run.idempotencyKey)
+          return what === "drop" ? to.Done() : what === "remind" ? stay.after("100 seconds") : stay()
+        })
+      )
+    }
+    return Durable.layer(Order.implement({ Open }), options)
+  }
+
+  /** Lets six minutes pass, and returns the run. */
+  continue(timers: ReadonlyArray<Timer>, isRetried = false) {
+    const waited = Effect.andThen(
+      isRetried ? Durable.retry(Order, "o") : Effect.void,
+      Effect.repeat(minute, { times: 5 })
+    )
+    return this.office.process(this.layer(timers), Effect.andThen(waited, Durable.get(Order, "o")))
+  }
+}
+
+const start = Durable.start(Order, undefined, { id: "o" })
+
+/** Timers of the first minute, timers after it, and the calls. */
+const continued: ReadonlyArray<readonly [Array<Timer>, Array<Timer>, string]> = [
+  [["remind 10", "drop 300"], ["remind 10", "drop 300"], "remind 10, remind 110, remind 210, drop 300"],
+  [["remind 10", "drop 300"], ["drop 300"], "remind 10, drop 300"],
+  [["fee 10", "drop 300"], ["drop 300"], "fee 10, drop 300"],
+  [["fee 100", "drop 300"], ["drop 300"], "drop 300"],
+  [["drop 300"], ["fee 100", "drop 300"], "fee 100, drop 300"],
+  [["drop 300", "fee 100"], ["fee 100", "drop 300"], "fee 100, drop 300"],
+  [["remind 10", "drop 300"], ["remind 20", "drop 200"], "remind 10, remind 110, drop 200"],
+  [["fee 10", "fee 20", "drop 300"], ["fee 20", "drop 300"], "fee 10, fee 20, drop 300"],
+  [["fee 10 computed", "drop 300 computed"], ["fee 10 computed", "drop 300 computed"], "fee 10, drop 300"],
+  [["fee 100 computed", "drop 300 computed"], ["drop 300 computed"], "drop 300"],
+  [["fee 400", "drop 300", "fee 10"], ["fee 400", "drop 200", "fee 20"], "fee 10, drop 200"]
+]
+
+/** The same for deploys that need the limit of the first timer. */
+const reordered: typeof continued = [
+  [["drop 300", "remind 10"], ["drop 300"], "remind 10, drop 300"],
+  [["remind 10", "drop 300"], ["drop 300", "remind 10"], "remind 10, remind 110, remind 210, drop 300"],
+  [["fee 10", "drop 300"], ["drop 300", "fee 10"], "fee 10, drop 300"],
+  [["drop 300", "remind 10"], ["remind 10", "drop 300"], "remind 10, remind 110, remind 210, drop 300"],
+  [
+    ["remind 10", "drop 300"],
+    ["fee 150", "remind 10", "drop 300"],
+    "remind 10, remind 110, fee 150, remind 210, drop 300"
+  ]
+]
+
+/** The fee gets the limit of the deadline. */
+const longer: readonly [Array<Timer>, Array<Timer>] = [
+  ["fee 10", "drop 300"],
+  ["fee 300", "drop 400"]
+]
+
+/** Deploys that replace limits. They need the limit of the first timer, too. */
+const replaced: typeof continued = [
+  [...longer, "fee 10, drop 400"],
+  [["fee 30", "drop 300"], ["fee 10", "drop 30"], "fee 30, drop 60"],
+  [["drop 300", "fee 30"], ["drop 30", "fee 10"], "fee 30, drop 300"],
+  [["fee 10", "fee 100", "drop 200"], ["fee 100", "fee 200", "drop 300"], "fee 10, fee 200, drop 300"],
+  [["fee 20", "remind 100", "drop 300"], ["mail 10", "fee 20", "drop 300"], "fee 20, mail 60, drop 300"]
+]
+
+describe.each([...ends, "a stop of an earlier release"] as const)("after %s", (end) => {
+  const isEarlier = end !== "stop" && end !== "crash"
+  const begin = (shop: Shop, timers: ReadonlyArray<Timer>) =>
+    isEarlier
+      ? shop.office.process(Layer.provide(shop.layer(timers), asEarlier), start)
+      : shop.office.process(shop.layer(timers), start, end)
+
+  it.effect.each(isEarlier ? continued : [...continued, ...reordered, ...replaced])(
+    "%j continues",
+    ([before, after, calls]) =>
+      Effect.gen(function* () {
+        const shop = new Shop()
+        yield* begin(shop, before)
+        const { status } = yield* shop.continue(after)
+        assert.deepStrictEqual([status, shop.calls.join(", ")], ["done", calls])
+        assert.strictEqual(shop.keys.size, shop.calls.length)
+      })
+  )
+
+  it.effect.each<readonly [Array<Timer>, Array<Timer>]>([
+    [
+      ["fee 10", "drop 300"],
+      ["drop 300", "fee 20"]
+    ],
+    [["fee 10", "drop 300"], ["drop 200"]],
+    ...(isEarlier ? [longer] : []),
+    [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
+  ])("%j is blocked until the former timers are back", ([before, after]) =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      yield* begin(shop, before)
+      assertBlocked(yield* shop.continue(after), /a deploy has moved or replaced it/)
+      const { status } = yield* shop.continue(before, true)
+      assert.deepStrictEqual([status, shop.calls.map((call) => call.split(" ")[0])], ["done", ["fee", "drop"]])
+    })
+  )
+})
+
+it.effect("a deploy that removes the deadline and adds an earlier timer counts as two shorter limits", () =>
+  Effect.gen(function* () {
+    const shop = new Shop()
+    yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
+    const { status } = yield* shop.continue(["mail 10", "fee 20"])
+    assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
+  })
+)
+
+describe.each(["first", "second"])("a deploy that replaces the %s timer of a wait by two", (place) => {
+  const waiting = Order.wait("Open", { Go: ({ to }) => to.Done() })
+  const base = place === "first" ? waiting : waiting.after("1 day", ({ to }) => to.Done())
+  const layer = (Open: typeof base) => Durable.layer(Order.implement({ Open }), options)
+  const limit = "10 seconds"
+
+  const cases: ReadonlyArray<readonly [string, string, typeof base]> = [
+    ["done", "has only stayed", base.after(limit, ({ stay }) => stay())],
+    [
+      "done",
+      "has read the id and the store",
+      base.after(limit, ({ run, stay, store }) =>
+        Effect.as(Effect.andThen(Effect.log(run.id), store.get("count")), stay())
+      )
+    ],
+    ["blocked", "has read its key", base.after(limit, ({ run, stay }) => Effect.as(Effect.log(run.key), stay()))],
+    [
+      "blocked",
+      "has changed the store",
+      base.after(limit, ({ stay, store }) => Effect.as(store.set("count", 1), stay()))
+    ],
+    ["blocked", "was called again", base.after(limit, ({ stay }) => stay.after("40 seconds"))],
+    [
+      "blocked",
+      "is in its second call",
+      base.after(limit, ({ stay }) =>
+        Effect.flatMap(Clock.currentTimeMillis, (now) =>
+          now < 20_000 ? Effect.succeed(stay.after(limit)) : Effect.never
+        )
+      )
+    ]
+  ]
+
+  for (const [status, what, before] of cases)
+    it.effect(`leaves the run ${status} if its handler ${what}`, () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const after = base.after("3 days", ({ stay }) => stay()).after("7 days", ({ stay }) => stay())
+        // The further timer wakes the run after the call, so that its notes are read and written again.
+        const woken = (Open: typeof base) => layer(Open.after("30 seconds", ({ stay }) => stay()))
+        yield* office.process(woken(before), start)
+        const signalled = Effect.andThen(Order.signal("o", "Go"), minute)
+        const run = yield* office.process(woken(after), Effect.andThen(signalled, Durable.get(Order, "o")))
+        assert.strictEqual(run.status, status)
+      })
+    )
+})
+
+describe("a wait whose handler fails", () => {
+  const go = Order.signal("o", "Go")
+  const result = Effect.andThen(minute, Durable.get(Order, "o"))
+  const expiring = Order.wait("Open", { Go: ({ to }) => to.Done() }).after("50 seconds", () => Effect.fail("no answer"))
+
+  it.effect("has another period after `.retry` of its deadline", () =>
+    Effect.gen(function* () {
+      const layer = Durable.layer(Order.implement({ Open: expiring.retry({ times: 2 }) }), options)
+      const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, minute, go]), result))
+      assert.strictEqual(run.status, "done")
+    })
+  )
+
+  it.effect("has another period after `Durable.retry` of its deadline", () =>
+    Effect.gen(function* () {
+      const layer = Durable.layer(Order.implement({ Open: expiring }), options)
+      const acts = Effect.all([start, minute, Durable.retry(Order, "o"), TestClock.adjust("30 seconds"), go])
+      const run = yield* new Office().process(layer, Effect.andThen(acts, result))
+      assert.strictEqual(run.status, "done")
+    })
+  )
+
+  it.effect("takes a signal that came in time, though `.retry` comes after the deadline", () =>
+    Effect.gen(function* () {
+      const Open = Order.wait("Open", {
+        Go: ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
+      })
+        .after("10 seconds", () => Effect.die("late"))
+        .retry({ times: 2, delay: "30 seconds" })
+      const layer = Durable.layer(Order.implement({ Open }), options)
+      const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, go]), result))
+      assert.strictEqual(run.status, "done")
+    })
+  )
+})
+
+it.effect("a timer follows its new limit while its task waits for the next attempt", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const layer = (limit: "100 seconds" | "110 seconds") => {
+      const Open = Order.task("Open", () => Effect.fail("down"))
+        .retry({ schedule: Schedule.spaced("1 day") })
+        .after(limit, ({ to }) => to.Done())
+      return Durable.layer(Order.implement({ Open }), options)
+    }
+    yield* office.process(layer("100 seconds"), start)
+    const run = yield* office.process(layer("110 seconds"), Effect.andThen(minute, Durable.get(Order, "o")))
+    assert.strictEqual(run.status, "done")
+  })
+)

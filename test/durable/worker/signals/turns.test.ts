@@ -1,0 +1,602 @@
+/** Turns of signals and times in a durable run: their order, their keys and their changes of the store, where `test/laws` has no axis. */
+
+import { describe, expect, it } from "@effect/vitest"
+import { DateTime, Effect, Latch, Layer, Schedule, Schema, Stream } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { keepUp } from "../../../support/processes.ts"
+import { sqliteJournal } from "../../kinds.ts"
+import { beside } from "../beside.ts"
+
+const slowly = <A>(items: ReadonlyArray<A>) => Stream.fromIterableEffect(Effect.delay(Effect.succeed(items), 5000))
+
+const stopAtOnce = { shutdownTimeout: 0 }
+
+describe("work and a function beside it that change one key", () => {
+  class Bill extends Workflow.define("Bill")
+    .signal("Tip", Schema.Int)
+    .store({ total: Schema.Int }, { total: 0 })
+    .state("Serve", Schema.Void, ["Sum"])
+    .state("Sum", Schema.Void, ["Paid"])
+    .exit("Paid", Schema.Int)
+    .start("Serve") {}
+  type Totals = Workflow.Context<typeof Bill, "Serve">["store"]
+  const ways = {
+    update: (store: Totals, more: number) => store.update("total", (total) => total + more),
+    set: (store: Totals, more: number) =>
+      Effect.flatMap(store.get("total"), (total) => store.set("total", total + more))
+  }
+  const names = ["update", "set"] as const
+  const cases = names.flatMap((work) => names.flatMap((tip) => [false, true].map((dies) => ({ work, tip, dies }))))
+
+  it.effect.each(cases)("count once each: %j", ({ dies, tip, work }) =>
+    Effect.gen(function* () {
+      let starts = 0
+      const bill = Bill.implement({
+        Serve: Bill.task("Serve", function* ({ store, to }) {
+          starts++
+          yield* ways[work](store, 1000)
+          return yield* Effect.delay(Effect.succeed(to.Sum()), "1 hour")
+        }).on({ Tip: ({ signal, stay, store }) => Effect.as(ways[tip](store, signal), stay()) }),
+        Sum: ({ store, to }) => Effect.map(store.get("total"), to.Paid)
+      })
+      const paid = yield* beside(Durable.client(Bill), Durable.layer(bill), (up) =>
+        Effect.gen(function* () {
+          const kill = yield* up
+          const id = yield* Durable.start(Bill, undefined)
+          yield* Effect.delay(Bill.signal(id, "Tip", 50), "1 minute")
+          yield* Effect.sleep("1 minute")
+          if (dies) kill()
+          return yield* Durable.wait(Bill, id)
+        })
+      )
+      expect(paid?.payload).toBe(1050)
+      // Only two values that were derived from the same one cannot be merged.
+      expect(starts).toBe(1 + Number(dies) + Number(work === "set" && tip === "set"))
+    })
+  )
+})
+
+describe("`Durable.retry` from an earlier state", () => {
+  class Account extends Workflow.define("Account")
+    .failure(CompensationFailed)
+    .signal("Deposit", Schema.Int)
+    .signal("Close")
+    .store({ balance: Schema.Int }, { balance: 0 })
+    .state("Register", Schema.Int, ["Open"])
+    .state("Open", Schema.Void, ["Closed"])
+    .exit("Closed", Schema.Int)
+    .start("Register") {}
+
+  const retried = (bonus: number) => {
+    let isDown = true
+    const account = Account.implement({
+      Register: Account.task("Register", function* ({ payload, store, to }) {
+        if (payload > 0) yield* store.update("balance", (cents) => cents + payload)
+        return to.Open()
+      }).compensate({ Open: () => Effect.void }),
+      Open: Account.wait("Open", {
+        *Deposit({ signal, stay, store }) {
+          yield* store.update("balance", (cents) => cents + signal)
+          return signal === 5 && isDown ? yield* Effect.die("the fraud check is down") : stay()
+        },
+        Close: ({ store, to }) => Effect.map(store.get("balance"), to.Closed)
+      })
+    })
+    return beside(Durable.client(Account), Durable.layer(account), (up) =>
+      Effect.gen(function* () {
+        yield* up
+        const id = yield* Durable.start(Account, bonus)
+        for (const cents of [100, 5]) yield* Account.signal(id, "Deposit", cents)
+        yield* Effect.exit(Durable.wait(Account, id))
+        isDown = false
+        const refusal = yield* Effect.catchTag(Durable.retry(Account, id), "RunNotReady", ({ message }) =>
+          Effect.as(Durable.retry(Account, id, { from: { Open: undefined } }), message)
+        )
+        yield* Account.signal(id, "Close")
+        return { refusal, balance: (yield* Durable.wait(Account, id)).payload }
+      })
+    )
+  }
+
+  it.effect("keeps what signals have stored since", () =>
+    Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
+  )
+
+  it.effect("is refused if it would repeat work that has changed the same key", () =>
+    Effect.map(retried(1000), (result) =>
+      expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
+    )
+  )
+})
+
+describe("a pause", () => {
+  class Offer extends Workflow.define("Offer")
+    .signal("Accept")
+    .state("Open", Schema.Void, ["Closed"])
+    .exit("Closed", Schema.Finite)
+    .start("Open") {}
+  const day = 86_400_000
+  const limits = { duration: "2 days", "point in time": DateTime.makeUnsafe(2 * day) } as const
+  const close = ({ to }: Pick<Workflow.Context<typeof Offer, "Open">, "to">) =>
+    Effect.map(DateTime.now, (now) => to.Closed(Math.round(DateTime.toEpochMillis(now) / day)))
+
+  it.effect.each([
+    ["duration", "wait", 7],
+    ["duration", "second time", 7],
+    ["point in time", "wait", 6],
+    ["point in time", "second time", 6]
+  ] as const)("from day 1 to day 6 moves only a duration: %j", ([limit, where, closes]) =>
+    Effect.gen(function* () {
+      const wait = Offer.wait("Open", { Accept: close })
+      const Open =
+        where === "wait" ? wait.after(limits[limit], close) : wait.after("30 days", close).after(limits[limit], close)
+      const closed = yield* beside(Durable.client(Offer), Durable.layer(Offer.implement({ Open })), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Offer, undefined)
+          yield* Effect.delay(Durable.pause(Offer, id), "1 day")
+          yield* Effect.delay(Durable.resume(Offer, id), "5 days")
+          return yield* Durable.wait(Offer, id)
+        })
+      )
+      expect(closed?.payload).toBe(closes)
+    })
+  )
+})
+
+describe("an approval before a change", () => {
+  class Payment extends Workflow.define("Payment")
+    .failure(CompensationFailed)
+    .signal("Approve", Schema.String)
+    .signal("Change", Schema.Int)
+    .store({ sum: Schema.Int }, { sum: 100 })
+    .state("Decide", Schema.Array(Schema.String), ["Paid"])
+    .exit("Paid", Schema.Int)
+    .start("Decide") {}
+  type Decide = Workflow.Context<typeof Payment, "Decide">
+  const changes = {
+    Change: ({ signal, stay, store }: Workflow.SignalContext<typeof Payment, "Decide", "Change">) =>
+      Effect.as(store.set("sum", signal), stay())
+  }
+  const pay = ({ store, to }: Pick<Decide, "store" | "to">) =>
+    Effect.delay(Effect.map(store.get("sum"), to.Paid), "1 second")
+  const payOnAttempt = (attempt: number) => {
+    let calls = 0
+    return (context: Pick<Decide, "store" | "to">) =>
+      Effect.suspend(() => (++calls < attempt ? Effect.fail("busy") : pay(context)))
+  }
+  const daily = { schedule: Schedule.spaced("1 day") }
+  const directors = (isSlow: boolean) =>
+    Payment.forEach(
+      "Decide",
+      ({ payload }) => (isSlow ? slowly(payload) : payload),
+      Workflow.signal("Approve", ({ item, signal }) => signal === item)
+    )
+
+  it.effect("stays first while its retry waits in the journal, and the run is not taken again and again", () =>
+    Effect.gen(function* () {
+      const payment = Payment.implement({
+        Decide: Payment.wait("Decide", { Approve: payOnAttempt(3) })
+          .retry(daily)
+          .on(changes)
+          .orDie()
+      })
+      let resumed = 0
+      const counting = Layer.effect(
+        Durable.Journal,
+        Effect.map(
+          Durable.Journal,
+          (journal): Durable.Journal => ({
+            ...journal,
+            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (resumed += length)))
+          })
+        )
+      )
+      const paid = yield* beside(Durable.client(Payment), Layer.provide(Durable.layer(payment), counting), (up) =>
+        Effect.gen(function* () {
+          const kill = yield* up
+          const id = yield* Durable.start(Payment, [])
+          yield* Payment.signal(id, "Approve", "Ada")
+          yield* Effect.delay(Payment.signal(id, "Change", 1_000_000), "1 hour")
+          yield* Effect.delay(Effect.sync(kill), "1 hour")
+          return yield* Durable.wait(Payment, id)
+        })
+      )
+      expect(paid?.payload).toBe(100)
+      expect(resumed).toBeLessThan(8)
+    })
+  )
+
+  it.effect.each([false, true])("counts for the join of its branches (slow items: %s)", (isSlow) =>
+    Effect.gen(function* () {
+      const payment = Payment.implement({
+        Decide: directors(isSlow).join(Join.all, pay).on(changes)
+      })
+      const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Payment, ["Ada", "Bob"])
+          for (const by of ["Eve", "Bob", "Ada"]) yield* Payment.signal(id, "Approve", by)
+          yield* Payment.signal(id, "Change", 1_000_000)
+          yield* up
+          return yield* Durable.wait(Payment, id)
+        })
+      )
+      expect(paid?.payload).toBe(100)
+    })
+  )
+
+  it.effect("is kept by its branch through an undo, a retry in the journal, a death and `Durable.retry`", () =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      const payment = Payment.implement({
+        Decide: directors(false)
+          .compensate(({ item }) => Effect.sync(() => undone.push(item)))
+          .join(Join.all, payOnAttempt(3))
+          .retry({ ...daily, times: 1 })
+          .orDie()
+      })
+      const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
+        Effect.gen(function* () {
+          const kill = yield* up
+          const id = yield* Durable.start(Payment, ["Ada", "Bob"])
+          for (const by of ["Ada", "Bob"]) yield* Payment.signal(id, "Approve", by)
+          yield* Effect.delay(Effect.sync(kill), "1 hour")
+          yield* Effect.exit(Durable.wait(Payment, id))
+          yield* Durable.retry(Payment, id)
+          return yield* Durable.wait(Payment, id)
+        })
+      )
+      expect([paid?.payload, undone]).toEqual([100, ["Bob", "Ada", "Bob", "Ada"]])
+    })
+  )
+
+  it.live("comes first if another process has sent it, and this one has not heard of it yet", () =>
+    Effect.gen(function* () {
+      const open = yield* sqliteJournal
+      const [here, there] = [yield* open, yield* open]
+      const working = Latch.makeUnsafe()
+      const payment = Payment.implement({
+        Decide: Payment.task("Decide", () => Effect.andThen(working.open, Effect.never)).on({
+          ...changes,
+          Approve: ({ store, to }) => Effect.map(store.get("sum"), to.Paid)
+        })
+      })
+      const deaf: Durable.Journal = { ...here, own: (_, lost) => here.own(() => {}, lost) }
+      const paid = yield* Effect.gen(function* () {
+        const id = yield* Durable.start(Payment, [])
+        yield* working.await
+        yield* there.send({ workflow: "Payment", id }, { kind: "signal", name: "Approve", payload: '"Ada"', at: 0 })
+        yield* Effect.ignore(Payment.signal(id, "Change", 1_000_000))
+        return yield* Durable.wait(Payment, id)
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(payment), Layer.succeed(Durable.Journal, deaf))))
+      expect(paid.payload).toBe(100)
+    })
+  )
+})
+
+describe("votes", () => {
+  class Poll extends Workflow.define("Poll")
+    .signal("Vote", Schema.Int)
+    .state("Collect", Schema.Int, ["Counted"])
+    .exit("Counted", Schema.Array(Schema.Int))
+    .start("Collect") {}
+  const voters = (count: number) => Array.from({ length: count }, (_, n) => n)
+  const pollWith = (asked: () => void, isLazy = false) =>
+    Poll.implement({
+      Collect: Poll.forEach(
+        "Collect",
+        ({ payload }) => (isLazy ? slowly(voters(payload)) : voters(payload)),
+        Workflow.signal("Vote", ({ item, signal }) => {
+          asked()
+          return signal === item
+        })
+      ).join(Join.allSettled({ within: "3 days" }), ({ results, to }) =>
+        to.Counted(results.successes.map(({ value }) => value))
+      )
+    })
+
+  it.effect.each([false, true])("count if they were sent in time, while no process was up (slow items: %s)", (isLazy) =>
+    Effect.gen(function* () {
+      const counted = yield* beside(
+        Durable.client(Poll),
+        Durable.layer(
+          pollWith(() => {}, isLazy),
+          stopAtOnce
+        ),
+        (up) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Poll, 4)
+            yield* Effect.scoped(Effect.all([up, Poll.signal(id, "Vote", 3), Effect.sleep("1 day")]))
+            yield* Effect.delay(Poll.signal(id, "Vote", 1), "1 day")
+            yield* Effect.delay(Poll.signal(id, "Vote", 2), "2 days")
+            yield* up
+            return yield* Durable.wait(Poll, id)
+          })
+      )
+      expect(counted?.payload).toEqual([1, 3])
+    })
+  )
+
+  it.effect("are counted at the deadline, also if the voters are never read", () =>
+    Effect.gen(function* () {
+      const poll = Poll.implement({
+        Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
+          Join.allSettled({ within: "1 second" }),
+          ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
+        )
+      })
+      const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Poll, 1)
+          yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
+          return yield* Durable.wait(Poll, id)
+        })
+      )
+      expect(counted?.payload).toEqual([1001])
+    })
+  )
+
+  it.effect("cost the same each among many: one call of the function that accepts them, and few restarts", () =>
+    Effect.gen(function* () {
+      let [asked, starts] = [0, 0]
+      const poll = pollWith(() => asked++)
+      const counting = Layer.effect(
+        Durable.Journal,
+        Effect.map(
+          Durable.Journal,
+          (journal): Durable.Journal => ({
+            ...journal,
+            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
+          })
+        )
+      )
+      const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Poll, 1000)
+          for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
+          return yield* Durable.wait(Poll, id)
+        })
+      )
+      expect([counted?.payload.length, asked]).toEqual([1000, 1000])
+      expect(starts).toBeLessThan(10)
+    })
+  )
+})
+
+it.effect("the call for a signal that was undone has a new key, also in a later visit", () =>
+  Effect.gen(function* () {
+    class Order extends Workflow.define("Order")
+      .failure(CompensationFailed)
+      .signal("Card")
+      .state("Reserve", Schema.Void, ["Pay"])
+      .state("Pay", Schema.Void, ["Paid"])
+      .exit("Paid")
+      .start("Reserve") {}
+    const charged: Array<string> = []
+    const cancelled: Array<string> = []
+    const cancel = ({ run }: { readonly run: { readonly workKey: string } }) =>
+      Effect.sync(() => cancelled.push(run.workKey))
+    const order = Order.implement({
+      Reserve: Order.task("Reserve", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void }),
+      Pay: Order.task("Pay", () => Effect.never)
+        .on({
+          Card: ({ run, to }) =>
+            charged.push(run.idempotencyKey) < 3 ? Effect.die("no answer") : Effect.succeed(to.Paid())
+        })
+        .compensate({ Paid: cancel }, { unfinished: cancel })
+    })
+    const paid = yield* beside(Durable.client(Order), Durable.layer(order), (up) =>
+      Effect.gen(function* () {
+        yield* up
+        const id = yield* Durable.start(Order, undefined)
+        yield* Order.signal(id, "Card")
+        for (const _ of [1, 2]) yield* Effect.andThen(Effect.exit(Durable.wait(Order, id)), Durable.retry(Order, id))
+        return yield* Durable.wait(Order, id)
+      })
+    )
+    expect(paid?._tag).toBe("Paid")
+    expect(new Set(charged).size).toBe(3)
+    expect(charged.filter((key) => !cancelled.includes(key))).toEqual([charged[2]])
+  })
+)
+
+describe("a ledger", () => {
+  class Till extends Workflow.define("Till")
+    .failure(CompensationFailed)
+    .signal("Deposit", Schema.Int, { reply: Schema.Int })
+    .signal("Stop")
+    .signal("Go", Schema.Literals(["Open", "Done", "Stopped"]))
+    .store({ balance: Schema.Int }, { balance: 0 })
+    .state("Register", Schema.Void, ["Open"])
+    .state("Open", Schema.Void, ["Open", "Done", "Stopped"])
+    .exit("Done")
+    .exit("Stopped", Schema.Void, { rollback: true })
+    .start("Register") {}
+  /** No test sends this signal. Its function lets each handler go to all targets. */
+  const anywhere = { Go: ({ signal, to }: Workflow.SignalContext<typeof Till, "Open", "Go">) => to[signal]() }
+  const Register = Till.task("Register", ({ to }) => to.Open()).compensate({ Open: () => Effect.void })
+  const makeBank = () => {
+    const held = new Map<string, number>()
+    let refunds = 0
+    return {
+      amounts: () => [...held.values()],
+      refunds: () => refunds,
+      charge: (key: string, cents: number) => Effect.sync(() => void held.set(key, cents)),
+      refund: ({ run }: { readonly run: { readonly workKey: string } }) =>
+        Effect.sync(() => {
+          refunds++
+          held.delete(run.workKey)
+        })
+    }
+  }
+  const deposit = (id: string, cents: number) => Effect.delay(Till.signal(id, "Deposit", cents), "1 minute")
+
+  it.effect("keeps what the first function of a wait has charged before it stayed", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const Open = Till.wait("Open", {
+        Deposit: ({ run, signal, stay }) => Effect.as(bank.charge(run.idempotencyKey, signal), stay(signal))
+      }).compensate({}, { unfinished: bank.refund })
+      yield* beside(Durable.client(Till), Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Till, undefined)
+          for (const cents of [10, 20]) yield* deposit(id, cents)
+          yield* Durable.cancel(Till, id)
+          yield* Effect.exit(Durable.wait(Till, id))
+        })
+      )
+      expect([bank.amounts(), bank.refunds()]).toEqual([[10, 20], 1])
+    })
+  )
+
+  it.effect.each([true, false])(
+    "undoes once the work that has ended beside a function, after a death (it stops: %s)",
+    (stops) =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Open = Till.task("Open", ({ run, to }) =>
+          Effect.delay(Effect.as(bank.charge(run.idempotencyKey, 100), to.Done.after("1 day")), "1 hour")
+        )
+          .compensate({ Done: bank.refund })
+          .on({ Stop: ({ stay, to }) => Effect.delay(Effect.succeed(stops ? to.Stopped() : stay()), "2 hours") })
+        yield* beside(
+          Durable.client(Till),
+          Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
+          (up) =>
+            Effect.gen(function* () {
+              const kill = yield* up
+              const id = yield* Durable.start(Till, undefined)
+              yield* Effect.delay(Till.signal(id, "Stop"), "1 minute")
+              yield* Effect.delay(Effect.sync(kill), "90 minutes")
+              if (!stops) yield* Effect.delay(Durable.cancel(Till, id), "10 hours")
+              yield* Effect.exit(Durable.wait(Till, id))
+            })
+        )
+        expect([bank.amounts(), bank.refunds()]).toEqual([[], 1])
+      })
+  )
+
+  it.effect("has one fee, although a deploy changes its time", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const withFeeAfter = (limit: "1 hour" | "3 hours") =>
+        Till.implement({
+          Register,
+          Open: Till.wait("Open", { Stop: ({ to }) => to.Done() })
+            .after("1 day", ({ to }) => to.Done())
+            .after(limit, ({ run, stay }) => Effect.as(bank.charge(run.idempotencyKey, 5), stay()))
+            .on(anywhere)
+        })
+      const done = yield* beside(Durable.client(Till), Durable.layer(withFeeAfter("1 hour")), (up, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Till, undefined)
+          yield* Effect.scoped(Effect.andThen(up, Effect.sleep("2 hours")))
+          yield* keepUp(memory, Durable.layer(withFeeAfter("3 hours")))
+          return yield* Durable.wait(Till, id)
+        })
+      )
+      expect([done?._tag, bank.amounts()]).toEqual(["Done", [5]])
+    })
+  )
+
+  it.effect("keeps the deposits of transitions through `Durable.retry`", () =>
+    Effect.gen(function* () {
+      let isDown = true
+      const Open = Till.wait("Open", {
+        Deposit: ({ signal, store, to }) =>
+          Effect.map(
+            store.update("balance", (cents) => cents + signal),
+            (balance) => to.Open().reply(balance)
+          ),
+        Stop: ({ to }) => (isDown ? Effect.die("down") : Effect.succeed(to.Done()))
+      })
+      const store = yield* beside(
+        Durable.client(Till),
+        Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
+        (up) =>
+          Effect.gen(function* () {
+            yield* up
+            const id = yield* Durable.start(Till, undefined)
+            for (const cents of [5, 6]) yield* deposit(id, cents)
+            yield* Effect.andThen(Till.signal(id, "Stop"), Effect.exit(Durable.wait(Till, id)))
+            isDown = false
+            yield* Effect.andThen(Durable.retry(Till, id), Durable.wait(Till, id))
+            return (yield* Durable.get(Till, id)).store
+          })
+      )
+      expect(store).toEqual({ balance: 11 })
+    })
+  )
+
+  it.effect("does not count the time until a retried run continues toward `.after`", () =>
+    Effect.gen(function* () {
+      let calls = 0
+      const till = Till.implement({
+        Register: ({ to }) => to.Open(),
+        Open: Till.task("Open", ({ to }) =>
+          Effect.delay(calls++ === 0 ? Effect.die("down") : Effect.succeed(to.Done()), "1 minute")
+        )
+          .after("1 hour", ({ to }) => to.Stopped())
+          .on(anywhere)
+      })
+      const done = yield* beside(Durable.client(Till), Durable.layer(till), (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Till, undefined)
+          yield* Effect.scoped(Effect.andThen(up, Effect.exit(Durable.wait(Till, id))))
+          yield* Effect.delay(Durable.retry(Till, id), "1 day")
+          yield* Effect.delay(up, "1 day")
+          return yield* Durable.wait(Till, id)
+        })
+      )
+      expect(done?._tag).toBe("Done")
+    })
+  )
+})
+
+it.effect(
+  "a request that has come before its wait is due gets no reply, and does not wake the run again and again",
+  () =>
+    Effect.gen(function* () {
+      class Deal extends Workflow.define("Deal")
+        .signal("Approve", Schema.Void, { reply: Schema.Boolean })
+        .state("Prepare", Schema.Void, ["Decide"])
+        .state("Decide", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Prepare") {}
+      const deal = Deal.implement({
+        Prepare: ({ to }) => to.Decide.after("1 hour"),
+        Decide: Deal.wait("Decide", { Approve: ({ to }) => to.Done().reply(true) })
+      })
+      let takes = 0
+      const limited = Layer.effect(
+        Durable.Journal,
+        Effect.map(
+          Durable.Journal,
+          (journal): Durable.Journal => ({
+            ...journal,
+            take: (...args) => Effect.suspend(() => (++takes > 100 ? Effect.never : journal.take(...args)))
+          })
+        )
+      )
+      const asked = yield* beside(Durable.client(Deal), Layer.provide(Durable.layer(deal), limited), (up, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Deal, undefined)
+          yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 minute")))
+          // A sender has seen the run while it was still running.
+          const journal = make(memory)
+          yield* journal.send(
+            { workflow: "Deal", id },
+            { kind: "ask", name: "Approve", payload: "null", at: 0, id: "a" }
+          )
+          yield* Effect.andThen(up, Effect.sleep("1 minute"))
+          return yield* journal.asked((yield* journal.find("Deal", id))!.key, "Approve", "a")
+        })
+      )
+      expect(asked).toMatchObject({ isTaken: true, reply: undefined })
+      expect(takes).toBeLessThan(20)
+    })
+)

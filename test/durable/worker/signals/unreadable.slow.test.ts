@@ -1,0 +1,255 @@
+/** Signals that the code of a process cannot read, in each kind of journal. */
+import { describe, expect, it } from "@effect/vitest"
+import { DateTime, Effect, Latch, Layer, Logger, Schema, SchemaTransformation } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { encoded } from "../../../../src/durable/journal/encodedJournal.ts"
+import { type Journal, maxSignals } from "../../../../src/durable/journal/Journal.ts"
+import { invoices, sendJson } from "../../../support/invoices.ts"
+import { memoryJournal, sqliteJournal, storedJournal } from "../../kinds.ts"
+import { postgresJournal, serverOfTests, until } from "../../postgres.ts"
+
+const server = serverOfTests()
+const inServer = postgresJournal(() => server().url)
+const kinds = { memory: memoryJournal, "a storage": storedJournal, "a file": sqliteJournal, "a server": inServer }
+
+const [strict, lenient] = [invoices(10), invoices(1000)]
+const { Invoice } = lenient
+
+const get = Durable.get(Invoice, "i")
+const hasAside = (count: number) =>
+  until(get, ({ setAside = [], status }) => setAside.length === count && status === "waiting")
+const hasPaid = (count: number) =>
+  until(get, (run) => run.state === "Open" && run.payload.length >= count && run.status === "waiting")
+const pay = (payload: number) => Durable.signal(Invoice, "i", { signal: "Pay", payload, id: `pay ${payload}` })
+const close = Effect.andThen(
+  Durable.signal(Invoice, "i", { signal: "Close", payload: undefined }),
+  Effect.map(Durable.wait(Invoice, "i"), ({ payload }) => payload)
+)
+
+/** Returns the means to use the invoice `i` from a process of its own, which has the lenient definition. */
+const setUp = (kind: (typeof kinds)[keyof typeof kinds]) =>
+  Effect.gen(function* () {
+    const open = yield* kind
+    const journal = yield* open
+    const outside = Effect.provide(yield* Layer.build(lenient.client(journal)))
+    yield* outside(Durable.start(Invoice, [], { id: "i" }))
+    const logged: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
+    /** Executes an Effect while a process with some code executes the runs. */
+    const beside = <A, E>(
+      code: Pick<typeof strict, "worker">,
+      effect: Effect.Effect<A, E, Effect.Services<typeof get>>,
+      wrap = (journal: Journal) => journal
+    ) =>
+      Effect.gen(function* () {
+        yield* Layer.build(Layer.provide(code.worker(wrap(yield* open)), logger))
+        return yield* outside(effect)
+      }).pipe(Effect.scoped)
+    return { beside, journal, logged, outside }
+  })
+
+describe.each(Object.entries(kinds))("in %s", (name, kind) => {
+  it.live("a signal is set aside and shown, and code that can read it gets it once, in its place", () =>
+    Effect.gen(function* () {
+      const { beside, logged, outside } = yield* setUp(kind)
+      yield* outside(pay(20))
+      const run = yield* beside(
+        strict,
+        Effect.andThen(Effect.forEach([1, 30, 2], pay), Effect.andThen(hasPaid(2), hasAside(2)))
+      )
+      const reason = "Expected a value less than or equal to 10"
+      expect(run.setAside).toEqual(
+        [20, 30].map((payload) => ({ signal: "Pay", payload, reason, at: expect.toSatisfy(DateTime.isDateTime) }))
+      )
+      yield* beside(strict, Effect.andThen(pay(3), hasPaid(3)))
+      const warning = `Signal 'Pay' to run 'i' of workflow 'Invoice' is set aside: ${reason}. The run continues without it. Send a correct one, or deploy code that can read it`
+      expect(logged.filter((line) => line.includes("set aside"))).toEqual([warning, warning])
+      // The sender repeats a signal, and sends one while no process executes runs.
+      yield* outside(Effect.forEach([20, 4], pay))
+      expect(yield* beside(lenient, hasPaid(6))).not.toHaveProperty("setAside")
+      expect(yield* beside(lenient, close)).toEqual([1, 2, 3, 20, 30, 4])
+    })
+  )
+
+  it.live("a process that starts wakes the run, also after its old visits were deleted", () =>
+    Effect.gen(function* () {
+      const { beside, journal } = yield* setUp(kind)
+      yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
+      yield* beside(strict, Effect.andThen(Effect.forEach([1, 2], pay), hasPaid(2)))
+      const { key } = (yield* journal.find("Invoice", "i"))!
+      expect(yield* journal.trim(key, 2, 10)).toBe(2)
+      expect(yield* beside(lenient, Effect.andThen(hasPaid(3), close))).toEqual([1, 2, 20])
+    })
+  )
+
+  it.live("a run that was cancelled keeps the signal, and takes it after a retry", () =>
+    Effect.gen(function* () {
+      const { beside } = yield* setUp(kind)
+      yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
+      yield* beside(strict, Effect.andThen(Durable.cancel(Invoice, "i"), Effect.exit(Durable.wait(Invoice, "i"))))
+      const continued = Effect.gen(function* () {
+        expect((yield* get).setAside).toHaveLength(1)
+        yield* Durable.retry(Invoice, "i", { visit: 0 })
+        yield* hasPaid(1)
+        return yield* close
+      })
+      expect(yield* beside(lenient, continued)).toEqual([20])
+    })
+  )
+
+  it.live("a request gets NotWaiting, and a dropped signal does not return in a later visit", () =>
+    Effect.gen(function* () {
+      const { beside } = yield* setUp(kind)
+      const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
+      const sending = Effect.gen(function* () {
+        const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
+        expect(error._tag).toBe("NotWaiting")
+        yield* Effect.andThen(tip(20), hasAside(1))
+        yield* Effect.andThen(pay(1), hasPaid(1))
+        yield* Effect.andThen(tip(30), hasAside(2))
+      })
+      yield* beside(strict, sending)
+      expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
+    })
+  )
+
+  it.live("a signal with an unknown name stays in the inbox, also beside a migration", () =>
+    Effect.gen(function* () {
+      const { beside, journal } = yield* setUp(kind)
+      class Next extends Workflow.define("Invoice", { version: 2 })
+        .signal("Pay", Schema.Int)
+        .state("Open", Schema.Array(Schema.Int), ["Open"])
+        .start("Open") {}
+      const next = Next.implement({
+        Open: Next.wait("Open", { Pay: ({ payload, signal, to }) => to.Open([...payload, signal]) })
+      })
+      yield* sendJson(journal, "Refund", 5)
+      yield* beside(strict, Effect.andThen(pay(1), hasPaid(1)))
+      yield* Layer.build(
+        Layer.provide(
+          Durable.layer(next, { migrations: [Durable.migrate(Invoice, Next, {})] }),
+          Layer.succeed(Durable.Journal, journal)
+        )
+      ).pipe(Effect.flatMap((live) => Effect.provide(Durable.signal(Next, "i", { signal: "Pay", payload: 2 }), live)))
+      const run = yield* until(journal.find("Invoice", "i"), (run) => run?.visit.seq === 2)
+      expect(yield* journal.inbox([run!.key])).toMatchObject([{ name: "Refund", payload: "5" }])
+    })
+  )
+
+  it.live("a state that works sets a signal aside at once, and hears the next one", () =>
+    Effect.gen(function* () {
+      const { beside, journal } = yield* setUp(kind)
+      const [begun, heard] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const busy = strict.Invoice.implement({
+        Open: strict.Invoice.task("Open", ({ to }) =>
+          Effect.as(Effect.andThen(begun.open, heard.await), to.Closed([]))
+        ).on({ Pay: ({ stay }) => Effect.as(heard.open, stay()), Close: ({ to }) => to.Open([]) })
+      })
+      const worker = (own: Journal) => Layer.provide(Durable.layer(busy), Layer.succeed(Durable.Journal, own))
+      const sending = Effect.gen(function* () {
+        yield* Effect.andThen(begun.await, sendJson(journal, "Pay", "ten"))
+        expect(yield* until(get, ({ setAside }) => setAside !== undefined)).toMatchObject({ status: "running" })
+        yield* Effect.andThen(pay(1), Durable.wait(Invoice, "i"))
+        return yield* get
+      })
+      expect(yield* beside({ worker }, sending)).toMatchObject({ status: "done", setAside: [{ payload: "ten" }] })
+    })
+  )
+
+  it.live("the payload and the reason pass through the codec, and a process with a newer key reads the signal", () =>
+    Effect.gen(function* () {
+      const { beside, journal, outside } = yield* setUp(kind)
+      const codecOf = (key: string) => ({
+        key,
+        encode: (text: string) => btoa(key + text),
+        decode: (text: string) => atob(text).slice(key.length)
+      })
+      const [old, present] = [codecOf("old"), codecOf("present")]
+      yield* sendJson(encoded(journal, present), "Pay", 5)
+      yield* sendJson(encoded(journal, old), "Pay", "ten")
+      yield* beside(lenient, hasAside(2), (own) => encoded(own, old))
+      const hiddenSignal = { signal: "Pay", payload: "<redacted>", reason: "<redacted>" }
+      expect((yield* outside(get)).setAside).toMatchObject([hiddenSignal, hiddenSignal])
+      yield* beside(
+        lenient,
+        until(get, ({ seq }) => seq === 1),
+        (own) => encoded(own, [present, old])
+      )
+      const run = yield* Effect.provide(get, lenient.client(encoded(journal, [present, old])))
+      expect(run).toMatchObject({ payload: [5], setAside: [{ payload: "ten", reason: "Expected number" }] })
+    })
+  )
+
+  // A storage writes all its runs with each change.
+  if (name !== "a storage")
+    it.live("a full inbox of such signals is emptied, and no step reads them again", () =>
+      Effect.gen(function* () {
+        const { beside, journal } = yield* setUp(kind)
+        for (let n = 0; n < maxSignals; n++) yield* sendJson(journal, "Pay", "ten")
+        const seen = { takes: 0, reads: 0 }
+        const counting = (own: Journal): Journal => ({
+          ...own,
+          take: (...given) => Effect.tap(own.take(...given), (runs) => Effect.sync(() => (seen.takes += runs.length))),
+          aside: {
+            ...own.aside!,
+            parts: (run) =>
+              Effect.tap(
+                own.aside!.parts(run),
+                Effect.sync(() => seen.reads++)
+              )
+          }
+        })
+        const paying = Effect.gen(function* () {
+          yield* hasAside(maxSignals)
+          const before = { ...seen }
+          for (const n of [1, 2, 3]) yield* Effect.andThen(pay(n), hasPaid(n))
+          expect(seen.reads).toBe(before.reads)
+          expect(seen.takes).toBeLessThanOrEqual(10)
+          return yield* close
+        })
+        expect(yield* beside(strict, paying, counting)).toEqual([1, 2, 3])
+      })
+    )
+})
+
+it.live("in a server, a newer process that is already there gets what an older one sets aside", () =>
+  Effect.gen(function* () {
+    const { beside } = yield* setUp(inServer)
+    // The newer process takes no run until the signal is set aside, and starts only once.
+    let isAside = false
+    const newer = (own: Journal): Journal => ({
+      ...own,
+      take: (...given) => Effect.suspend(() => (isAside ? own.take(...given) : Effect.succeed([]))),
+      nextDue: (served) => Effect.suspend(() => (isAside ? own.nextDue(served) : Effect.undefined))
+    })
+    const older = (own: Journal): Journal => ({
+      ...own,
+      take: (...given) => Effect.suspend(() => (isAside ? Effect.succeed([]) : own.take(...given))),
+      commit: (change) => {
+        isAside ||= change.parts?.[0]?.kind === "aside"
+        return own.commit(change)
+      }
+    })
+    const paying = beside(strict, Effect.andThen(Effect.andThen(hasPaid(0), pay(20)), hasPaid(1)), older)
+    expect(yield* beside(lenient, Effect.andThen(paying, close), newer)).toEqual([20])
+    expect(isAside).toBe(true)
+  })
+)
+
+it.live("a client rejects a payload that its schema writes, but cannot read", () =>
+  Effect.gen(function* () {
+    const Halved = Schema.Int.pipe(
+      Schema.decodeTo(Schema.Int, SchemaTransformation.transform({ decode: (n) => n / 2, encode: (n) => n }))
+    )
+    class Odd extends Workflow.define("Odd").signal("Add", Halved).state("Open", Schema.Void, ["Open"]).start("Open") {}
+    const journal = yield* yield* memoryJournal
+    const live = Layer.provide(Durable.client(Odd), Layer.succeed(Durable.Journal, journal))
+    const sending = Effect.andThen(
+      Durable.start(Odd, undefined, { id: "o" }),
+      Effect.exit(Durable.signal(Odd, "o", { signal: "Add", payload: 1 }))
+    )
+    expect(String(yield* Effect.provide(sending, live))).toContain("Expected an integer")
+    expect(yield* journal.inbox([(yield* journal.find("Odd", "o"))!.key])).toEqual([])
+  })
+)

@@ -1,0 +1,368 @@
+/** A Promise that never settles is reported, and keeps no process from stopping. */
+import { setImmediate } from "node:timers/promises"
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Layer, Logger, Schema, Scope } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+
+const kinds = ["Task", "Firm", "Branch", "FirmBranch", "Items", "Handler", "Child"] as const
+const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer", "Left", "Race", "Busy", "Caught"] as const
+type Kind = (typeof all)[number]
+
+class Payment extends Workflow.define("Payment")
+  .state("Pay", Schema.Boolean, ["Paid", "Undone"])
+  .exit("Paid", Schema.Void, { final: true })
+  .exit("Undone", Schema.Void, { rollback: true })
+  .failure(Rejected)
+  .failure(CompensationFailed)
+  .start("Pay") {}
+
+class Order extends Workflow.define("Order")
+  .signal("Card", Schema.Void)
+  .state("Choose", Schema.Literals(all), all)
+  .state("Task", Schema.Void, ["Done"])
+  .state("Firm", Schema.Void, ["Done"])
+  .state("Branch", Schema.Void, ["Done"])
+  .state("FirmBranch", Schema.Void, ["Done"])
+  .state("Items", Schema.Void, ["Done"])
+  .state("Handler", Schema.Void, ["Done"])
+  .state("Child", Schema.Void, ["Done"])
+  .state("Limited", Schema.Void, ["Done"])
+  .state("Undo", Schema.Void, ["Undone"])
+  .state("ChildUndo", Schema.Void, ["Done"])
+  .state("Finalizer", Schema.Void, ["Done"])
+  .state("Left", Schema.Void, ["Done"])
+  .state("Race", Schema.Void, ["Done"])
+  .state("Busy", Schema.Void, ["Done"])
+  .state("Caught", Schema.Void, ["Done"])
+  .exit("Done")
+  .exit("Undone", Schema.Void, { rollback: true })
+  .failure(Rejected)
+  .failure(CompensationFailed)
+  .start("Choose") {}
+
+/** Lets time pass, and Promises settle. */
+const pass = Effect.fnUntraced(function* (seconds: number) {
+  for (let n = 0; n < 4 * seconds; n++) {
+    yield* Effect.promise(() => setImmediate())
+    yield* TestClock.adjust(250)
+  }
+})
+
+/** A program whose requests hang until `answer` is called. */
+const program = (hasUnfinished = false) => {
+  const seen = { keys: [] as Array<string>, warnings: [] as Array<string>, refunds: 0 }
+  let answer = () => {}
+  const answered = new Promise<void>((resolve) => (answer = resolve))
+  const ask = ({ run }: { readonly run: { readonly idempotencyKey: string } }) => {
+    seen.keys.push(run.idempotencyKey)
+    return answered
+  }
+  /** Rejects the first repetition. */
+  const askBusy: typeof ask = (_) => {
+    const asked = ask(_)
+    return seen.keys.length === 2 ? Promise.reject(new Error("The key is in use")) : asked
+  }
+  const refund = async () => void seen.refunds++
+  const firm = { uninterruptible: true } as const
+  const [ofState, ofBranch] = hasUnfinished ? ([{ unfinished: refund }, { unfinished: true }] as const) : [{}, {}]
+  const payment = Payment.implement({
+    Pay: Payment.task("Pay", async (_) => (_.payload ? _.to.Undone() : ask(_).then(() => _.to.Paid()))).compensate(
+      {
+        Paid: refund,
+        Undone: ask
+      },
+      ofState
+    )
+  })
+  const order = Order.implement({
+    Choose: ({ payload, to }) => to[payload](),
+    Task: Order.task("Task", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, ofState),
+    Firm: Order.task("Firm", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, firm),
+    Branch: Order.split("Branch", { card: ask })
+      .journal({ card: Schema.Void })
+      .compensate({ card: refund }, ofBranch)
+      .join(Join.all, ({ to }) => to.Done()),
+    FirmBranch: Order.split("FirmBranch", { card: ask })
+      .journal({ card: Schema.Void })
+      .compensate({ card: refund }, firm)
+      .join(Join.all, ({ to }) => to.Done()),
+    Items: Order.forEach("Items", () => ["a", "b"], ask, { concurrency: 2 })
+      .journal(Schema.Void)
+      .compensate(refund, ofBranch)
+      .join(Join.all, ({ to }) => to.Done()),
+    Handler: Order.wait("Handler", { Card: (_) => ask(_).then(() => _.to.Done()) }).compensate(
+      { Done: refund },
+      ofState
+    ),
+    Child: Order.call("Child", Payment, () => false, { Paid: ({ to }) => to.Done(), Undone: ({ to }) => to.Done() }),
+    ChildUndo: Order.call("ChildUndo", Payment, () => true, {
+      Paid: ({ to }) => to.Done(),
+      Undone: ({ to }) => to.Done()
+    }),
+    Limited: Order.task("Limited", (_) => ask(_).then(() => _.to.Done()))
+      .timeout("1 second")
+      .compensate({ Done: refund }, ofState)
+      .catch(({ to }) => to.Done()),
+    Left: Order.task("Left", (_) => ask(_).then(() => _.to.Done()))
+      .compensate({ Done: refund }, ofState)
+      .on({ Card: ({ to }) => to.Done() }),
+    Race: Order.split("Race", { cash: () => Effect.sleep(100), card: ask })
+      .journal({ cash: Schema.Void, card: Schema.Void })
+      .compensate({ card: refund }, ofBranch)
+      .join(Join.any, ({ to }) => to.Done())
+      .catch(({ to }) => to.Done()),
+    Busy: Order.task("Busy", (_) => askBusy(_).then(() => _.to.Done()))
+      .compensate({ Done: refund }, ofState)
+      .retry({ times: 1 }),
+    Caught: Order.task("Caught", (_) => askBusy(_).then(() => _.to.Done()))
+      .catch(async ({ to }) => to.Done())
+      .compensate({ Done: refund }, ofState),
+    Undo: Order.task("Undo", ({ to }) => to.Undone()).compensate({ Undone: ask }),
+    Finalizer: ({ to }) => Effect.as(Effect.ensuring(Effect.never, Effect.sleep("6 seconds")), to.Done())
+  })
+  const logger = Logger.layer([
+    Logger.make(
+      ({ logLevel, message }) =>
+        logLevel === "Warn" && !String(message).includes("lives in memory") && seen.warnings.push(String(message))
+    )
+  ])
+  return { answer, order, seen, services: Layer.provideMerge(Workflow.layer(payment), logger) }
+}
+
+const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", hasUnfinished = false) {
+  const { answer, order, seen, services } = program(hasUnfinished)
+  const journal = make(new Memory())
+  // Another workflow keeps the process an owner, so no run is freed by the end of its turn.
+  yield* journal.own(() => {})
+  const below = Layer.merge(Layer.succeed(Durable.Journal, journal), services)
+  const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: "1 second", maxRecoveries: 0 }), below)
+  const asClient = Effect.provide(yield* Layer.build(Layer.provide(Durable.client(Order), below)))
+  yield* asClient(Durable.start(Order, kind, { id: "o-1", timeout }))
+  if (kind === "Handler") yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
+  const boot = Effect.gen(function* () {
+    const scope = yield* Scope.make()
+    const context = yield* Layer.buildWithScope(Layer.fresh(layer), scope)
+    yield* pass(1)
+    return {
+      cancel: (compensate: boolean) => Effect.provide(Durable.cancel(Order, "o-1", { compensate }), context),
+      close: Effect.forkDetach(Effect.provide(Scope.close(scope, Exit.void), services))
+    }
+  })
+  const work = Effect.forkDetach(Effect.provide(Durable.work(layer, { timeout: "2 seconds" }), services))
+  return { answer, asClient, boot, seen, work, get: asClient(Durable.get(Order, "o-1")) }
+})
+
+const waits = expect.stringContaining("waits for the Promise of")
+
+describe.each(kinds)("a hung %s", (kind) => {
+  it.effect.each(["cancelled", "failed"] as const)(
+    "is shown until it settles, and is undone in a run that ends as %s",
+    (status) =>
+      Effect.gen(function* () {
+        const { answer, boot, get, seen } = yield* started(kind, status === "failed" ? "1 second" : undefined)
+        const { cancel } = yield* boot
+        if (status === "cancelled") yield* cancel(true)
+        yield* pass(2)
+        expect([(yield* get).stalled, seen.warnings]).toEqual([undefined, []])
+        yield* pass(2)
+        expect((yield* get).stalled).toContain(`state '${kind === "Child" ? "Pay" : kind}'`)
+        expect(seen).toMatchObject({ refunds: 0, warnings: [waits] })
+        answer()
+        yield* pass(2)
+        expect(yield* get).toMatchObject({ status, stalled: undefined })
+        expect(seen.refunds).toBe(seen.keys.length)
+      })
+  )
+
+  it.effect("is given up by a cancellation without compensations", () =>
+    Effect.gen(function* () {
+      const { boot, get, seen } = yield* started(kind)
+      yield* (yield* boot).cancel(false)
+      yield* pass(4)
+      expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", 0])
+    })
+  )
+})
+
+describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
+  "the next process repeats a hung %s with its key",
+  (kind) => {
+    it.effect.each(["close", "work"] as const)("after %s has returned in time", (how) =>
+      Effect.gen(function* () {
+        const { answer, boot, get, seen, work } = yield* started(kind)
+        const ending = how === "work" ? yield* work : yield* (yield* boot).close
+        yield* pass(2)
+        expect(ending.pollUnsafe()?._tag).toBe("Success")
+        if (kind !== "Undo")
+          expect(seen.warnings).toContainEqual(expect.stringMatching(/^Run 'o-1' .* is left to the next/))
+        const first = seen.keys.splice(0)
+        answer()
+        yield* pass(1)
+        expect((yield* get).status).toBe(kind === "Undo" ? "undoing" : "running")
+        yield* Effect.andThen(boot, pass(1))
+        expect((yield* get).status).toBe(kind === "Undo" ? "undone" : "done")
+        expect([seen.keys[0], seen.refunds]).toEqual([first[0], 0])
+      })
+    )
+  }
+)
+
+describe.each(kinds)("a hung %s that its process has left", (kind) => {
+  it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
+    "is owed until `resolve`, if its run is %s",
+    (how) =>
+      Effect.gen(function* () {
+        const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
+        const { cancel, close } = yield* boot
+        if (how === "cancelled before") yield* cancel(true)
+        yield* Effect.andThen(close, pass(2))
+        const keys = [...seen.keys]
+        if (how === "left twice") yield* Effect.andThen((yield* boot).close, pass(2))
+        if (how === "left twice" || how === "cancelled after") yield* asClient(Durable.cancel(Order, "o-1"))
+        yield* boot
+        const { reason, status } = yield* get
+        expect([status, seen.refunds]).toEqual(["failed", 0])
+        expect(reason).toContain(`Check the work '${keys.at(-1)}'`)
+        const toUndo = asClient(Durable.toUndo(Order, "o-1"))
+        expect(yield* toUndo).toHaveLength(keys.length)
+        yield* asClient(Durable.resolve(Order, "o-1", "refunded"))
+        expect(yield* toUndo).toEqual([])
+      })
+  )
+
+  it.effect("is undone by its compensation, if the repetition succeeds after a cancellation", () =>
+    Effect.gen(function* () {
+      const { answer, boot, get, seen } = yield* started(kind)
+      yield* Effect.andThen((yield* boot).close, pass(2))
+      yield* Effect.andThen((yield* boot).cancel(true), pass(1))
+      answer()
+      yield* pass(1)
+      expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", new Set(seen.keys).size])
+    })
+  )
+})
+
+it.effect("a signal does not lead a run past the work that its last process has left", () =>
+  Effect.gen(function* () {
+    const { answer, asClient, boot, get, seen } = yield* started("Left")
+    yield* Effect.andThen((yield* boot).close, pass(2))
+    yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
+    yield* boot
+    answer()
+    yield* pass(1)
+    expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
+  })
+)
+
+it.effect.each([
+  ["the loser of a race stays owed", "Race", "failed"],
+  ["a retry keeps the key, and settles the work", "Busy", "done"],
+  ["a catch does not settle the work", "Caught", "failed"]
+] as const)("after a stop, %s", ([, kind, status]) =>
+  Effect.gen(function* () {
+    const { answer, boot, get, seen } = yield* started(kind)
+    yield* Effect.andThen((yield* boot).close, pass(2))
+    answer()
+    yield* Effect.andThen(boot, pass(1))
+    expect([(yield* get).status, new Set(seen.keys).size]).toEqual([status, 1])
+    if (status === "failed") expect((yield* get).reason).toContain(`Check the work '${seen.keys[0]}'`)
+  })
+)
+
+it.effect("the next process does not show what the last one has waited for", () =>
+  Effect.gen(function* () {
+    const { boot, get } = yield* started("Limited")
+    const { close } = yield* boot
+    yield* pass(4)
+    expect((yield* get).stalled).toEqual(waits)
+    yield* Effect.all([close, pass(2), boot])
+    expect(yield* get).toMatchObject({ status: "running", stalled: undefined })
+  })
+)
+
+it.effect("a process that waits for a finalizer says so", () =>
+  Effect.gen(function* () {
+    const { boot, seen } = yield* started("Finalizer")
+    const closing = yield* (yield* boot).close
+    yield* pass(6)
+    expect([closing.pollUnsafe(), seen.warnings]).toEqual([
+      undefined,
+      [expect.stringContaining("cannot stop yet: run 'o-1'")]
+    ])
+    yield* pass(2)
+    expect(closing.pollUnsafe()).toEqual(Exit.void)
+  })
+)
+
+it.effect("a run in memory warns, and undoes the late success", () =>
+  Effect.gen(function* () {
+    const { answer, order, seen, services } = program()
+    const running = yield* Effect.forkChild(Effect.provide(order.run("Limited"), services))
+    yield* pass(5)
+    answer()
+    yield* Fiber.join(running)
+    expect(seen).toMatchObject({ refunds: 1, warnings: [waits] })
+  })
+)
+
+describe("a stop during a Promise with `unfinished`", () => {
+  const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
+  const checks = ({ warnings }: { warnings: Array<string> }) =>
+    warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
+
+  it.effect.each(covered)("keeps a cancelled %s in `toUndo` until `resolve`, and names its key", (kind) =>
+    Effect.gen(function* () {
+      const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
+      const { cancel, close } = yield* boot
+      yield* Effect.all([cancel(true), close, pass(2), boot])
+      expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", seen.keys.length])
+      expect(checks(seen).sort()).toEqual(seen.keys)
+      const toUndo = asClient(Durable.toUndo(Order, "o-1"))
+      expect(yield* toUndo).toMatchObject(seen.keys.map(() => ({ kind: "unfinished", state: kind })))
+      yield* asClient(Durable.resolve(Order, "o-1", "refunded"))
+      expect(yield* toUndo).toEqual([])
+    })
+  )
+
+  it.effect.each(covered)("leaves nothing of a %s whose repetition succeeds", (kind) =>
+    Effect.gen(function* () {
+      const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
+      yield* Effect.andThen((yield* boot).close, pass(2))
+      yield* Effect.andThen((yield* boot).cancel(true), pass(1))
+      answer()
+      yield* pass(1)
+      expect([(yield* get).status, yield* asClient(Durable.toUndo(Order, "o-1")), checks(seen)]).toEqual([
+        "cancelled",
+        [],
+        []
+      ])
+    })
+  )
+
+  it.effect.each(["Race", "Busy"] as const)("lets a run continue after %s, and lists the first request", (kind) =>
+    Effect.gen(function* () {
+      const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
+      yield* Effect.andThen((yield* boot).close, pass(2))
+      answer()
+      yield* Effect.andThen(boot, pass(1))
+      expect([(yield* get).status, checks(seen)]).toEqual(["done", [seen.keys[0]]])
+      expect(yield* asClient(Durable.toUndo(Order, "o-1"))).toContainEqual(
+        expect.objectContaining({ kind: "unfinished" })
+      )
+    })
+  )
+
+  it.effect("does not keep `retry` from repeating the cancelled step under a new key", () =>
+    Effect.gen(function* () {
+      const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
+      const { cancel, close } = yield* boot
+      yield* Effect.all([cancel(true), close, pass(2), boot])
+      answer()
+      yield* Effect.andThen(asClient(Durable.retry(Order, "o-1")), pass(2))
+      expect([(yield* get).status, new Set(seen.keys).size]).toEqual(["done", 2])
+    })
+  )
+})

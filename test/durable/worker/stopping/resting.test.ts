@@ -1,0 +1,497 @@
+/** Runs whose branches or compensations only wait: `work` parks them, and a process that stays writes where they are. */
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, Data, DateTime, Duration, Effect, Fiber, Layer, Logger, Schedule, Schema, type Scope } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, JoinTimeout, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { encoded } from "../../../../src/durable/journal/encodedJournal.ts"
+import { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { memoryJournal, sqliteJournal } from "../../kinds.ts"
+import { beside, upUntilStop } from "../beside.ts"
+
+const hour = 3_600_000
+
+class Order extends Workflow.define("Order")
+  .failure(Schema.Union([Schema.String, CompensationFailed, JoinTimeout]))
+  .signal("Note", Schema.String)
+  .store({ count: Schema.Finite }, { count: 0 })
+  .state("Pay", Schema.Void, ["Ship"])
+  .state("Ship", Schema.String, ["Done", "SoldOut"])
+  .exit("Done", Schema.String)
+  .exit("SoldOut", Schema.Void, { rollback: true })
+  .start("Pay") {}
+
+/** Takes as many hours as its input says, and fails then if that is negative. */
+class Parcel extends Workflow.define("Parcel")
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
+  .state("Send", Schema.Finite, ["Arrive"])
+  .state("Arrive", Schema.Finite, ["Arrived"])
+  .exit("Arrived")
+  .start("Send") {}
+
+class Declined extends Data.TaggedError("Declined")<{ readonly code: number }> {}
+
+const keep = { done: Duration.infinity, undone: Duration.infinity, cancelled: Duration.infinity }
+const hourly = { times: 2, schedule: Schedule.spaced("1 hour") }
+
+/** Notes what happens at which hour. */
+const diary = () => {
+  const lines: Array<string> = []
+  const note = (what: string) =>
+    Effect.map(Clock.currentTimeMillis, (now) => void lines.push(`${what} ${Math.round((10 * now) / hour) / 10}`))
+  const counts = new Map<string, number>()
+  /** Fails the first calls with a key. */
+  const flaky = (what: string, failures: number, key = what) =>
+    Effect.flatMap(note(what), () => {
+      counts.set(key, (counts.get(key) ?? 0) + 1)
+      return counts.get(key)! > failures ? Effect.void : Effect.fail("down")
+    })
+  const refund = ({ run }: { readonly run: { readonly idempotencyKey: string } }) =>
+    flaky("refund", 1, run.idempotencyKey)
+  const parcel = Parcel.implement({
+    Send: Parcel.task("Send", ({ payload, to }) =>
+      Effect.as(note(`send ${payload}:`), to.Arrive.after(Math.abs(payload) * hour, payload))
+    ).compensate({ Arrive: refund }, { retry: hourly }),
+    Arrive: ({ payload, to }) => (payload < 0 ? Effect.fail("lost") : Effect.succeed(to.Arrived()))
+  })
+  return { lines, note, flaky, refund, parcels: Durable.layer(parcel, { keep }) }
+}
+
+const Ship = Order.task("Ship", ({ payload, to }) => (payload === "sold out" ? to.SoldOut() : to.Done(payload)))
+
+const parcelOf = (hours: number) => Workflow.call(Parcel, () => hours)
+
+type Orders = Layer.Layer<Layer.Success<ReturnType<typeof clients>>, unknown, Journal>
+const clients = () => Durable.client(Order)
+const asClient = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.provide(effect, clients())
+
+/** Calls `work` at each time that it returns. Returns these hours, and the end of the run. `at` has what happens at other hours. */
+const play = (
+  layer: Orders,
+  at: Record<number, (id: string) => Effect.Effect<unknown, unknown, Layer.Success<Orders>>> = {},
+  options: { readonly compensationTimeout?: Duration.Input } = {}
+) =>
+  Effect.gen(function* () {
+    const id = yield* asClient(Durable.start(Order, undefined, options))
+    const others = Object.keys(at).map(Number).sort()
+    const calls: Array<number> = []
+    for (let now = 0; Number.isFinite(now) && calls.length < 20; ) {
+      calls.push(now)
+      yield* TestClock.setTime(now * hour)
+      if (others[0] === now) yield* asClient(at[others.shift()!]!(id))
+      const next = yield* Durable.work(layer, { timeout: "50 seconds" })
+      now = Math.min(next === undefined ? Infinity : DateTime.toEpochMillis(next) / hour, ...others)
+    }
+    const { outcome, reason, status } = yield* asClient(Durable.get(Order, id))
+    return { calls, end: outcome?.payload ?? status, reason }
+  })
+
+describe.each([
+  ["memory", memoryJournal],
+  ["SQLite", sqliteJournal]
+] as const)("work with a journal in %s", (_, kind) => {
+  const test = (name: string, body: () => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
+    it.effect(name, () =>
+      Effect.flatMap(kind, (open) =>
+        Effect.provide(Effect.provideServiceEffect(body(), Journal, open), Logger.layer([]))
+      )
+    )
+
+  describe("parks a rollback", () => {
+    test("between the retries of its compensations, and does not try one again that has given up", () =>
+      Effect.gen(function* () {
+        const { flaky, lines } = diary()
+        const order = Order.implement({
+          Pay: Order.task("Pay", ({ to }) => to.Ship("sold out")).compensate(
+            { Ship: () => flaky("refund", 1) },
+            { retry: hourly }
+          ),
+          Ship: Ship.compensate({ SoldOut: () => flaky("unpack", 9) }, { retry: hourly })
+        })
+        const { calls, end, reason } = yield* play(Durable.layer(order, { keep }))
+        expect(lines).toEqual(["unpack 0", "unpack 1", "unpack 2", "refund 2", "refund 3"])
+        expect([calls, end]).toEqual([[0, 1, 2, 3], "failed"])
+        expect(reason).toContain("the compensations of 'Ship' failed")
+      }))
+
+    test("of a cancelled run, which ends as cancelled", () =>
+      Effect.gen(function* () {
+        const { lines, refund } = diary()
+        const order = Order.implement({
+          Pay: Order.task("Pay", ({ to }) => to.Ship.after("1 day", "lamp")).compensate(
+            { Ship: refund },
+            { retry: hourly }
+          ),
+          Ship
+        })
+        const cancel = (id: string) => Durable.cancel(Order, id)
+        const { calls, end } = yield* play(Durable.layer(order, { keep }), { 1: cancel, 1.5: cancel })
+        expect([lines, calls, end]).toEqual([["refund 1", "refund 2"], [0, 1, 1.5, 2], "cancelled"])
+      }))
+
+    test("until its `compensationTimeout`", () =>
+      Effect.gen(function* () {
+        const { flaky, lines } = diary()
+        const order = Order.implement({
+          Pay: Order.task("Pay", ({ to }) => to.Ship("sold out")).compensate(
+            { Ship: () => flaky("refund", 9) },
+            { retry: hourly }
+          ),
+          Ship
+        })
+        const { calls, end } = yield* play(Durable.layer(order, { keep }), {}, { compensationTimeout: "90 minutes" })
+        expect([lines, calls, end]).toEqual([["refund 0", "refund 1"], [0, 1, 1.5], "failed"])
+      }))
+
+    test("while a callee waits for its own compensation", () =>
+      Effect.gen(function* () {
+        const { lines, parcels } = diary()
+        const order = Order.implement({
+          Pay: Order.call("Pay", Parcel, () => 1, { Arrived: ({ to }) => to.Ship("sold out") }),
+          Ship
+        })
+        const { calls, end } = yield* play(Layer.provide(Durable.layer(order, { keep }), parcels))
+        expect([lines, calls, end]).toEqual([["send 1: 0", "refund 1", "refund 2"], [0, 1, 2], "undone"])
+      }))
+  })
+
+  describe("parks an undo within a state, and does not repeat", () => {
+    test("the attempt that has failed", () =>
+      Effect.gen(function* () {
+        const { lines, note, refund } = diary()
+        const Pay = Order.task("Pay", ({ attempt, to }) =>
+          Effect.andThen(
+            note(`charge ${attempt}:`),
+            attempt > 5 ? Effect.succeed(to.Ship("")) : new Declined({ code: attempt })
+          )
+        )
+          .compensate({}, { unfinished: refund, retry: hourly })
+          .retry({ times: 1 })
+          .catchTag("Declined", ({ error, to }) => to.Ship(`code ${error.code}`))
+        const { calls, end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
+        expect(lines).toEqual(["charge 1: 0", "refund 0", "refund 1", "charge 2: 1", "refund 1", "refund 2"])
+        expect([calls, end]).toEqual([[0, 1, 2], "code 2"])
+      }))
+
+    test("a split that has timed out at a waking, whose stored branch is undone in each attempt", () =>
+      Effect.gen(function* () {
+        const { lines, note, parcels, refund } = diary()
+        const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
+          .journal({ card: Schema.Void })
+          .compensate({ card: refund }, { retry: hourly })
+          .join(Join.all, ({ to }) => to.Ship("lamp"))
+          .timeout("2 hours")
+          .retry({ times: 1 })
+          .catch(({ to }) => to.Ship("late"))
+        const { end } = yield* play(Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels))
+        expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
+      }))
+
+    test("the start of a hedge that has lost", () =>
+      Effect.gen(function* () {
+        const { lines, refund } = diary()
+        const keys = new Set<string>()
+        const Pay = Order.task("Pay", ({ run, to }) =>
+          Effect.as(
+            Effect.andThen(
+              Effect.sync(() => keys.add(run.idempotencyKey)),
+              Effect.yieldNow
+            ),
+            to.Ship("lamp")
+          )
+        )
+          .compensate({ Ship: refund }, { unfinished: refund, retry: hourly })
+          .guard((work) => Effect.race(work, work))
+        const { end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
+        expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
+      }))
+
+    test("work that a deadline has ended, although an earlier signal of a branch is left", () =>
+      Effect.gen(function* () {
+        const { lines, parcels } = diary()
+        const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
+          .join(Join.all, ({ to }) => to.Ship("lamp"))
+          .after("3 hours", ({ to }) => to.Ship("late"))
+        const send = (id: string) => Order.signal(id, "Note", "hello")
+        const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+        const { end } = yield* play(layer, { 1: send, 2: send })
+        expect([lines, end]).toEqual([["send 24: 0", "refund 3", "refund 4"], "late"])
+      }))
+
+    test("a branch whose undo outlasts the decision of the join", () =>
+      Effect.gen(function* () {
+        const { flaky, refund } = diary()
+        const Pay = Order.split("Pay", { card: () => Effect.as(flaky("card", 9), "card"), bank: () => "bank" })
+          .journal({ card: Schema.String, bank: Schema.String })
+          .compensate({ card: refund }, { unfinished: refund, retry: hourly })
+          .policy({ card: (branch) => branch.catch(() => "voucher") })
+          .join(Join.any, ({ results, to }) => to.Ship(results.value))
+          .catch(Effect.die)
+        expect((yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
+      }))
+
+    test("the branch that has lost", () =>
+      Effect.gen(function* () {
+        const { lines, parcels } = diary()
+        const Pay = Order.split("Pay", { slow: parcelOf(9), quick: parcelOf(1) })
+          .join(Join.any, ({ to }) => to.Ship("lamp"))
+          .catch(Effect.die)
+        const { calls, end } = yield* play(
+          Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+        )
+        expect(lines.toSorted()).toEqual(["refund 1", "refund 2", "send 1: 0", "send 9: 0"])
+        expect([calls, end]).toEqual([[0, 1, 2], "lamp"])
+      }))
+  })
+
+  describe("parks a split", () => {
+    test("between the retries of its branches, and counts each change of the store and each attempt once", () =>
+      Effect.gen(function* () {
+        const { flaky, lines, note } = diary()
+        const Pay = Order.split("Pay", {
+          stored: ({ store }) =>
+            Effect.andThen(
+              store.update("count", (count) => count + 1),
+              note("stored")
+            ),
+          repeated: ({ store }) => store.update("count", (count) => count + 10),
+          card: ({ attempt }) => flaky(`card ${attempt}:`, attempt < 3 ? 1 : 0)
+        })
+          .journal({ stored: Schema.Void })
+          .policy({ card: (branch) => branch.retry(hourly) })
+          .join(Join.all, ({ store, to }) => Effect.map(store.get("count"), (count) => to.Ship(`${count}`)))
+        const { calls, end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
+        expect([lines, calls, end]).toEqual([["stored 0", "card 1: 0", "card 2: 1", "card 3: 2"], [0, 1, 2], "11"])
+      }))
+
+    test("until the retries or the timeout of a branch run out", () =>
+      Effect.gen(function* () {
+        const { flaky, lines } = diary()
+        const Pay = Order.split("Pay", { card: () => flaky("card", 9), bank: () => flaky("bank", 9) })
+          .policy({
+            card: (branch) => branch.retry(hourly),
+            bank: (branch) => branch.retry(hourly).timeout("90 minutes")
+          })
+          .join(Join.allSettled, ({ results, to }) => to.Ship(`${results.failures.length} failures`))
+        const { calls, end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
+        expect(lines).toEqual(["card 0", "bank 0", "card 1", "bank 1", "card 2"])
+        expect([calls, end]).toEqual([[0, 1, 1.5, 2], "2 failures"])
+      }))
+
+    test("without executing a branch again that has failed", () =>
+      Effect.gen(function* () {
+        const { flaky, lines, parcels } = diary()
+        const Pay = Order.split("Pay", { parcel: parcelOf(1), card: () => flaky("card", 1) }).join(
+          Join.allSettled,
+          ({ results, to }) => to.Ship(results.failures.map(({ error }) => error).join())
+        )
+        const { end } = yield* play(Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels))
+        expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
+      }))
+
+    test("while its items call workflows, and calls a failed one again only for a retry", () =>
+      Effect.gen(function* () {
+        const { lines, parcels } = diary()
+        const Pay = Order.forEach(
+          "Pay",
+          () => [-1, 8, 2],
+          Workflow.call(Parcel, ({ item }) => item),
+          { concurrency: 2 }
+        )
+          .policy((item) => item.retry({ times: 1, delay: "1 hour" }))
+          .join(Join.allSettled, ({ results, to }) => to.Ship(`${results.successes.length} arrived`))
+        const { calls, end } = yield* play(
+          Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+        )
+        expect(lines.filter((line) => line.startsWith("send"))).toEqual([
+          "send -1: 0",
+          "send 8: 0",
+          "send -1: 3",
+          "send 2: 5"
+        ])
+        expect([calls, end]).toEqual([[0, 1, 2, 3, 4, 5, 7, 8], "2 arrived"])
+      }))
+
+    test("until the timeout of its state, and hears signals meanwhile", () =>
+      Effect.gen(function* () {
+        const { lines, note, parcels } = diary()
+        const Pay = Order.split("Pay", { parcel: parcelOf(24) })
+          .join(Join.all, ({ to }) => to.Ship("lamp"))
+          .timeout("3 hours")
+          .on({ Note: ({ signal, stay }) => Effect.as(note(signal), stay()) })
+        const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+        const { calls, end, reason } = yield* play(layer, { 1: (id) => Order.signal(id, "Note", "hello") })
+        expect([lines, calls, end]).toEqual([["send 24: 0", "hello 1", "refund 3", "refund 4"], [0, 1, 3, 4], "failed"])
+        expect(reason).toContain("JoinTimeout")
+      }))
+
+    test("until the deadline of its join, which counts the branches that had ended", () =>
+      Effect.gen(function* () {
+        const { parcels } = diary()
+        const later = Effect.promise(() => new Promise((resolve) => setImmediate(resolve)))
+        const Pay = Order.split("Pay", {
+          late: parcelOf(24),
+          parcel: parcelOf(1),
+          rate: () => Effect.asVoid(later)
+        }).join(Join.allSettled({ within: "2 hours" }), ({ results, to }) =>
+          to.Ship(`${results.successes.length} in time`)
+        )
+        const { calls, end } = yield* play(
+          Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+        )
+        expect([calls, end]).toEqual([[0, 1, 2, 3], "2 in time"])
+      }))
+
+    test("that waits for a signal beside a branch without a stored value", () =>
+      Effect.gen(function* () {
+        const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(
+          Join.all,
+          ({ results, to }) => to.Ship(`${results.note} ${results.rate}`)
+        )
+        const layer = Durable.layer(Order.implement({ Pay, Ship }), { keep })
+        const { calls, end } = yield* play(layer, { 5: (id) => Order.signal(id, "Note", "hello") })
+        expect([calls, end]).toEqual([[0, 5], "hello 2"])
+      }))
+  })
+
+  test("parks a call within a guard", () =>
+    Effect.gen(function* () {
+      const { lines, parcels } = diary()
+      const Pay = Order.call("Pay", Parcel, () => 1, { Arrived: ({ to }) => to.Ship("lamp") }).guard((work) => work)
+      const { calls, end } = yield* play(
+        Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+      )
+      expect([lines, calls, end]).toEqual([["send 1: 0"], [0, 1], "lamp"])
+    }))
+
+  test("lets a branch finish that works beside one that waits", () =>
+    Effect.gen(function* () {
+      const { lines, note, parcels } = diary()
+      const Pay = Order.split("Pay", { parcel: parcelOf(1), pack: () => Effect.delay(note("packed"), "9 seconds") })
+        .journal({ pack: Schema.Void })
+        .join(Join.all, ({ to }) => to.Ship("lamp"))
+      yield* asClient(Durable.start(Order, undefined))
+      const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+      const call = yield* Effect.forkChild(Durable.work(layer))
+      while (call.pollUnsafe() === undefined && (yield* Clock.currentTimeMillis) < 60_000)
+        yield* Effect.andThen(TestClock.adjust("1 second"), TestClock.withLive(Effect.sleep(2)))
+      expect(lines.map((line) => line.split(" ")[0])).toEqual(["send", "packed"])
+      expect(DateTime.toEpochMillis((yield* Fiber.join(call))!)).toBeGreaterThanOrEqual(hour)
+    }))
+})
+
+it.effect.each([
+  ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
+  ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
+] as const)(
+  "a guard that %s ends under calls of work that are shorter than the back-off of each refund",
+  ([, charges, guard, answer]) =>
+    Effect.gen(function* () {
+      const { lines, note, refund } = diary()
+      const Pay = Order.task("Pay", ({ to }) =>
+        Effect.as(Effect.andThen<void, never, never, void, string, never>(note("charge"), answer), to.Ship("lamp"))
+      )
+        .compensate({}, { unfinished: refund, retry: hourly })
+        .guard((work) => Effect.mapError<Effect.Success<typeof work>, unknown, never, string>(guard(work), String))
+      const layer = Durable.layer(Order.implement({ Pay, Ship }), { keep })
+      const status = yield* beside(clients(), layer, (_, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          const call = Effect.provideService(Durable.work(layer, { timeout: "50 seconds" }), Journal, make(memory))
+          for (let n = 0; n < 6; n++) yield* Effect.andThen(call, Effect.sleep("1 hour"))
+          return (yield* Durable.get(Order, id)).status
+        })
+      )
+      expect([status, lines.filter((line) => line.startsWith("charge")).length]).toEqual(["failed", charges])
+    })
+)
+
+describe.each(["deaths", "deploys"])("a process that stays continues through many %s", (disturbance) => {
+  const through = (layer: Orders, other: Layer.Layer<never> = Layer.empty) =>
+    beside(clients(), layer, (up, memory) =>
+      Effect.gen(function* () {
+        yield* Layer.build(other)
+        const id = yield* Durable.start(Order, undefined)
+        const process = disturbance === "deaths" ? up : upUntilStop(layer, memory)
+        for (let n = 0; n < 20; n++) yield* Effect.scoped(Effect.andThen(process, Effect.sleep("7 minutes")))
+        const { outcome, status } = yield* Durable.get(Order, id)
+        return outcome?.payload ?? status
+      })
+    )
+
+  it.effect("the retries of a compensation", () =>
+    Effect.gen(function* () {
+      const { flaky, lines } = diary()
+      const Pay = Order.task("Pay", ({ to }) => to.Ship("sold out")).compensate(
+        { Ship: () => flaky("refund", 2) },
+        { retry: hourly }
+      )
+      expect(yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))).toBe("undone")
+      expect(lines).toEqual(["refund 0", "refund 1", "refund 2"])
+    })
+  )
+
+  it.effect.each(["the same", "another"])("the wait for a callee in %s journal, and the timeout around it", (where) =>
+    Effect.gen(function* () {
+      const { lines, parcels } = diary()
+      const elsewhere = Layer.effect(Journal, yield* memoryJournal)
+      const Pay = Order.split("Pay", { parcel: parcelOf(24) })
+        .join(Join.all, ({ to }) => to.Ship("lamp"))
+        .timeout("1 hour")
+      const layer = Layer.provide(
+        Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }),
+        where === "another" ? Layer.provide(Durable.client(Parcel), elsewhere) : parcels
+      )
+      const other = where === "another" ? Layer.provide(parcels, elsewhere) : undefined
+      expect(yield* through(layer, other)).toBe("failed")
+      expect(lines).toEqual(["send 24: 0", "refund 1", "refund 2"])
+    })
+  )
+
+  it.effect("the wait for a signal beside a branch without a stored value", () =>
+    Effect.gen(function* () {
+      const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
+        to.Ship("")
+      )
+      const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
+      expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
+    })
+  )
+})
+
+it.effect("a suspect that only waits for its callee lets that callee start at once", () => {
+  const { lines, note } = diary()
+  const parcel = Parcel.implement({
+    Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
+    Arrive: ({ to }) => to.Arrived()
+  })
+  const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
+  const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
+  return beside(clients(), layer, (up) =>
+    Effect.gen(function* () {
+      yield* Durable.start(Order, undefined)
+      for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
+      return lines.length
+    })
+  ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
+})
+
+it.effect("the failures of a parked run pass the codec of its journal", () =>
+  Effect.gen(function* () {
+    const stored = yield* yield* memoryJournal
+    const reversed = (text: string) => [...text].reverse().join("")
+    const notes: Array<string | undefined> = []
+    const Pay = Order.split("Pay", { parcel: parcelOf(2), card: () => Effect.fail("card 4242") }).join(
+      Join.allSettled,
+      ({ results, to }) => to.Ship(results.failures.map(({ error }) => error).join())
+    )
+    const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), diary().parcels)
+    const peek = (id: string) => Effect.map(stored.find("Order", id), (run) => notes.push(run?.notes))
+    const journal = encoded(stored, { encode: reversed, decode: reversed })
+    const { end } = yield* Effect.provideService(play(layer, { 1: peek }), Journal, journal)
+    expect(end).toBe("card 4242")
+    expect(notes).toEqual([expect.stringContaining("2424 drac")])
+    expect(notes[0]).not.toContain("4242")
+  })
+)

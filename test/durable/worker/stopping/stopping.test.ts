@@ -1,0 +1,245 @@
+/** Processes that stop or die while they work on a run, and what the next one finds. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Layer, Option, Schedule, Schema, Scope } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { short } from "../../../support/keys.ts"
+import { keepUp, passing } from "../../../support/processes.ts"
+
+class Report extends Workflow.define("Report")
+  .failure(Errors.CompensationFailed)
+  .state("Write", Schema.Void, ["Send"])
+  .state("Send", Schema.Void, ["Sent"])
+  .exit("Sent", Schema.Void)
+  .start("Write") {}
+
+const log: Array<string> = []
+const note = (what: string) => Effect.sync(() => void log.push(what))
+
+/** A report that is written in this way, and sent at once. */
+const reportOf = (writing: Effect.Effect<void>) =>
+  Report.implement({
+    Write: Report.task("Write", ({ run, to }) =>
+      note(`write ${short(run.key)}`).pipe(Effect.andThen(writing), Effect.as(to.Send()))
+    ).compensate({ Send: () => note("undone") }),
+    Send: ({ run, to }) => Effect.as(note(`send ${short(run.key)}`), to.Sent())
+  })
+
+describe("a process that stops", () => {
+  it.effect.each([
+    { does: "lets a state end that does so in time", stopWithin: "1 minute", later: ["send r/1"] },
+    { does: "leaves a state that takes longer", stopWithin: "5 seconds", later: ["write r/0", "send r/1"] }
+  ] as const)("$does, and the rest to the next one; it undoes nothing", ({ later, stopWithin }) =>
+    Effect.gen(function* () {
+      log.length = 0
+      const memory = new Memory()
+      const layer = Durable.layer(reportOf(Effect.sleep("20 seconds")), { stopWithin })
+      const live = Layer.fresh(
+        Layer.provide(
+          layer,
+          Layer.sync(Durable.Journal, () => make(memory))
+        )
+      )
+
+      const process = yield* Scope.make()
+      yield* Effect.provide(Durable.start(Report, undefined, { id: "r" }), yield* Layer.buildWithScope(live, process))
+      yield* TestClock.adjust("1 second")
+      const stopping = yield* Effect.forkChild(Scope.close(process, Exit.void))
+      yield* TestClock.adjust("1 hour")
+      yield* Fiber.join(stopping)
+      assert.deepStrictEqual(log, ["write r/0"])
+
+      const next = yield* Effect.forkChild(Effect.provide(Durable.wait(Report, "r"), live))
+      yield* TestClock.adjust("1 minute")
+      yield* Fiber.join(next)
+      assert.deepStrictEqual(log, ["write r/0", ...later])
+    })
+  )
+})
+
+describe("a change of the store counts once after a stop", () => {
+  class Sum extends Workflow.define("Sum")
+    .store({ total: Schema.Int }, { total: 0 })
+    .state("Add", Schema.Void, ["Done"])
+    .exit("Done", Schema.Int)
+    .start("Add") {}
+
+  const task = Sum.implement({
+    *Add({ store, to }) {
+      const total = yield* store.update("total", (total) => total + 1)
+      yield* Effect.sleep("1 minute")
+      return to.Done(total)
+    }
+  })
+  const split = Sum.implement({
+    Add: Sum.split("Add", {
+      add: ({ store }) => store.update("total", (total) => total + 1),
+      wait: () => Effect.sleep("1 minute")
+    })
+      .journal({ add: Schema.Int })
+      .join(Join.all, ({ store, to }) => Effect.map(store.get("total"), to.Done))
+  })
+
+  it.effect.each([
+    { by: "work that is repeated", layer: Durable.layer(task, { shutdownTimeout: 0 }) },
+    { by: "a branch that is not repeated", layer: Durable.layer(split, { shutdownTimeout: 0 }) }
+  ])("by $by", ({ layer }) =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      const live = Layer.fresh(
+        Layer.provide(
+          layer,
+          Layer.sync(Durable.Journal, () => make(memory))
+        )
+      )
+      const first = Effect.andThen(Durable.start(Sum, undefined, { id: "s" }), Effect.sleep("1 second"))
+      const outcome = yield* passing(
+        Effect.andThen(Effect.provide(first, live), Effect.provide(Durable.wait(Sum, "s"), live))
+      )
+      assert.deepStrictEqual(outcome, { _tag: "Done", payload: 1 })
+    })
+  )
+})
+
+it.effect("a process that stops leaves an attempt that has waited for its turn to the next one, as that attempt", () =>
+  Effect.gen(function* () {
+    const attempts: Array<number> = []
+    const memory = new Memory()
+    const report = Report.implement({
+      Write: Report.task("Write", ({ attempt, to }) => {
+        attempts.push(attempt)
+        return attempt === 1 ? Effect.fail("busy") : Effect.as(Effect.never, to.Send())
+      })
+        .retry({ times: 1, schedule: Schedule.spaced("1 hour") })
+        .timeout("3 hours")
+        .catch(({ to }) => to.Send()),
+      Send: ({ to }) => to.Sent()
+    })
+    const journal = Layer.sync(Durable.Journal, () => make(memory))
+    const live = Layer.fresh(Layer.provide(Durable.layer(report, { stopWithin: 0 }), journal))
+    const start = Durable.start(Report, undefined, { id: "r" })
+    yield* Effect.provide(Effect.andThen(start, Effect.sleep("2 hours")), live)
+    assert.deepStrictEqual(attempts, [1, 2])
+    const ended = yield* Effect.provide(Effect.timeoutOption(Durable.wait(Report, "r"), "61 minutes"), live)
+    assert.isTrue(Option.isSome(ended))
+    assert.deepStrictEqual(attempts, [1, 2, 2])
+  }).pipe(passing)
+)
+
+it.effect("a process that stops interrupts what undoes a step, and the next one does it again", () =>
+  Effect.gen(function* () {
+    log.length = 0
+    const memory = new Memory()
+    const report = Report.implement({
+      Write: Report.task("Write", ({ to }) => to.Send()).compensate({
+        Send: ({ run }) =>
+          Effect.andThen(note(`undo ${short(run.key)}`), Effect.delay(note(`undone ${short(run.key)}`), "20 seconds"))
+      }),
+      Send: ({ to }) => Effect.as(Effect.die("no"), to.Sent())
+    })
+    const journal = Layer.sync(Durable.Journal, () => make(memory))
+    const live = Layer.fresh(Layer.provide(Durable.layer(report, { stopWithin: "5 seconds" }), journal))
+    const process = yield* Scope.make()
+    yield* Effect.provide(Durable.start(Report, undefined, { id: "r" }), yield* Layer.buildWithScope(live, process))
+    yield* TestClock.adjust("1 second")
+    const stopping = yield* Effect.forkChild(Scope.close(process, Exit.void), { startImmediately: true })
+    yield* TestClock.adjust("5 seconds")
+    yield* Fiber.join(stopping)
+    assert.deepStrictEqual(log, ["undo r/0/undo/0"])
+    yield* Effect.gen(function* () {
+      yield* TestClock.adjust("1 minute")
+      assert.strictEqual((yield* Durable.get(Report, "r")).status, "failed")
+    }).pipe(Effect.provide(live))
+    assert.deepStrictEqual(log, ["undo r/0/undo/0", "undo r/0/undo/0", "undone r/0/undo/0"])
+  })
+)
+
+it.effect("a process that was taken for dead interrupts its states at once, and writes and undoes nothing", () =>
+  Effect.gen(function* () {
+    log.length = 0
+    const journal = make(new Memory())
+    let lose = () => {}
+    const own: typeof journal.own = (changed, lost = lose) => {
+      lose = lost
+      return journal.own(changed)
+    }
+    const endless = Effect.onInterrupt(Effect.never, () => note("interrupted"))
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Report, undefined, { id: "r" })
+      yield* TestClock.adjust("1 second")
+      lose()
+      yield* TestClock.adjust("1 second")
+      assert.deepStrictEqual(log, ["write r/0", "interrupted"])
+      assert.strictEqual((yield* Durable.get(Report, "r")).status, "running")
+    }).pipe(
+      Effect.provide(Durable.layer(reportOf(endless))),
+      Effect.provideService(Durable.Journal, { ...journal, own })
+    )
+  })
+)
+
+it.effect.each([0, 5, 10])(
+  "a run that ends its process is blocked, and not those beside it, whatever its place is (%s)",
+  (at) =>
+    Effect.gen(function* () {
+      class Job extends Workflow.define("Job")
+        .state("Work", Schema.Boolean, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("Work") {}
+      const memory = new Memory()
+      let deaths = 0
+      let kill = () => {}
+      const job = Job.implement({
+        Work: ({ payload: isDeadly, to }) =>
+          isDeadly
+            ? Effect.delay(
+                Effect.suspend(() => {
+                  deaths++
+                  kill()
+                  return Effect.as(Effect.yieldNow, to.Done())
+                }),
+                "50 millis"
+              )
+            : Effect.as(Effect.sleep("200 millis"), to.Done())
+      })
+      kill = yield* keepUp(memory, Durable.layer(job, { maxRecoveries: 2 }))
+      yield* Effect.gen(function* () {
+        const ids = Array.from({ length: 11 }, (_, n) => `job-${n}`)
+        for (const [n, id] of ids.entries()) yield* Durable.start(Job, n === at, { id })
+        yield* TestClock.adjust("1 minute")
+        assert.deepStrictEqual(yield* Durable.counts(Job), { blocked: 1, done: 10 })
+        assert.strictEqual((yield* Durable.get(Job, `job-${at}`)).status, "blocked")
+        assert.strictEqual(deaths, 3)
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))))
+    })
+)
+
+it.effect("a run whose process dies of it again and again is blocked, until somebody lets it go on", () =>
+  Effect.gen(function* () {
+    log.length = 0
+    const memory = new Memory()
+    let kill = () => {}
+    const layer = Durable.layer(reportOf(Effect.suspend(() => Effect.andThen(Effect.sync(kill), Effect.yieldNow))), {
+      maxRecoveries: 2
+    })
+    kill = yield* keepUp(memory, layer)
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Report, undefined, { id: "r" })
+      yield* TestClock.adjust("1 hour")
+      const { reason, status } = yield* Durable.get(Report, "r")
+      assert.deepStrictEqual(
+        [status, reason],
+        ["blocked", "Poison run: its process died 3 times in state 'Write'. Fix the handler, then retry the run"]
+      )
+      assert.deepStrictEqual(log, ["write r/0", "write r/0", "write r/0"])
+
+      kill = () => {}
+      yield* Durable.retry(Report, "r")
+      yield* TestClock.adjust("1 hour")
+      assert.deepStrictEqual(log.slice(3), ["write r/0", "send r/1"])
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Report), Layer.succeed(Durable.Journal, make(memory)))))
+  })
+)

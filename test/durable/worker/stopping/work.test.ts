@@ -1,0 +1,423 @@
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, DateTime, Duration, Effect, Fiber, Latch, Layer, Logger, Schedule, Schema, type Scope } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Guard from "sluice/guard"
+import { open, work } from "sluice/promise"
+import * as Scheduler from "sluice/scheduler"
+import { Journal } from "../../../../src/durable/journal/Journal.ts"
+import type { JobOptions } from "../../../../src/scheduler/Job.ts"
+import { defectsOf } from "../../../support/runs.ts"
+import { breaker } from "../../../support/tracking.ts"
+import { memoryJournal, type Open, sqliteJournal } from "../../kinds.ts"
+
+const [second, minute, hour] = [1000, 60_000, 3_600_000]
+
+class Task extends Workflow.define("Task")
+  .state("Do", Schema.Number, ["Done"])
+  .exit("Done", Schema.Void)
+  .failure(Schema.String)
+  .start("Do") {}
+
+class Parent extends Workflow.define("Parent")
+  .state("Call", Schema.Number, ["Done"])
+  .exit("Done", Schema.Void)
+  .failure(Schema.String)
+  .start("Call") {}
+
+const parent = Parent.implement({
+  Call: Parent.call("Call", Task, ({ payload }) => payload, { Done: ({ to }) => to.Done() })
+})
+
+/** A task that notes its payload, and ends after a time. */
+const noting = (seen: Array<number>, after = 0) =>
+  Task.implement({
+    Do: ({ payload, to }) =>
+      Effect.sync(() => {
+        seen.push(payload)
+        return after === 0 ? to.Done() : to.Done.after(after)
+      })
+  })
+
+const tasks = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.provide(effect, Durable.client(Task))
+
+const call = <A, E, R>(layer: Layer.Layer<A, E, R>, timeout?: Duration.Input) =>
+  Effect.map(Durable.work(layer, { timeout }), (next) => next && DateTime.toEpochMillis(next))
+
+const callAt = <A, E, R>(time: number, layer: Layer.Layer<A, E, R>) =>
+  Effect.andThen(TestClock.setTime(time), call(layer))
+
+const forEver = { keep: { done: Duration.infinity, cancelled: Duration.infinity } }
+
+describe.each([
+  ["memory", memoryJournal],
+  ["SQLite", sqliteJournal]
+] as const)("work with a journal in %s", (_, kind) => {
+  const test = (name: string, body: (open: Open) => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
+    it.effect(name, () => Effect.flatMap(kind, (open) => Effect.provideServiceEffect(body(open), Journal, open)))
+
+  test("executes callers and callees until nothing is due, and returns the next time", (another) =>
+    Effect.gen(function* () {
+      const seen: Array<number> = []
+      const callee = Durable.layer(noting(seen, minute), { ...forEver, concurrency: 2 })
+      const layer = Layer.provide(Durable.layer(parent, forEver), callee)
+      expect(yield* call(layer)).toBeUndefined()
+      const parents = yield* Layer.build(Durable.client(Parent))
+      for (const n of [1, 2, 3, 4, 5]) yield* Effect.provide(Durable.start(Parent, n), parents)
+      expect(yield* call(layer)).toBe(minute)
+      expect(seen.toSorted()).toEqual([1, 2, 3, 4, 5])
+      // The first journal stays open. Another one gets its turn only if the first one owns nothing.
+      expect(yield* Effect.provideServiceEffect(callAt(minute, layer), Journal, another)).toBeUndefined()
+      expect(yield* Effect.provide(Durable.counts(Parent), parents)).toEqual({ done: 5 })
+    }))
+
+  test("writes no note and deletes nothing if nothing is due", () =>
+    Effect.gen(function* () {
+      const journal = yield* Journal
+      const layer = Durable.layer(noting([]), { keep: { visits: 5 } })
+      yield* tasks(Durable.start(Task, 1))
+      yield* call(layer)
+      const refused = () => Effect.die("written")
+      const note: Journal["note"] = (name, text) => (text === undefined ? journal.note(name) : refused())
+      const watched = { ...journal, note, replaceNote: refused, purge: refused, revise: refused }
+      expect(yield* Effect.provideService(call(layer), Journal, watched)).toBe(30 * 24 * hour + hour)
+    }))
+
+  test("deletes old runs with their callees, and then asks for no call", () =>
+    Effect.gen(function* () {
+      const callee = Durable.layer(noting([]), { keep: { done: "1 hour" } })
+      const layer = Layer.provide(Durable.layer(parent, { keep: { done: "5 hours" } }), callee)
+      yield* Effect.provide(Durable.start(Parent, 1), Durable.client(Parent))
+      yield* tasks(Durable.start(Task, 2))
+      expect(yield* call(layer)).toBe(2 * hour)
+      expect(yield* callAt(2 * hour, layer)).toBe(6 * hour)
+      expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1 })
+      expect(yield* callAt(6 * hour, layer)).toBeUndefined()
+      expect(yield* (yield* Journal).list({}, undefined, 10)).toEqual([])
+    }))
+
+  test("deletes old visits in a later call, when their replies have been read", () =>
+    Effect.gen(function* () {
+      class Count extends Workflow.define("Count")
+        .state("Add", Schema.Number, ["Add", "Done"])
+        .exit("Done", Schema.Void)
+        .start("Add") {}
+      const counting = Count.implement({
+        Add: ({ payload, to }) => (payload < 20 ? to.Add(payload + 1) : to.Done.after(hour))
+      })
+      const layer = Durable.layer(counting, { keep: { visits: 3 } })
+      const counts = yield* Layer.build(Durable.client(Count))
+      const history = Effect.provide(
+        Durable.history(Count, yield* Effect.provide(Durable.start(Count, 0), counts)),
+        counts
+      )
+      expect(yield* call(layer)).toBe(10 * second)
+      expect(yield* history).toHaveLength(22)
+      expect(yield* callAt(10 * second, layer)).toBe(hour)
+      expect(yield* history).toHaveLength(3)
+    }))
+
+  test("deletes old runs and visits in a call that never rests, before a deploy ends it", () =>
+    Effect.gen(function* () {
+      class Count extends Workflow.define("Count")
+        .state("Add", Schema.Number, ["Add", "Done"])
+        .exit("Done", Schema.Void)
+        .start("Add") {}
+      const begun = Latch.makeUnsafe()
+      const counting = Count.implement({
+        *Add({ payload, to }) {
+          if (payload === 20) yield* Effect.andThen(begun.open, Effect.never)
+          return payload < 20 ? to.Add(payload + 1) : to.Done()
+        }
+      })
+      const layer = Durable.layer(counting, { keep: { visits: 3, done: "1 hour" }, shutdownTimeout: 0 })
+      const counts = Effect.provide(yield* Layer.build(Durable.client(Count)))
+      yield* counts(Durable.start(Count, 21))
+      yield* call(layer)
+      yield* TestClock.setTime(2 * hour)
+      const id = yield* counts(Durable.start(Count, 0))
+      const calling = yield* Effect.forkChild(call(layer))
+      yield* begun.await
+      yield* counts(Durable.start(Count, 21))
+      yield* TestClock.adjust("2 minutes")
+      expect(yield* counts(Durable.history(Count, id))).toHaveLength(3)
+      expect(yield* counts(Durable.counts(Count))).toEqual({ running: 1, done: 1 })
+      yield* TestClock.adjust("2 hours")
+      expect(yield* counts(Durable.counts(Count))).toEqual({ running: 1 })
+      yield* Fiber.interrupt(calling)
+    }))
+
+  test("writes nothing for a run that stays blocked, and continues it with code that can read it", () =>
+    Effect.gen(function* () {
+      const journal = yield* Journal
+      const taking = (payload: Schema.Codec<number>) =>
+        Workflow.define("Task").state("Do", payload, ["Done"]).exit("Done", Schema.Void).start("Do")
+      const above = (least: number) => {
+        const definition = taking(Schema.Number.check(Schema.isGreaterThan(least)))
+        const workflow = definition.implement({ Do: ({ to }) => to.Done() })
+        return Effect.provide(call(Durable.layer(workflow, forEver)), Logger.layer([]))
+      }
+      const run = tasks(Durable.get(Task, yield* tasks(Durable.start(Task, 1))))
+      const writes: Array<unknown> = []
+      const revise: Journal["revise"] = (...given) =>
+        Effect.tap(journal.revise(...given), () => Effect.sync(() => writes.push(given)))
+      for (const least of [5, 7]) {
+        yield* above(least)
+        const blocked = yield* run
+        expect(blocked).toMatchObject({ status: "blocked", reason: expect.stringContaining(`than ${least}`) })
+        yield* TestClock.adjust("1 minute")
+        expect(yield* Effect.provideService(above(least), Journal, { ...journal, revise })).toBeUndefined()
+        expect(writes).toEqual([])
+        expect(yield* run).toEqual(blocked)
+      }
+      yield* above(0)
+      expect(yield* run).toMatchObject({ status: "done" })
+    }))
+
+  test("interrupts a step at nine tenths of the timeout, warns, and counts no death", () =>
+    Effect.gen(function* () {
+      const begun = Latch.makeUnsafe()
+      const endless = Task.implement({ Do: ({ to }) => Effect.as(Effect.andThen(begun.open, Effect.never), to.Done()) })
+      const warnings: Array<string> = []
+      const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+      const layer = Durable.layer(endless, { maxRecoveries: 0, shutdownTimeout: 1 })
+      yield* tasks(Durable.start(Task, 1, { id: "t-1" }))
+      for (const end of [9 * second, 18 * second]) {
+        yield* begun.close
+        const calling = yield* Effect.forkChild(Effect.provide(call(layer, "10 seconds"), Logger.layer([logger])))
+        yield* begun.await
+        yield* TestClock.adjust("9 seconds")
+        expect(yield* Fiber.join(calling)).toBe(end)
+      }
+      const warning = expect.stringContaining("State 'Do' of run 't-1' in workflow 'Task' did not end within")
+      expect(warnings).toEqual([warning, warning])
+    }))
+
+  test("lets a step end in the second half of the timeout, and begins no other", () =>
+    Effect.gen(function* () {
+      const begun = Latch.makeUnsafe()
+      const slow = Task.implement({
+        Do: ({ to }) => Effect.as(Effect.andThen(begun.open, Effect.sleep("6 seconds")), to.Done())
+      })
+      for (const n of [1, 2]) yield* tasks(Durable.start(Task, n))
+      const calling = yield* Effect.forkChild(call(Durable.layer(slow, { concurrency: 1 }), "10 seconds"))
+      yield* begun.await
+      yield* TestClock.adjust("6 seconds")
+      expect(yield* Fiber.join(calling)).toBe(0)
+      expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1, running: 1 })
+    }))
+
+  test("hands back a short retry that would begin in the second half of the timeout, with its attempts", () =>
+    Effect.gen(function* () {
+      const attempts: Array<number> = []
+      const failing = Task.implement({
+        Do: Task.task("Do", ({ to }) =>
+          Effect.flatMap(Clock.currentTimeMillis, (now) =>
+            Effect.as(Effect.fail(`attempt ${attempts.push(now)}`), to.Done())
+          )
+        ).retry({ schedule: Schedule.spaced("3 seconds"), times: 2 })
+      })
+      const id = yield* tasks(Durable.start(Task, 1))
+      const at = (time: number) => Effect.andThen(TestClock.setTime(time), call(Durable.layer(failing), "4 seconds"))
+      expect([yield* at(0), yield* at(3000), yield* at(6000)]).toEqual([3000, 6000, undefined])
+      expect(attempts).toEqual([0, 3000, 6000])
+      expect(yield* Effect.flip(tasks(Durable.wait(Task, id)))).toBe("attempt 3")
+    }))
+
+  test("hands back a wait within a guard with its time", () =>
+    Effect.gen(function* () {
+      let attempts = 0
+      const guarded = Task.implement({
+        Do: Task.task("Do", ({ to }) => (++attempts === 1 ? Effect.fail("busy") : Effect.succeed(to.Done())))
+          .retry({ schedule: Schedule.spaced("1 hour") })
+          .guard(Guard.circuitBreaker({ key: () => "partner" }))
+          .catch(({ to }) => to.Done())
+      })
+      const layer = Layer.provide(Durable.layer(guarded, forEver), breaker)
+      yield* tasks(Durable.start(Task, 1))
+      expect([yield* call(layer), yield* callAt(minute, layer), attempts]).toEqual([hour, hour, 1])
+      expect([yield* callAt(hour, layer), attempts]).toEqual([undefined, 2])
+    }))
+
+  const scheduled = (
+    workflow: Workflow.Workflow<typeof Task, string, never>,
+    options: Pick<JobOptions<typeof Task, number, number>, "overlap" | "missed" | "backoff" | "trip">
+  ) => {
+    const input = ({ time }: { readonly time: DateTime.DateTime }) => DateTime.toEpochMillis(time) / minute
+    class Jobs extends Scheduler.define("Jobs", {
+      task: Scheduler.job(Task, { every: "10 minutes", input, ...options })
+    }) {}
+    return Layer.provide(Jobs.layer(), Durable.layer(workflow, forEver))
+  }
+
+  /** Calls `work` whenever it asks for that, up to a minute. Returns the minutes of the calls. */
+  const obey = <A, E>(layer: Layer.Layer<A, E, Journal>, last: number) =>
+    Effect.gen(function* () {
+      const calls: Array<number> = []
+      for (let next: number | undefined = 0; next !== undefined && next <= last * minute && calls.length < 20; ) {
+        calls.push(next / minute)
+        next = yield* callAt(next, layer)
+      }
+      return calls
+    })
+
+  test("takes each tick once, also in calls at the same time and in late ones", () =>
+    Effect.gen(function* () {
+      const seen: Array<number> = []
+      const layer = scheduled(noting(seen, minute), {})
+      expect(yield* obey(layer, 11)).toEqual([0, 10, 11])
+      yield* TestClock.setTime(20 * minute)
+      yield* Effect.all([call(layer), call(layer), call(layer)], { concurrency: 3 })
+      expect(seen).toEqual([10, 20])
+      expect(yield* callAt(55 * minute, layer)).toBe(56 * minute)
+      expect(seen).toEqual([10, 20, 50])
+    }))
+
+  for (const [overlap, ticks, calls] of [
+    ["skip", [10, 40], [0, 10, 20, 30, 35, 40, 50, 60]],
+    ["queue", [10, 20, 30], [0, 10, 20, 30, 35, 40, 50, 60]],
+    ["cancel", [10, 20, 30, 40, 50, 60], [0, 10, 20, 30, 40, 50, 60]]
+  ] as const)
+    test(`keeps the overlap policy '${overlap}' from call to call`, () =>
+      Effect.gen(function* () {
+        const seen: Array<number> = []
+        expect(yield* obey(scheduled(noting(seen, 25 * minute), { overlap }), 60)).toEqual(calls)
+        expect(seen).toEqual(ticks)
+      }))
+
+  for (const [missed, ticks] of [
+    ["all", [10, 20, 30]],
+    ["last", [30]],
+    ["none", []]
+  ] as const)
+    test(`takes '${missed}' of the missed ticks`, () =>
+      Effect.gen(function* () {
+        const seen: Array<number> = []
+        const layer = scheduled(noting(seen), { missed, overlap: "queue" })
+        yield* call(layer)
+        expect(yield* callAt(35 * minute, layer)).toBe(40 * minute)
+        expect(seen).toEqual(ticks)
+      }))
+
+  test("takes a tick while a long step keeps the call busy", () =>
+    Effect.gen(function* () {
+      const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const waiting = Task.implement({
+        Do: ({ payload, to }) =>
+          Effect.as(payload === 0 ? Effect.andThen(begun.open, ticked.await) : ticked.open, to.Done())
+      })
+      yield* tasks(Durable.start(Task, 0))
+      const calling = yield* Effect.forkChild(call(scheduled(waiting, {})))
+      yield* begun.await
+      yield* TestClock.adjust("10 minutes")
+      expect(yield* Fiber.join(calling)).toBe(20 * minute)
+      expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 2 })
+    }))
+
+  test("holds a tick back after a failure, and trips the job", () =>
+    Effect.gen(function* () {
+      const seen: Array<number> = []
+      const failing = Task.implement({
+        Do: ({ payload, to }) => Effect.as(Effect.fail(`run ${seen.push(payload)}`), to.Done())
+      })
+      const layer = scheduled(failing, { backoff: Schedule.spaced("15 minutes"), trip: 2 })
+      expect(yield* Effect.provide(obey(layer, 50), Logger.layer([]))).toEqual([0, 10, 20, 25])
+      expect(seen).toEqual([10, 20])
+    }))
+
+  /** A job that trips at once, and an operator that has no worker. */
+  const steered = (step: (payload: number) => Effect.Effect<unknown, string>) => {
+    const input = ({ time }: { readonly time: DateTime.DateTime }) => DateTime.toEpochMillis(time) / minute
+    class Jobs extends Scheduler.define("Jobs", {
+      task: Scheduler.job(Task, { every: "10 minutes", input, trip: 1, missed: "all", overlap: "queue" })
+    }) {}
+    const task = Task.implement({ Do: ({ payload, to }) => Effect.as(step(payload), to.Done()) })
+    const layer = Layer.provide(Jobs.layer(), Durable.layer(task, forEver))
+    const operator = Effect.provide(Layer.provide(Jobs.layer(), Durable.client(Task)))
+    return { Jobs, layer, operator }
+  }
+
+  test("asks for no call while a job has tripped or is paused, and takes none of those ticks later", () =>
+    Effect.gen(function* () {
+      const seen: Array<number> = []
+      const { Jobs, layer, operator } = steered((payload) =>
+        seen.push(payload) === 1 ? Effect.fail("broken") : Effect.void
+      )
+      expect(yield* Effect.provide(obey(layer, 50), Logger.layer([]))).toEqual([0, 10])
+      yield* TestClock.setTime(55 * minute)
+      yield* operator(Jobs.reset("task"))
+      expect([yield* call(layer), yield* callAt(60 * minute, layer)]).toEqual([60 * minute, 70 * minute])
+      yield* operator(Jobs.pause("task"))
+      expect(yield* call(layer)).toBeUndefined()
+      yield* TestClock.setTime(95 * minute)
+      yield* operator(Jobs.trigger("task"))
+      expect(yield* call(layer)).toBeUndefined()
+      yield* TestClock.setTime(125 * minute)
+      yield* operator(Jobs.resume("task"))
+      expect([yield* call(layer), yield* callAt(130 * minute, layer)]).toEqual([130 * minute, 140 * minute])
+      expect(seen).toEqual([10, 60, 95, 130])
+    }))
+
+  test("takes ticks again if a job is resumed while a long step keeps the call busy", () =>
+    Effect.gen(function* () {
+      const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const { Jobs, layer, operator } = steered((payload) =>
+        payload === 0 ? Effect.andThen(begun.open, ticked.await) : ticked.open
+      )
+      yield* operator(Jobs.pause("task"))
+      yield* tasks(Durable.start(Task, 0))
+      const calling = yield* Effect.forkChild(call(layer))
+      yield* begun.await
+      yield* operator(Jobs.resume("task"))
+      yield* TestClock.adjust("10 minutes")
+      expect(yield* Fiber.join(calling)).toBe(20 * minute)
+    }))
+})
+
+describe("work", () => {
+  const refusal = <A, E>(calling: Effect.Effect<A, E, Journal>) =>
+    Effect.map(Effect.exit(Effect.provide(calling, MemoryJournal.layer)), (exit) => String(defectsOf(exit)))
+
+  it.effect("refuses what cannot work", () =>
+    Effect.gen(function* () {
+      const layer = Durable.layer(noting([]))
+      expect(yield* refusal(call(Durable.client(Task)))).toContain("its Layer executes no runs")
+      expect(yield* refusal(call(layer, 0))).toContain("`timeout` must be")
+
+      class Jobs extends Scheduler.define("Jobs", { task: Scheduler.job(Task, { every: "1 hour", input: 1 }) }) {}
+      const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(noting([])))
+      expect(yield* refusal(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
+      const triggering = Layer.effectDiscard(Jobs.trigger("task")).pipe(
+        Layer.provide(Jobs.layer()),
+        Layer.provide(layer)
+      )
+      expect(yield* refusal(call(triggering))).toContain("its operations are not available")
+
+      const nested = Task.implement({ Do: ({ to }) => Effect.as(Effect.orDie(call(layer)), to.Done()) })
+      const running = Effect.provide(Task.run(1), Durable.layer(nested))
+      expect(yield* refusal(running)).toContain("within a run of workflow 'Task'")
+    })
+  )
+
+  it("works for async functions, in the journal of an open client", async () => {
+    const journal = MemoryJournal.layer
+    const seen: Array<number> = []
+    const task = Task.implement({
+      Do: Task.task("Do", async ({ payload, to }) => {
+        seen.push(payload)
+        return to.Done.after("1 hour")
+      }).catch(({ to }) => to.Done())
+    })
+    const options = { journal, provide: [Durable.layer(task)], timeout: "1 minute" } as const
+    await using parents = await open.client(Parent, { journal })
+    expect(await work(parent, options)).toBeUndefined()
+    const before = Date.now()
+    await parents.start(7)
+    const next = await work(parent, options)
+    expect(seen).toEqual([7])
+    expect(next).toBeInstanceOf(Date)
+    expect(next!.getTime()).toBeGreaterThanOrEqual(before + hour)
+  })
+})
