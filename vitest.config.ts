@@ -11,14 +11,21 @@ const packaged = [
   "test/operate/cli/**/*.test.ts"
 ]
 
-/** Tests that need no build, and start no server, process, browser or compiler. The suffix `.slow` marks the others in these folders. */
+/** Tests that need no build, and start no server, process, browser or compiler. A suffix marks the others in these folders. */
 export const quick = [
-  "test/{core,guard,observe,promise,scheduler,support,testing}/**/!(*.slow|*.long).test.ts",
-  "test/durable/{client,encoding,journal,versions,worker}/**/!(*.slow|*.long).test.ts"
+  "test/{core,guard,observe,promise,scheduler,support,testing}/**/!(*.slow|*.long|*.shared|*.system|*.linux).test.ts",
+  "test/durable/{client,encoding,journal,versions,worker}/**/!(*.slow|*.long|*.shared|*.system|*.linux).test.ts"
 ]
 
-/** Only `npm run test:long` has the files with the suffix `.long`. */
-const leftOut = process.env.SLUICE_LONG === "true" ? [] : ["test/**/*.long.test.ts"]
+const { SLUICE_LONG, SLUICE_TESTS } = process.env
+
+/** The suffix of a file decides which command runs it: see docs/contributing.md. */
+const leftOut = [
+  ...(SLUICE_LONG === "true" ? [] : ["test/**/*.long.test.ts"]),
+  ...(process.platform === "linux" ? [] : ["test/**/*.linux.test.ts"]),
+  ...(SLUICE_TESTS === "local" ? ["test/**/*.{slow,system,linux}.test.ts"] : []),
+  ...(SLUICE_TESTS === "system" ? ["test/**/!(*.slow|*.shared|*.system|*.linux).test.ts"] : [])
+]
 
 /** Short files whose tests take long, most of it because they start other programs or wait for them. */
 const long =
@@ -54,7 +61,7 @@ export default defineConfig({
     // Some tests wait for other programs, and leave their core to others.
     maxWorkers: availableParallelism() + 2,
     projects: [
-      { extends: true, test: { name: "quick", include: quick } },
+      { extends: true, test: { name: "quick", include: quick, exclude: leftOut } },
       {
         extends: true,
         test: { name: "library", include: ["test/**/*.test.ts"], exclude: [...quick, ...packaged, ...leftOut] }

@@ -20,7 +20,7 @@ const variants: Readonly<Record<Variant, ReadonlyArray<number>>> = {
   versions: [1, 100],
   durable: [1, 100]
 }
-const compilers = { "5.9": "typescript59", "6.0": "typescript60", "7.0": "typescript" }
+const compilers = { "5.9": "typescript59", "6.0": "typescript60", "7.1": "typescript" }
 
 /** A consumer's project, which sees the built declarations only. */
 const makeProject = (): string => {

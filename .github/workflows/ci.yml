@@ -19,7 +19,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - run: npm test
+      - run: .ci/run
 
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'

@@ -3,6 +3,7 @@ import { existsSync, globSync, readFileSync } from "node:fs"
 import { dirname, join, relative } from "node:path"
 import { expect, it } from "vitest"
 import { quick } from "../../vitest.config.ts"
+import { execute } from "../support/children.ts"
 
 const root = join(import.meta.dirname, "../..")
 
@@ -25,9 +26,22 @@ const startsSomething = (file: string): boolean => {
   return false
 }
 
-it("a file in a quick folder that starts something has the suffix `.slow.test.ts`", () => {
+it("a file in a quick folder that starts something has the suffix `.slow` or `.system`", () => {
   const files = globSync(quick, { cwd: root })
   expect(files.length).toBeGreaterThan(100)
   expect(files.filter((file) => startsSomething(join(root, file)))).toEqual([])
-  expect(startsSomething(join(root, "test/durable/backends/postgres.test.ts"))).toBe(true)
+  expect(startsSomething(join(root, "test/durable/backends/postgres.system.test.ts"))).toBe(true)
+})
+
+const filesOf = async (command: string): Promise<Array<string>> => {
+  const env = { ...process.env, SLUICE_TESTS: command, SLUICE_LONG: "" }
+  const args = ["node_modules/vitest/vitest.mjs", "list", "--filesOnly"]
+  return (await execute(process.execPath, args, { cwd: root, env })).match(/test\/\S+\.ts/g) ?? []
+}
+
+it("`npm test` and `test:system` together run each file once, and each file that takes a share twice", async () => {
+  const exclude = ["**/*.long.test.ts", ...(process.platform === "linux" ? [] : ["**/*.linux.test.ts"])]
+  const all = globSync("test/**/*.test.ts", { cwd: root, exclude })
+  const shared = all.filter((file) => importsOf(join(root, file)).some((name) => name.endsWith("/shares.ts")))
+  expect([...(await filesOf("local")), ...(await filesOf("system"))].sort()).toEqual([...all, ...shared].sort())
 })

@@ -1,11 +1,14 @@
-/** `npm test` has one case of each slow kind, and `npm run test:long` has all of them. */
+/** The other commands have one case of each slow kind, and `npm run test:long` has all of them. */
 import { describe, it } from "@effect/vitest"
 
 export const isLong: boolean = process.env.SLUICE_LONG === "true"
 
 /** Accepts any chain of properties and calls, such as `.live.each(rows)(name, test)`, and declares no test. */
 // Sound, because no caller uses the result of a declaration.
-const nothing: never = new Proxy(() => {}, { get: (): unknown => nothing, apply: (): unknown => nothing }) as never
+export const nothing: never = new Proxy(() => {}, {
+  get: (): unknown => nothing,
+  apply: (): unknown => nothing
+}) as never
 
 /** `describe` and `it` for cases that only the long tests have. */
 export const long: { readonly describe: typeof describe; readonly it: typeof it } = isLong

@@ -1,5 +1,5 @@
 /**
- * Seeds of all random tests. `npm test` has a fixed one, so that its result depends on the code alone. `SLUICE_SEEDS` asks for that many new
+ * Seeds of all random tests. CI has a fixed one, so that its result depends on the code alone. `SLUICE_SEEDS` asks for that many new
  * seeds, and `SLUICE_SEED` repeats one.
  */
 import * as fc from "fast-check"

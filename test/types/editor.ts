@@ -24,7 +24,7 @@ export interface Editor {
 
 /** Starts the language server of a compiler in a project. */
 export const openEditor = (compiler: Compiler, project: string): Editor =>
-  compiler === "7.0" ? languageServerProtocol(project) : tsserver(compiler, project)
+  compiler === "7.1" ? languageServerProtocol(project) : tsserver(compiler, project)
 
 /** A line and a character, both from 0. */
 interface Spot {

@@ -16,13 +16,13 @@ const root = fileURLToPath(new URL("../..", import.meta.url))
 export const here = fileURLToPath(new URL(".", import.meta.url))
 
 /** The compilers by version, as the directories they are installed under. */
-export const compilers = { "5.9": "typescript59", "6.0": "typescript60", "7.0": "typescript" } as const
+export const compilers = { "5.9": "typescript59", "6.0": "typescript60", "7.1": "typescript" } as const
 
 export type Compiler = keyof typeof compilers
 
 /** The newest compiler; in the long tests, all of them. */
 export const newest: ReadonlyArray<Compiler> =
-  process.env.SLUICE_COMPILERS === "all" ? (Object.keys(compilers) as ReadonlyArray<Compiler>) : ["7.0"]
+  process.env.SLUICE_COMPILERS === "all" ? (Object.keys(compilers) as ReadonlyArray<Compiler>) : ["7.1"]
 
 /** A file of a compiler's or a dependency's package. */
 export const installed = (...path: ReadonlyArray<string>): string => join(root, "node_modules", ...path)
@@ -78,7 +78,7 @@ export const compile = async (
   )
   const tsc = installed(compilers[compiler], "bin", "tsc")
   // With several threads it checks much of the library several times.
-  const flags = ["--pretty", "false", ...(compiler === "7.0" ? ["--singleThreaded"] : [])]
+  const flags = ["--pretty", "false", ...(compiler === "7.1" ? ["--singleThreaded"] : [])]
   const output = await new Promise<string>((resolve, reject) =>
     // The exit code says no more than the output does, unless there is none.
     execFile(process.execPath, [tsc, "-p", config, ...flags], { ...limited, cwd: project }, (error, stdout) =>

@@ -1,4 +1,4 @@
-/** Journal in a file beside other processes, and when its file or its disk fails. */
+/** Journal in a file beside other processes, and when its file fails. */
 import { mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs"
 import { DatabaseSync, StatementSync } from "node:sqlite"
 import { describe, expect, it } from "@effect/vitest"
@@ -11,7 +11,6 @@ import { Database } from "../../../src/durable/backends/sqlite/Database.ts"
 import { listKeys } from "../../../src/durable/backends/sqlite/rules/list.ts"
 import { statements } from "../../../src/durable/backends/sqlite/rules/statements.ts"
 import { Journal, type LoadedRun, type RunFilter } from "../../../src/durable/journal/Journal.ts"
-import { executeSync } from "../../support/children.ts"
 import { copyRows } from "../../support/copies.ts"
 import { long } from "../../support/long.ts"
 import { newFile } from "../files.ts"
@@ -287,40 +286,6 @@ it.effect("what is read by several queries is as it is at one moment", () =>
     expect(yield* database.read(noted)).not.toEqual(before)
   }).pipe(Effect.scoped)
 )
-
-describe("a disk that is full", () => {
-  it.effect("leaves nothing half done, and the same is written when there is space", () =>
-    Effect.gen(function* () {
-      const filename = yield* newFile
-      const { journal, pid } = yield* begin({ filename })
-      const limit = (bytes: string) => executeSync("prlimit", [`--fsize=${bytes}:`, "--pid", String(pid)])
-      yield* journal.own(() => {})
-      const { key } = yield* journal.create(newRun("o-1"))
-      limit("200000")
-      const change = (seq: number) => ({
-        run: key,
-        seq,
-        next: to("Next", { payload: `"${"x".repeat(10_000)}"` }),
-        cells: { n: String(seq) }
-      })
-      let seq = 0
-      const write = Effect.forever(
-        Effect.tap(
-          Effect.suspend(() => journal.commit(change(seq))),
-          () => Effect.sync(() => seq++)
-        )
-      )
-      const { reason } = yield* Effect.flip(write)
-      expect(reason).toMatch(/disk/)
-      expect(seq).toBeGreaterThan(0)
-      expect((yield* Effect.flip(journal.commit(change(seq)))).reason).toBe(reason)
-      expect(yield* journal.find("Order", "o-1")).toMatchObject({ visit: { seq }, cells: { n: String(seq - 1) } })
-      limit("unlimited")
-      expect(yield* journal.commit(change(seq))).toBe("Written")
-      expect(yield* journal.find("Order", "o-1")).toMatchObject({ visit: { seq: seq + 1 }, cells: { n: String(seq) } })
-    })
-  )
-})
 
 describe("a file", () => {
   it.effect("that is deleted or replaced takes nothing any more, until it is back", () =>

@@ -387,7 +387,7 @@ describe("what is missing", () => {
     )
   })
 
-  it("altogether is a picture of nothing", () => {
+  it('`Timeline.text` returns "no events" for an empty list', () => {
     expect(Timeline.text([])).toBe("no events")
   })
 })

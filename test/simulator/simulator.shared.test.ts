@@ -1,17 +1,23 @@
 /** Lives of fixed seeds. `npm run simulate` plays new ones. */
+import { Array } from "effect"
 import { expect, it } from "vitest"
+import { hasSystem, shareOf } from "../support/shares.ts"
+import { generate } from "./life/generate.ts"
 import { describeFinding, Search } from "./Search.ts"
 import { withStorages } from "./world/storages.ts"
 
-const lives = 150
+const seeds = shareOf(Array.range(1, 150), (seed) => generate(seed, {}).database !== undefined)
+const lives = seeds.length
 
 it(`finds no fault in ${lives} lives`, () =>
   withStorages(async (storages) => {
     const search = new Search(storages)
     // To shrink takes long, so a broken engine ends the search early.
-    for (let seed = 1; seed <= lives && search.findings.length < 3; seed++) await search.try(seed)
+    for (const seed of seeds) if (search.findings.length < 3) await search.try(seed)
     expect(search.findings.map(describeFinding)).toEqual([])
-    expect(new Set(search.journals)).toEqual(new Set(["none", "memory", "SQLite", "PostgreSQL"]))
+    expect(new Set(search.journals)).toEqual(
+      new Set(["none", "memory", ...(hasSystem ? ["SQLite", "PostgreSQL"] : [])])
+    )
     // An engine that blocks all runs, or pays nothing, breaks no law.
     expect(search.blocked.length).toBeLessThan(lives / 10)
     expect(search.payments).toBeGreaterThan(5 * lives)

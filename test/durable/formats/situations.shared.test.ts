@@ -1,6 +1,7 @@
 /** Runs of fd202bc2 in every kind of journal, each with an outcome that depends on one mark. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
+import { local, system } from "../../support/shares.ts"
 import { serverOfTests } from "../postgres.ts"
 import { inFile, inServer, inStorage, type Stored, textOf } from "./copies.ts"
 import { outcomes } from "./situations/outcomes.ts"
@@ -15,26 +16,25 @@ const expectOutcomes = Effect.gen(function* () {
 })
 
 describe("the runs make the same requests as in their release, under the same keys, and end alike", () => {
-  const server = serverOfTests()
-  it.live.each([
-    ["a file", inFile(stored, age)],
-    ["a server", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)("in %s", ([, copy]) =>
-    Effect.gen(function* () {
-      yield* Effect.provide(expectOutcomes, yield* copy)
-    }).pipe(Effect.scoped)
-  )
+  local.it.live("in a file", () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy)))
 
-  it.live("in browser storage", () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage"))))
+  system.describe("in a server", () => {
+    const server = serverOfTests()
+    it.live("of PostgreSQL", () =>
+      Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
+    )
+  })
 
-  it("in a Durable Object", async () => {
+  local.it.live("in browser storage", () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage"))))
+
+  system.it("in a Durable Object", async () => {
     await using object = await startObject()
     await object.call("query", textOf(stored, age, "object.sql"))
     for (const { name } of situations) expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
   })
 })
 
-it.live.each(situations)("$name has another outcome without the mark $mark", ({ mark, name }) =>
+local.it.live.each(situations)("$name has another outcome without the mark $mark", ({ mark, name }) =>
   Effect.gen(function* () {
     const text = textOf(stored, age, "storage").replaceAll(mark, "/unknown")
     expect(yield* Effect.provide(outcomeOf(name), inStorage(text))).not.toEqual(outcomes[name])

@@ -3,6 +3,7 @@
  */
 import { expect, it } from "vitest"
 import { seeds } from "../../support/seeds.ts"
+import { hasSystem, system } from "../../support/shares.ts"
 import { check } from "./cases.ts"
 import { compare } from "./comparisons.ts"
 import { describe } from "./describe.ts"
@@ -42,10 +43,13 @@ const talkative: Scenario = {
 }
 
 it.each(seeds)("the engine does what the reference interpreter predicts, seed %i", (seed) =>
-  check({ seed, usual: 500, cases: scenario, compare, describe })
+  check({ seed, usual: hasSystem ? 500 : 100, cases: scenario, compare, describe })
 )
 
-it("the handle of a run that tells more than it keeps has the last events, and an observer all of them", async () => {
-  expect(predict(talkative).told).toBeGreaterThan(keptEvents)
-  expect(await compare(talkative)).toEqual([])
-})
+system.it(
+  "the handle of a run that tells more than it keeps has the last events, and an observer all of them",
+  async () => {
+    expect(predict(talkative).told).toBeGreaterThan(keptEvents)
+    expect(await compare(talkative)).toEqual([])
+  }
+)

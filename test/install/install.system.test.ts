@@ -40,7 +40,7 @@ it("works with the newest version of each peer", async () => {
 
   // The sources stand for the declaration files: to check these, the compiler would check all of Effect's.
   const options = { noEmit: true, rewriteRelativeImportExtensions: true, types: ["node"] }
-  expect(await compile("7.0", project, isLong ? ["src", "leave.ts"] : ["leave.ts"], options)).toEqual([])
+  expect(await compile("7.1", project, isLong ? ["src", "leave.ts"] : ["leave.ts"], options)).toEqual([])
   // How often the ad exchange sells depends on the speed of the machine.
   const auctions = await run(recent, recent, "examples/ad-exchange/main.ts")
   expect(auctions.match(/'6\.3\.\d\w+\.json' *│ '(Filled|NoFill)'/g)).toHaveLength(6)

@@ -654,7 +654,7 @@ describe("a transaction of the program that stays open", () => {
       return { worker, next: takeNext(worker, heard) }
     })
 
-  it.live("with a signal to a run at work keeps nobody from going on with it", () =>
+  it.live("with an uncommitted signal does not block a transition of its run", () =>
     Effect.gen(function* () {
       const { worker } = yield* during(
         (worker) => worker.create(newRun("o-1")),

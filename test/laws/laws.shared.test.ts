@@ -1,6 +1,7 @@
-/** The part of the table that `npm test` checks. `npm run laws` checks all of it. */
+/** The part of the table that each commit checks. `npm run laws` checks all of it. */
 import { describe, expect, it } from "vitest"
 import { seeds } from "../support/seeds.ts"
+import { shareOf, system } from "../support/shares.ts"
 import { type Cell, cellsIn, isPossible, pairsOf, pairwise, shuffled } from "./cells.ts"
 import { check, describeFault } from "./check.ts"
 
@@ -17,10 +18,10 @@ describe.each(seeds.map(String))("the seven laws, with seed %s", (seed) => {
     const all = possibleIn(journal)
     const cells = pairwise(all, seed)
     expect(new Set(cells.flatMap(pairsOf))).toEqual(new Set(all.flatMap(pairsOf)))
-    await expectLawful(cells, 2, seed)
+    await expectLawful(shareOf(cells), 2, seed)
   })
 
-  it.each(["calls", "SQLite", "PostgreSQL"] as const)("hold in a sample: journal %s", (journal) =>
+  system.it.each(["calls", "SQLite", "PostgreSQL"] as const)("hold in a sample: journal %s", (journal) =>
     expectLawful(shuffled(possibleIn(journal), `${seed} ${journal}`).slice(0, 20), 1, seed)
   )
 })

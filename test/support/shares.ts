@@ -1,0 +1,18 @@
+/** `npm test` and `npm run test:system` both run a file with the suffix `.shared`, each with its share. `vitest` alone has both shares. */
+import { describe, it } from "@effect/vitest"
+import { nothing } from "./long.ts"
+
+export const hasLocal: boolean = process.env.SLUICE_TESTS !== "system"
+export const hasSystem: boolean = process.env.SLUICE_TESTS !== "local"
+
+const declaring = (has: boolean) => (has ? { describe, it } : { describe: nothing, it: nothing })
+
+/** `describe` and `it` for the cases of `npm test`. */
+export const local = declaring(hasLocal)
+
+/** `describe` and `it` for the cases of `npm run test:system`. */
+export const system = declaring(hasSystem)
+
+/** `npm test` gets every fifth case, unless that needs another program. */
+export const shareOf = <A>(cases: ReadonlyArray<A>, needsProgram?: (one: A) => boolean): Array<A> =>
+  cases.filter((one, index) => (index % 5 === 0 && !needsProgram?.(one) ? hasLocal : hasSystem))
