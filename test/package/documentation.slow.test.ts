@@ -10,14 +10,14 @@ import {
   isQualifiedName,
   type Node,
   type SourceFile
-} from "typescript/unstable/ast"
+} from "typescript/ast"
 import {
   API,
   type Diagnostic as ApiDiagnostic,
   type Symbol as ApiSymbol,
   type Project,
   SymbolFlags
-} from "typescript/unstable/sync"
+} from "typescript/sync"
 import { beforeAll, describe, expect, it } from "vitest"
 import { entries } from "../../.ci/entries.ts"
 import { readReference } from "../../.ci/reference.ts"
