@@ -4,13 +4,8 @@
  */
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import {
-  isIdentifier,
-  isObjectLiteralExpression,
-  isQualifiedName,
-  type Node,
-  type SourceFile
-} from "typescript/ast"
+import { isIdentifier, isObjectLiteralExpression, isQualifiedName, type Node, type SourceFile } from "typescript/ast"
+import { createFileSystemLayer } from "typescript/fs"
 import {
   API,
   type Diagnostic as ApiDiagnostic,
@@ -88,12 +83,10 @@ const compile = (all: ReadonlyArray<Block>): ReadonlyMap<string, Findings> => {
     paths: Object.fromEntries(Object.entries(entries).map(([name, source]) => [name, [join(root, source)]]))
   }
   inMemory.set(config, JSON.stringify({ extends: "./tsconfig.json", compilerOptions, include: [], files }))
-  const api = new API({
-    cwd: root,
-    fs: { readFile: (path) => inMemory.get(path), fileExists: (path) => inMemory.has(path) || undefined }
-  })
+  const api = new API({ cwd: root })
   try {
-    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config)!
+    const fileSystem = createFileSystemLayer([...inMemory])
+    const project = api.createSnapshot({ openProjects: [config], fileSystem }).getConfiguredProject(config)!
     return new Map(files.map((path) => [path, findingsOf(project, path)]))
   } finally {
     api.close()

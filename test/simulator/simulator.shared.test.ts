@@ -1,12 +1,14 @@
 /** Lives of fixed seeds. `npm run simulate` plays new ones. */
 import { Array } from "effect"
 import { expect, it } from "vitest"
+import { shuffled } from "../laws/cells.ts"
 import { hasSystem, shareOf } from "../support/shares.ts"
 import { generate } from "./life/generate.ts"
 import { describeFinding, Search } from "./Search.ts"
 import { withStorages } from "./world/storages.ts"
 
-const seeds = shareOf(Array.range(1, 150), (seed) => generate(seed, {}).database !== undefined)
+// A seed chooses its journal by a remainder, so every fifth one would have the same journal.
+const seeds = shareOf(shuffled(Array.range(1, 150), "lives"), (seed) => generate(seed, {}).database !== undefined)
 const lives = seeds.length
 
 it(`finds no fault in ${lives} lives`, () =>
