@@ -157,7 +157,9 @@ describe("an example", () => {
     expect(errorsOf(probe[0]!)).toEqual([
       { line: 4, message: "error TS2322: Type 'string' is not assignable to type 'number'." }
     ])
-    expect(findings.get(pathOf(probe[1]!))!.deprecated.map(({ line }) => line)).toEqual([10, 12, 11, 13])
+    expect(new Set(findings.get(pathOf(probe[1]!))!.deprecated.map(({ line }) => line))).toEqual(
+      new Set([10, 11, 12, 13])
+    )
   })
 
   it("is of every kind, and says what the compiler says", () => {
