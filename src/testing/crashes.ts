@@ -19,6 +19,7 @@ import type {
 import type { Run } from "../durable/client/DurableRun.ts"
 import type { Journal } from "../durable/journal/Journal.ts"
 import { AssertionError } from "./AssertionError.ts"
+import type { OnBlocked } from "./blocks.ts"
 import { isSame, show } from "./compareValues.ts"
 import { type Moment, type Played, play, type Settings } from "./playCrash.ts"
 import { quietRepeats } from "./quietRepeats.ts"
@@ -42,6 +43,11 @@ export interface CrashOptions<D extends AnyDefinition, E, S, World, Process, Eff
   readonly effects?: Effect.Effect<Effects, never, NoInfer<World>> | (() => Effects | PromiseLike<Effects>) | undefined
   /** Plain or async function that empties the ledger before each run. A ledger in `world` needs none. */
   readonly reset?: (() => unknown) | undefined
+  /**
+   * Function that acts as the operator, a second after the run or a child workflow is blocked. It can check the ledger and end an outage.
+   * It returns `"retry"`, `"skipSignal"`, `"cancel"`, or `undefined` to leave the run blocked; also in a Promise or an Effect.
+   */
+  readonly onBlocked?: OnBlocked<NoInfer<World>> | undefined
 }
 
 /**
@@ -82,6 +88,9 @@ export interface Crash<D extends AnyDefinition, out Effects> {
 
 /** Runs of workflows without exits. Such a run is tested up to a wait. */
 const endless = new WeakSet<object>()
+
+/** Runs that a failure has blocked. Such a run is tested as far as one that has failed. */
+const failed = new WeakSet<object>()
 
 /** Largest number of tested moments within the work of states. */
 const mostMoments = 200
@@ -164,6 +173,7 @@ export const crashes = <
       return [{ ...death, isSame: isSameEnd, run, effects, replies, repeated: without(steps, calm.steps) }]
     })
     const report = { run: calm.run, effects: calm.effects, replies: calm.replies, crashes }
+    if (calm.isBlockedByFailure) failed.add(report.run)
     const { name, places } = (workflow as unknown as AnyWorkflow)[PartsKey].definition
     if (places.some(({ kind }) => kind === "exit")) return report
     endless.add(report.run)
@@ -179,7 +189,8 @@ export const crashes = <
 
 /**
  * Throws an `AssertionError` if a crash changed the result of a run. The message says where the process died, which steps were repeated,
- * and how the run ended. It also throws if the run does not end without a crash, because its later steps were not tested.
+ * and how the run ended. It also throws if the run does not end without a crash, because its later steps were not tested. A run that
+ * `onFailure: "block"` has blocked counts as one that has failed.
  *
  * ```ts
  * const survives = Effect.map(
@@ -194,7 +205,7 @@ export const assertSurvives = <D extends AnyDefinition, Effects>(report: CrashRe
   const [first] = wrong
   if (first === undefined) {
     const { status } = report.run
-    if (isEnded(status) || (status === "waiting" && endless.has(report.run))) return
+    if (isEnded(status) || failed.has(report.run) || (status === "waiting" && endless.has(report.run))) return
     throw new AssertionError(
       `The run does not end, also without a crash, so its later steps were not tested: ${describeEnd(report)}. Send the \`signals\` that it waits for, or raise \`limit\``,
       status,

@@ -12,6 +12,7 @@ import {
   Effect,
   Exit,
   Fiber,
+  Latch,
   Layer,
   References,
   type Scope
@@ -23,7 +24,10 @@ import type { AnyDefinition } from "../core/types/Table.ts"
 import { Memory, make } from "../durable/backends/memory/MemoryJournal.ts"
 import { Client } from "../durable/client/Client.ts"
 import * as Durable from "../durable/index.ts"
-import type { Journal, LoadedRun } from "../durable/journal/Journal.ts"
+import { Journal, type LoadedRun } from "../durable/journal/Journal.ts"
+import { undecidedOf } from "../durable/journal/runStatus.ts"
+import { workerOf } from "../durable/worker/Worker.ts"
+import { deciding, type OnBlocked } from "./blocks.ts"
 import type { Boundary } from "./MortalProcess.ts"
 import { OpenPromises, watchingPromises } from "./OpenPromises.ts"
 import { keepUp } from "./processes.ts"
@@ -40,6 +44,7 @@ export interface Settings extends TestSettings {
   readonly process?: Layer.Layer<never, never, Journal> | ReadonlyArray<Layer.Layer<never, never, Journal>>
   readonly effects?: Effect.Effect<unknown> | (() => unknown)
   readonly reset?: () => unknown
+  readonly onBlocked?: OnBlocked<never>
 }
 
 /** Moment at which a process dies: before an operation of a step, or at a boundary of its journal. */
@@ -52,6 +57,8 @@ export interface Moment {
 /** Course of a run. */
 export interface Played {
   readonly run: Durable.Run<AnyDefinition>
+  /** Whether a failure has left the run, or a callee, blocked. */
+  readonly isBlockedByFailure: boolean
   /** States and exits that the run has entered. */
   readonly visited: ReadonlyArray<string>
   readonly effects: unknown
@@ -104,7 +111,10 @@ class Play {
   private readonly steps = new Steps()
   private readonly moments = { operation: 0, boundary: 0 }
   private readonly ended = Deferred.makeUnsafe<void>()
+  private readonly hasBlocked = Latch.makeUnsafe()
   private death: Death | undefined
+  /** Journal of the present process. */
+  private journal: Journal | undefined
 
   constructor(parts: WorkflowParts, settings: Settings, moment: Moment | undefined) {
     const { definition } = parts
@@ -141,13 +151,17 @@ class Play {
         Deferred.await(this.ended),
         Effect.suspend(() => Fiber.awaitAll(sent.values()))
       )
-      const end = yield* Effect.forkScoped(all, { startImmediately: true })
+      const { onBlocked } = settings
+      const operated = onBlocked && Effect.raceFirst(all, Effect.provide(this.operate(onBlocked, promises), outside))
+      const end = yield* Effect.forkScoped(operated ?? all, { startImmediately: true })
       yield* time.pass(end, {
         limit: begin + Duration.toMillis(Duration.fromInputUnsafe(limit)),
         patience: () => (this.steps.atWork > 0 ? patience.atWork : patience.waiting),
         promises,
         forPromises: patience.atWork
       })
+      // An assertion within `onBlocked` fails the test.
+      yield* end.pollUnsafe() ?? Effect.void
       // A Promise of a dead process may still act on the world.
       if (this.steps.promises.size > 0) {
         const settled = Effect.promise(() => Promise.allSettled(this.steps.promises))
@@ -161,6 +175,7 @@ class Play {
       const visited = [...this.memory.runs.values()][0]!.visits.map(({ place }) => place)
       return {
         run,
+        isBlockedByFailure: (yield* this.blocked).some((run) => undecidedOf(run)?.cause !== undefined),
         visited,
         effects: yield* Effect.provide(readEffects(effects), outside),
         replies,
@@ -169,6 +184,27 @@ class Play {
         death
       }
     })
+  }
+
+  /** Decides about each block. `promises` holds the clock meanwhile, because an async function takes real time. */
+  private operate(onBlocked: OnBlocked<never>, promises: Set<object>): Effect.Effect<never> {
+    const decide = deciding(onBlocked)
+    return Effect.gen({ self: this }, function* () {
+      yield* this.hasBlocked.await
+      yield* Effect.sleep("1 second")
+      this.hasBlocked.closeUnsafe()
+      promises.add(onBlocked)
+      for (const run of yield* this.blocked) {
+        // Only a worker blocks a run, and all processes have the same workers.
+        const { graph } = workerOf(this.journal!, run.workflow)!.code
+        yield* decide(new Client(graph, this.client.journal, () => ({})), run)
+      }
+      promises.delete(onBlocked)
+    }).pipe(Effect.forever)
+  }
+
+  private get blocked(): Effect.Effect<ReadonlyArray<LoadedRun>> {
+    return Effect.orDie(this.client.journal.list({ statuses: ["blocked"] }, undefined, Number.MAX_SAFE_INTEGER))
   }
 
   /** Run, as the journal has stored it. */
@@ -183,12 +219,20 @@ class Play {
     // The result has the failure of the run, which would be logged once for each crash.
     const quiet = Layer.succeed(References.UnhandledLogLevel, undefined)
     const live = Layer.provide(Durable.layer<AnyDefinition, never, never>(workflow, options), quiet)
+    const noting = Layer.effectDiscard(
+      Journal.useSync((journal) => {
+        this.journal = journal
+      })
+    )
     return keepUp({
       memory,
-      layer: [settings.process ?? [], live].flat().reduce((earlier, layer) => Layer.provideMerge(layer, earlier)),
+      layer: [noting, settings.process ?? [], live]
+        .flat()
+        .reduce((earlier, layer) => Layer.provideMerge(layer, earlier)),
       diesAt: ({ call, isWritten }) => {
         if (!crashPoints.includes(call)) return false
         if (isWritten && isEnded(Effect.runSync(this.kept).status)) Deferred.doneUnsafe(this.ended, Exit.void)
+        if (settings.onBlocked && Effect.runSync(this.blocked).length > 0) this.hasBlocked.openUnsafe()
         return this.dies("boundary", isWritten ? "after writing" : "before writing")
       },
       diesNow: () => steps.atWork > 0 && this.dies("operation", "at work"),

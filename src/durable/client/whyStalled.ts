@@ -51,6 +51,17 @@ export const whyStill = Effect.fnUntraced(function* (
   }
 })
 
+/** Returns the ids of the callees of the present visit of a run, with the name of their workflow. */
+export const calleesByWorkflow = ({
+  parts
+}: Pick<LoadedRun, "parts">): ReadonlyArray<readonly [string, ReadonlySet<string>]> => {
+  const calls = parts.flatMap(({ kind, ...part }) =>
+    kind === "run" && !isEncoded(part.value) ? calledRunOf({ ...part, kind }) : []
+  )
+  const groups = Object.entries(Array.groupBy(calls, ({ value }) => value))
+  return groups.map(([text, ofWorkflow]) => [JSON.parse(text), new Set(ofWorkflow.map(({ name }) => name))])
+}
+
 /** Largest number of blocked runs of a workflow that are searched for callees. */
 const mostBlocked = 1000
 
@@ -66,12 +77,7 @@ export const stalledCallee = Effect.fnUntraced(function* (
   { parts, status }: LoadedRun
 ): Effect.fn.Return<string | undefined, JournalUnavailable> {
   if (status !== "running" && status !== "waiting" && status !== "undoing") return undefined
-  const calls = parts.flatMap(({ kind, ...part }) =>
-    kind === "run" && !isEncoded(part.value) ? calledRunOf({ ...part, kind }) : []
-  )
-  for (const [text, ofWorkflow] of Object.entries(Array.groupBy(calls, ({ value }) => value))) {
-    const workflow: string = JSON.parse(text)
-    const ids = new Set(ofWorkflow.map(({ name }) => name))
+  for (const [workflow, ids] of calleesByWorkflow({ parts })) {
     const blocked = yield* journal.list({ workflow, statuses: ["blocked"] }, undefined, mostBlocked, true)
     const callee = blocked.findLast(({ id }) => ids.has(id))
     if (callee !== undefined)

@@ -4,9 +4,9 @@ import { identityOf } from "../../core/base/sameValue.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { calledRunOf, isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Migrated, migratedCells, separateOf } from "../encoding/migratedRun.ts"
-import type { Change, LoadedRun, Message, Part, Step } from "../journal/Journal.ts"
-import { hasToQueue, mayHaveWorked, plannedStart, woken } from "../journal/runStatus.ts"
 import { undoingParts } from "../encoding/overPart.ts"
+import type { Change, LoadedRun, Part, Step } from "../journal/Journal.ts"
+import { endsRun, hasToQueue, mayHaveWorked, plannedStart, woken } from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import { metadataFor } from "./execution/repeatedVisits.ts"
 import type { Host } from "./Host.ts"
@@ -105,8 +105,6 @@ export const decide = (
 
 const isSameJson = (one: string, other: string): boolean =>
   one === other || identityOf(JSON.parse(one)) === identityOf(JSON.parse(other))
-
-const endsRun = ({ kind }: Message): boolean => kind === "cancel" || kind === "terminate"
 
 /** Whether the present visit has work that is undone unless the visit continues it. */
 const hasWorkToUndo = (run: LoadedRun): boolean => run.parts.some(isOpen) || undoingParts(run).length > 0

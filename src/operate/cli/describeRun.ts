@@ -40,7 +40,7 @@ export const runLine = (run: LoadedRun, { queuedFor, stalled }: WhyStill = {}): 
       ? []
       : [`${status === "running" ? "accepts" : "waits for"} ${waitsFor.map(visible).join(", ")}`]),
     ...(queuedFor === undefined ? [] : [`waits for ${visible(queuedFor)}`]),
-    ...(wakeAt === undefined ? [] : [`continues at ${isoOf(wakeAt)}`]),
+    ...(wakeAt === undefined ? [] : [`${status === "blocked" ? "ends" : "continues"} at ${isoOf(wakeAt)}`]),
     ...[reason, stalled].flatMap((why) => (why === undefined ? [] : [visible(why)]))
   ].join("; ")
 }

@@ -243,6 +243,13 @@ const retry = steer(
   ({ client, run }) => operations.retry(client, run.id, undefined)
 )
 
+const skipSignal = steer(
+  "skip-signal",
+  "Retries blocked runs without the signal whose handler has failed",
+  ["blocked"],
+  ({ client, run }) => operations.skipSignal(client, run.id)
+)
+
 const signal = Command.make(
   "signal",
   {
@@ -399,6 +406,7 @@ export const runs = Command.make("runs").pipe(
     terminate,
     undoAgain,
     retry,
+    skipSignal,
     fork,
     check,
     compare,

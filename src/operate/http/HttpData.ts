@@ -19,6 +19,8 @@ export interface StartRequest<Input> {
    * To wait longer, start the run again with the same `id`.
    */
   readonly wait?: `${number}s`
+  /** Whether `wait` ends when the run, or one of its child workflows, is blocked. Default: `false`. */
+  readonly unlessBlocked?: boolean
 }
 
 /** Filter for a list of runs, the newest first. A run has to match every option. */

@@ -14,6 +14,8 @@ export const NewRunId = Schema.String.check(
 
 const Wait = Schema.String.check(Schema.isPattern(/^([1-5]?\d|60)s$/, { expected: "a time from 0s to 60s" }))
 
+const waiting = { wait: Schema.optionalKey(Wait), unlessBlocked: Schema.optionalKey(Schema.Boolean) }
+
 const Limit = Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 1000 }))
 
 const Seq = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
@@ -31,7 +33,7 @@ export const startRequest = (graph: Graph) => {
     // With a `latest` tag, the input may go to a run that already waits.
     id: Schema.optionalKey(hasLatest(graph) ? Schema.Never : NewRunId),
     priority: Schema.optionalKey(Schema.Literals(priorities)),
-    wait: Schema.optionalKey(Wait)
+    ...waiting
   }
   // A start without an input may have no body.
   return SchemaAST.isVoid(input.ast)
@@ -81,12 +83,11 @@ const aside = (fields: Schema.Struct.Fields) =>
   Schema.Struct(fields).pipe(Schema.catchEncoding(() => Effect.succeed(Option.some({}))))
 
 export const startHeaders = aside({ "idempotency-key": keyOf(NewRunId) })
-export const startQuery = aside({ wait: Schema.optionalKey(Wait) })
+export const startQuery = aside(waiting)
 /** Other parameters are ignored, because clients may add some, for example to avoid a cache. */
 export const getQuery = (graph: Graph) =>
-  Schema.StructWithRest(
-    Schema.Struct({ until: Schema.optionalKey(Schema.Literals(statesOf(graph))), wait: Schema.optionalKey(Wait) }),
-    [Schema.Record(Schema.String, Schema.Unknown)]
-  ).pipe(Schema.catchEncoding(() => Effect.succeed(Option.some({}))))
+  Schema.StructWithRest(Schema.Struct({ until: Schema.optionalKey(Schema.Literals(statesOf(graph))), ...waiting }), [
+    Schema.Record(Schema.String, Schema.Unknown)
+  ]).pipe(Schema.catchEncoding(() => Effect.succeed(Option.some({}))))
 export const signalHeaders = aside({ "idempotency-key": keyOf(Schema.String) })
 export const eventsHeaders = aside({ "last-event-id": Schema.optionalKey(EventId) })

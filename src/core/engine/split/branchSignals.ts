@@ -4,8 +4,8 @@ import type { BranchSignal } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { reachOf } from "../call/reach.ts"
 import { withInput } from "../contexts.ts"
-import type { Visit } from "../model.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
+import type { Visit } from "../model.ts"
 import type { Received } from "../signals/mailbox.ts"
 import type { Receiver, SignalQueue, Turn } from "../signals/SignalQueue.ts"
 import { warnOfUnaccepted } from "../signals/unjoined.ts"
@@ -196,7 +196,7 @@ export class Claims implements Receiver {
 
   private offerNext(): boolean {
     const { queue, visit } = this
-    const { signals } = visit.runtime
+    const { journal, signals } = visit.runtime
     const happening = queue.peek(this)
     if (happening === undefined || !("signal" in happening)) return false
     const { signal } = happening
@@ -213,6 +213,7 @@ export class Claims implements Receiver {
     this.remove(signal.name, claim)
     this.taking = { named: claim.named, turn, isCounted: false }
     if (decision === true) signals.ofBranches.set(claim.named.name, signal)
+    else if (journal !== undefined) journal.visit.openSignal = signal
     // The branch fails with the defect of its function. That does not concern the sender of the signal.
     claim.take(decision === true ? Effect.succeed({ value: signal.payload, signal }) : Effect.die(decision.defect))
     return true

@@ -118,9 +118,10 @@ export class Observation implements Hooks {
       return Effect.onExitPrimitive(traced, (exit) => {
         const duration = this.now() - started
         this.isUnderWay = false
+        const stop = this.watched.journal?.stop
         const isParked = Exit.isSuccess(exit)
           ? exit.value instanceof Parked
-          : this.watched.journal?.stop.isSuspended === true
+          : stop?.isSuspended || stop?.failure !== undefined
         if (isParked) this.sign({ _tag: "RunParked", duration })
         else this.sign({ _tag: "RunFinished", exit, duration })
         return undefined

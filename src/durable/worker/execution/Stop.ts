@@ -1,5 +1,5 @@
 /** Early end of an execution, before its run parks or ends. */
-import { Effect, type Fiber, Latch } from "effect"
+import { type Cause, Effect, type Fiber, Latch } from "effect"
 import type { Undecided } from "../../../core/engine/waits/notes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
 
@@ -14,6 +14,8 @@ export class Stop {
   fiber: Fiber.Fiber<unknown, unknown> | undefined
   /** What an operator has to decide, if the run is left for that. */
   blockedFor: { readonly reason: string; readonly undecided: Undecided } | undefined
+  /** Failure for which the run is about to be blocked, under `onFailure: "block"`. */
+  failure: Cause.Cause<unknown> | undefined
   /** Opened when the run is left to another process. It is created at its first use. */
   private leaving: Latch.Latch | undefined
   /** The same for a termination. */

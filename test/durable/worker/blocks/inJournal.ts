@@ -1,0 +1,97 @@
+/** What `onFailure: "block"` does in every journal. */
+import { type Layer, Logger } from "effect"
+import type { Journal } from "sluice/durable"
+import { open, work } from "sluice/promise"
+import { expect, it, onTestFinished } from "vitest"
+import { makeShop, Order } from "./orders.ts"
+
+const unlessBlocked = { unlessBlocked: true }
+const provide = [Logger.layer([])] as const
+const down = "Run 'o' of workflow 'Order' is blocked: state 'Ship' has failed: Rejected: carrier is down"
+
+/** `newJournal` returns a Layer whose builds all have the same runs. */
+export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void => {
+  const blocked = async () => {
+    const shop = makeShop()
+    const orders = await open(shop.order, { journal: newJournal(), provide })
+    onTestFinished(() => orders.close())
+    await orders.start(40, { id: "o" })
+    await expect(orders.wait("o", unlessBlocked)).rejects.toThrow(down)
+    return { ...shop, orders }
+  }
+
+  it("retry repeats only the failed step with its key, keeps signals, and discards the events of failures", async () => {
+    const { calls, carrier, orders } = await blocked()
+    const waiting = orders.wait("o")
+    await orders.signal("o", { signal: "Tip", payload: 2 })
+    await orders.retry("o")
+    await expect(orders.wait("o", { ...unlessBlocked, until: "Rate" })).rejects.toThrow(down)
+    expect(await orders.wait("o", { ...unlessBlocked, until: "Ship" })).toEqual({ _tag: "Ship", payload: 40 })
+    carrier.isDown = false
+    await orders.retry("o")
+    expect(await waiting).toEqual({ _tag: "Done", payload: 2 })
+    expect(calls).toEqual(["charge 0", "ship 1", "ship 1", "ship 1", "tip 2"])
+    const ends: Array<string> = []
+    for await (const { _tag } of orders.stream("o")) if (_tag !== "Emitted") ends.push(_tag)
+    expect(ends).toEqual(["Discarded", "Discarded", "Kept"])
+  })
+
+  it("cancel undoes a blocked run for good, and wait does not take it for blocked", async () => {
+    const { calls, orders } = await blocked()
+    await orders.cancel("o")
+    await expect(orders.wait("o", unlessBlocked)).rejects.toThrow("cancelled")
+    for (const options of [{}, { visit: 0 }, { from: { Ship: 1 } }])
+      await expect(orders.retry("o", options)).rejects.toThrow("Start a new run")
+    expect(calls).toEqual(["charge 0", "ship 1", "refund 0"])
+  })
+
+  it("from leads a blocked run on, but not behind a compensated step", async () => {
+    const { calls, orders } = await blocked()
+    for (const options of [{ visit: 0 }, { from: { Charge: 1 } }])
+      await expect(orders.retry("o", options)).rejects.toThrow("would repeat a step of state 'Charge'")
+    await orders.retry("o", { from: { Done: 0 } })
+    expect(await orders.wait("o", unlessBlocked)).toEqual({ _tag: "Done", payload: 0 })
+    expect(calls).toEqual(["charge 0", "ship 1"])
+  })
+
+  it("fork starts a run that is not blocked, and leaves the blocked one", async () => {
+    const { carrier, orders } = await blocked()
+    carrier.isDown = false
+    const id = await orders.fork("o", { from: 1 })
+    expect(await orders.wait(id, { ...unlessBlocked, until: "Rate" })).toMatchObject({ _tag: "Rate" })
+    expect(await orders.get("o")).toMatchObject({ status: "blocked" })
+  })
+
+  it("skipSignal drops only the failed signal, whose id and key stay used", async () => {
+    const { calls, carrier, orders } = await blocked()
+    const poison = { signal: "Tip", payload: -1, id: "t-1" } as const
+    await orders.signal("o", poison)
+    await expect(orders.retry("o", { skipSignal: true })).rejects.toThrow("that the handler of a signal has blocked")
+    carrier.isDown = false
+    for (const _ of [1, 2]) {
+      await orders.retry("o")
+      await expect(orders.wait("o", unlessBlocked)).rejects.toThrow("state 'Rate' has failed at signal 'Tip'")
+    }
+    await expect(orders.retry("o", { skipSignal: true, visit: 2 })).rejects.toThrow("leave out `from` and `visit`")
+    await orders.retry("o", { skipSignal: true })
+    await orders.signal("o", poison)
+    await orders.signal("o", { signal: "Tip", payload: 3 })
+    expect(await orders.wait("o", unlessBlocked)).toEqual({ _tag: "Done", payload: 3 })
+    expect(calls.slice(3)).toEqual(["tip 2", "tip 2", "tip signal"])
+  })
+
+  it("work leaves a blocked run alone until a client retries or cancels it", async () => {
+    const { calls, order } = makeShop()
+    const journal = newJournal()
+    await using orders = await open.client(Order, { journal })
+    await orders.start(40, { id: "o" })
+    for (const act of [orders.get, orders.retry, orders.cancel]) {
+      await work(order, { journal, provide })
+      await expect(orders.wait("o", unlessBlocked)).rejects.toThrow(down)
+      await act("o")
+    }
+    await work(order, { journal, provide })
+    expect(await orders.get("o")).toMatchObject({ status: "cancelled" })
+    expect(calls).toEqual(["charge 0", "ship 1", "ship 1", "refund 0"])
+  })
+}

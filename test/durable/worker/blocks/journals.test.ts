@@ -1,0 +1,22 @@
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { Layer } from "effect"
+import { Journal } from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { describe, onTestFinished } from "vitest"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { blocksIn } from "./inJournal.ts"
+
+describe("onFailure: block, in a journal in memory", () =>
+  blocksIn(() => {
+    const memory = new Memory()
+    return Layer.sync(Journal, () => make(memory))
+  }))
+
+describe("onFailure: block, in SQLite", () =>
+  blocksIn(() => {
+    const folder = mkdtempSync(join(tmpdir(), "sluice-blocks-"))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    return SqliteJournal.layer({ filename: join(folder, "runs.db") })
+  }))

@@ -1,0 +1,63 @@
+/** Crash tests of a workflow with `onFailure: "block"`. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Logger } from "effect"
+import * as Testing from "sluice/testing"
+import type { CrashOptions } from "sluice/types"
+import { makeShop, type Order } from "../durable/worker/blocks/orders.ts"
+
+type Options = Pick<CrashOptions<typeof Order, never, never, never, never, never>, "onBlocked" | "signals" | "timeout">
+
+const { calls, carrier, order } = makeShop()
+const ledger = () => [...new Set(calls.map((call) => call.split(" ")[0]))]
+
+const survived = async (options: Options) => {
+  const reset = () => {
+    calls.length = 0
+    carrier.isDown = true
+  }
+  const testing = Testing.crashes(order, 40, { ...options, reset, effects: ledger })
+  const report = await Effect.runPromise(Effect.provide(testing, Logger.layer([])))
+  Testing.assertSurvives(report)
+  expect(report.crashes.length).toBeGreaterThan(5)
+  return [report.run.status, ...report.effects]
+}
+
+it("assertSurvives accepts a run that stays blocked", async () =>
+  expect(await survived({})).toEqual(["blocked", "charge", "ship"]))
+
+it("the timeout undoes a run that onBlocked leaves blocked", async () =>
+  expect(await survived({ timeout: "1 hour", onBlocked: () => undefined })).toEqual([
+    "failed",
+    "charge",
+    "ship",
+    "refund"
+  ]))
+
+it("onBlocked cancels by an Effect", async () =>
+  expect(await survived({ onBlocked: () => Effect.succeed("cancel") })).toEqual([
+    "cancelled",
+    "charge",
+    "ship",
+    "refund"
+  ]))
+
+it("an async onBlocked sees the ledger, retries, and skips a signal", async () => {
+  const result = await survived({
+    signals: [-1, 2].map((payload) => ({ at: "1 minute", signal: "Tip", payload })),
+    onBlocked: async ({ state }) => {
+      expect(ledger()).not.toContain("refund")
+      carrier.isDown = false
+      return state === "Ship" ? "retry" : "skipSignal"
+    }
+  })
+  expect(result).toEqual(["done", "charge", "ship", "tip"])
+})
+
+it.each<readonly [string, Options["onBlocked"]]>([
+  ["was called 100 times, and state 'Ship' has failed", () => "retry"],
+  ["skipping a signal needs", () => "skipSignal"],
+  ["`onBlocked` has returned", () => "again" as never],
+  ["wrong ledger", () => Promise.reject(new Error("wrong ledger"))]
+])("crashes fails for onBlocked with: %s", (message, onBlocked) =>
+  expect(survived({ onBlocked })).rejects.toThrow(message)
+)
