@@ -7,8 +7,7 @@ import { BranchTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { withinUnfinished } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
-import { reachOf } from "../call/reach.ts"
-import { GivenVisit, using } from "../contexts.ts"
+import { FallbackVisit, GivenVisit, using } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import { type Around, type Placed, withPolicies } from "../policies.ts"
 import { tapEffect } from "../result.ts"
@@ -45,10 +44,17 @@ export const withinPolicies = (
       }),
     timedOut: (duration) => new BranchTimeout({ state: node.name, branch: inEvents.branch, duration }),
     recover: (handle) => (visit, error) => {
-      const result = performing(handle)(using(contextOf(visit), { ...label, error }, "catch"))
+      let hasReadRun = false
+      const onRead = () => {
+        hasReadRun = true
+      }
+      const [own, given] = [contextOf(visit), { ...label, error }]
+      const result = performing(handle)(
+        caught ? new FallbackVisit(own, own.frame, given, onRead) : using(own, given, "catch")
+      )
       return tapEffect(withinUnfinished(visit, result), (value) => {
         const isDefault = Object.is(result, value) || Exit.isExit(result)
-        if (caught && (!isDefault || reachOf(handle).sees("run"))) caught(value)
+        if (!isDefault || hasReadRun) caught?.(value)
         return run.hooks?.branchRecovered(attempt, inEvents, error)
       })
     }

@@ -5,6 +5,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import { minute, Office, options } from "../office.ts"
 
 class Payout extends Workflow.define("Payout")
   .failure(Schema.String)
@@ -91,3 +92,26 @@ it.effect.each([
     expect(warnings.some((text) => text.includes("may have lost"))).toBe(true)
   }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
 })
+
+it.effect("forEach warns of a lost total, also if a helper changes the store", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const unpaid = new Set(["a", "b"])
+    let calls = 0
+    const add = (values: Workflow.Context<typeof Batch, "Pay">["store"]) => values.update("paid", (paid) => paid + 1)
+    const Pay = Batch.forEach(
+      "Pay",
+      () => unpaid,
+      function* ({ item, store }) {
+        if (++calls === 2) yield* Effect.never
+        unpaid.delete(item)
+        yield* add(store)
+      },
+      { concurrency: 1 }
+    ).join(Join.all, ({ store, to }) => Effect.map(store.get("paid"), to.Paid))
+    const layer = Durable.layer(Batch.implement({ Lock: ({ to }) => to.Pay(), Pay }), options)
+    const id = yield* office.process(layer, Durable.start(Batch, undefined), "crash")
+    yield* office.process(layer, Effect.andThen(minute, Durable.wait(Batch, id)))
+    expect(office.warnings).toContainEqual(expect.stringContaining("may have lost"))
+  })
+)

@@ -77,7 +77,19 @@ describe.each(["split", "signal", "items", "compensated", "unfinished", "compens
   })
 })
 
+const wrapped =
+  (f: (context: Context) => unknown) =>
+  (...given: [Context]) =>
+    f(...given)
+
 it.effect.each([
+  ["gives a default within a wrapper", wrapped(() => null), 2],
+  ["gives a default and is bound", (() => null).bind(null), 2],
+  ["gives a default as an Effect within a wrapper", wrapped(() => Effect.succeed(null)), 2],
+  ["reads its key within a wrapper", wrapped(({ run }) => run.idempotencyKey), 1],
+  ["makes a key of its own within a wrapper", wrapped(({ run }) => `${run.id}/cheque`), 1],
+  ["clones `run`", ({ run }: Context) => structuredClone(run).id, 1],
+  ["changes the store within a wrapper", wrapped(({ store }) => store.set("cheques", 1)), 1],
   ["only gives a default", () => null, 2],
   ["gives it as an Effect", () => Effect.succeed(null), 2],
   ["is async", async () => null, 1],
@@ -119,3 +131,32 @@ it.effect.each([new Skipped({ id: "a" }), new Declined()])("a restart does not t
     expect(seen).toStrictEqual([value, value])
   }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
 })
+
+class Quote extends Workflow.define("Quote")
+  .failure(Schema.String)
+  .event("Asked", Schema.Void, { keep: "all" })
+  .state("Ask", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Ask") {}
+
+it.effect.each([
+  ["a default", () => "none", 2],
+  ["a default as an Effect", () => Effect.succeed("none"), 2],
+  ["its key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
+] as const)(
+  "in a run with a stream, a bound catch that gives %s is stored like a plain one",
+  ([, fallback, expected]) => {
+    let calls = 0
+    const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })
+      // The cases differ only in the type of a value that nothing reads.
+      .policy({ price: (branch) => branch.catch((fallback as () => string).bind(null)) })
+      .journal({ price: Schema.String })
+      .join(Join.all, ({ to }) => Effect.as(Effect.fail("no price"), to.Done()))
+    return Effect.gen(function* () {
+      yield* Effect.flip(Quote.run(undefined, { id: "q" }))
+      yield* Durable.retry(Quote, "q")
+      yield* Effect.flip(Durable.wait(Quote, "q"))
+      expect(calls).toBe(expected)
+    }).pipe(Effect.provide(Durable.layer(Quote.implement({ Ask }))), Effect.provide(MemoryJournal.layer))
+  }
+)
