@@ -218,7 +218,12 @@ const warningsOf = (
   const isSame = describeSchema(before, format).text === describeSchema(now, format).text
   const examples = isSame || !format.isExact ? [] : examplesOf(before, [astOf(before)])
   const gone = droppedFields(storedForm(astOf(before)), storedForm(astOf(now)))
+  const isShared = !isSame && graph.version === deployed.graph.version
+  const added = isShared ? droppedFields(storedForm(astOf(now)), storedForm(astOf(before))) : []
   return [
+    ...added.map((path) =>
+      warning(`an old process drops the new field '${path}': stop it first, or raise the version`)
+    ),
     ...gone.map((path) => warning(`the field '${path}' no longer exists, so its stored data is dropped`)),
     ...(gone.length > 0 ? [] : lostFields(now, examples)).map((path) =>
       warning(`the field '${path}' is no longer read in some values, so its stored data is dropped`)

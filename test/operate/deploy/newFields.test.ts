@@ -1,0 +1,48 @@
+/** What a deploy check says about a field that the old processes do not know. */
+import { Schema } from "effect"
+import { Workflow } from "sluice"
+import { expect, it } from "vitest"
+import { z } from "zod"
+import { compareWith } from "../../../src/operate/deploy/compareDefinition.ts"
+import { publishedOf } from "../../../src/operate/deploy/publishedDefinitions.ts"
+import { untyped } from "../../support/loose.ts"
+
+const define = (schema: object, version = 1) => {
+  const value = untyped<typeof Schema.String>(schema)
+  return Workflow.define("Order", { version })
+    .store({ last: value })
+    .signal("Change", value)
+    .state("Pack", value, ["Done"])
+    .exit("Done")
+    .start("Pack").graph
+}
+
+const Item = z.object({ id: z.string() })
+const Noted = Item.extend({ note: z.string().optional() })
+const id = Schema.String
+
+it.each([
+  ["Zod", Item, Noted, "note"],
+  ["Effect Schema", Schema.Struct({ id }), Schema.Struct({ id, note: Schema.optionalKey(id) }), "note"],
+  ["a list", z.object({ items: z.array(Item) }), z.object({ items: z.array(Noted) }), "items.note"]
+])("check warns of a new optional field in %s, and passes", (_, before, now, path) => {
+  const { problems, warnings } = compareWith(publishedOf(define(before)), {
+    graph: define(now),
+    migrations: [],
+    specs: undefined
+  })
+  const named = warnings.filter(({ problem }) => problem.includes(`drops the new field '${path}'`))
+  expect(problems).toEqual([])
+  expect(named.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["state", "signal", "cell"]))
+})
+
+it.each([
+  ["the field is not new", Noted, 1],
+  ["the old schema keeps unknown fields", Item.loose(), 1],
+  ["the version is new", Item, 2]
+])("check does not warn of a field if %s", (_, before, version) => {
+  const [from, graph] = [define(before), define(Noted, version)]
+  const migrations = version === 1 ? [] : [untyped<never>({ from, to: graph, cases: {} })]
+  const { warnings } = compareWith(publishedOf(from), { graph, migrations, specs: undefined })
+  expect(warnings.filter(({ problem }) => problem.includes("new field"))).toEqual([])
+})
