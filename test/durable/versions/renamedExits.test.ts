@@ -1,0 +1,36 @@
+/** A run has ended at an exit that the next deploy has renamed. */
+import { expect, it } from "@effect/vitest"
+import { Cause, Effect, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Office } from "../worker/office.ts"
+
+const Before = Workflow.define("Order")
+  .state("Pay", Schema.Int, ["Paid", "Refused"])
+  .exit("Paid", Schema.Int)
+  .exit("Refused", Schema.Int, { rollback: true })
+  .start("Pay")
+const before = Before.implement({ Pay: ({ payload, to }) => (payload > 0 ? to.Paid(payload) : to.Refused(payload)) })
+
+it.effect.each(
+  [1, 2].flatMap((version) => [
+    { version, payload: 40, state: "Paid", status: "done" },
+    { version, payload: 0, state: "Refused", status: "undone" }
+  ])
+)(
+  "wait in version $version names the former exit $state, and reports no cancellation",
+  ({ payload, state, status, version }) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const Now = Workflow.define("Order", { version })
+        .state("Pay", Schema.Int, ["Settled"])
+        .exit("Settled", Schema.Int)
+        .start("Pay")
+      const id = yield* office.process(Durable.layer(before), Durable.start(Before, payload))
+      const reading = Effect.all([Effect.flip(Effect.sandbox(Durable.wait(Now, id))), Durable.get(Now, id)])
+      const [cause, run] = yield* office.process(Durable.client(Now), reading)
+      expect(Cause.hasInterrupts(cause)).toBe(false)
+      expect(Cause.pretty(cause)).toContain(`is ${status} at exit '${state}'`)
+      expect(run).toMatchObject({ status, stored: { state, payload } })
+    })
+)
