@@ -495,3 +495,44 @@ it.effect("the failures of a parked run pass the codec of its journal", () =>
     expect(notes[0]).not.toContain("4242")
   })
 )
+
+it.effect.each(
+  (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
+)("work gets past slow refunds that fail in $why, with $times retries, and undoAgain repeats them", ({ times, why }) =>
+  Effect.gen(function* () {
+    const [refunded, failed]: [Array<number>, Array<number>] = [[], []]
+    let isDown = true
+    const order = Order.implement({
+      Pay: Order.forEach(
+        "Pay",
+        () => [0, 1, 2, 3, 4],
+        ({ item }) => item,
+        { concurrency: 1 }
+      )
+        .journal(Schema.Int)
+        .compensate(
+          function* ({ value }) {
+            if (value === 0 || !isDown) return void refunded.push(value)
+            yield* Effect.sleep("20 seconds")
+            failed.push(value)
+            yield* Effect.fail("down")
+          },
+          { retry: { times } }
+        )
+        .join(Join.all, ({ to }) => (why === "a failed join" ? Effect.fail("no") : Effect.succeed(to.Ship("")))),
+      Ship: ({ to }) => (why === "an exit" ? Effect.succeed(to.SoldOut()) : Effect.as(Effect.fail("no"), to.Done("")))
+    })
+    const call = Effect.gen(function* () {
+      const working = yield* Effect.forkChild(Durable.work(Durable.layer(order, { keep }), { timeout: "50 seconds" }))
+      yield* TestClock.adjust("1 minute")
+      yield* Fiber.join(working)
+    })
+    const id = yield* asClient(Durable.start(Order, undefined))
+    yield* Effect.repeat(call, { times: 12 })
+    expect([refunded, failed.length]).toEqual([[0], 4 * (times + 1)])
+    expect((yield* asClient(Durable.get(Order, id))).status).toBe("failed")
+    isDown = false
+    yield* Effect.andThen(asClient(Durable.undoAgain(Order, id)), call)
+    expect(refunded).toEqual([0, 4, 3, 2, 1])
+  }).pipe(Effect.provideService(Journal, make()), Effect.provide(Logger.layer([])))
+)
