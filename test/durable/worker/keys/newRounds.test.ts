@@ -1,0 +1,47 @@
+/** An account pays out and fails. After the retry, it reaches a final state before it has repeated the payout. */
+import { assert, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Failure, Office, options } from "../office.ts"
+
+class Account extends Workflow.define("Account")
+  .failure(Failure)
+  .signal("Go", Schema.Int)
+  .state("Hold", Schema.Int, ["Pay", "Idle", "Review", "Sleep"])
+  .state("Review", Schema.Int, ["Hold"], { final: true })
+  .state("Pay", Schema.Int, ["Mail"])
+  .state("Mail", Schema.Void, ["Idle", "Sleep"])
+  .state("Idle", Schema.Int, ["Hold"], { final: true })
+  .state("Sleep", Schema.Int, ["Hold"], { final: true })
+  .start("Hold") {}
+
+it.effect.each([
+  ["a new request for the same amount has a new key", "Idle", 50, 2],
+  ["a new request for another amount has a new key", "Idle", 70, 2],
+  ["a payout keeps its key through a final state on the way to it", "Review", 50, 1],
+  ["a payout keeps its key if the run comes back to it without a signal", "Sleep", 50, 1]
+] as const)("after a retry, %s", ([, detour, amount, payouts]) =>
+  Effect.gen(function* () {
+    const office = new Office()
+    let holds = 0
+    const account = Account.implement({
+      Hold: Account.task("Hold", ({ payload, to }) => to[++holds === 2 ? detour : "Pay"](payload)).compensate({
+        Pay: () => Effect.void
+      }),
+      Review: Account.wait("Review", { Go: ({ signal, to }) => to.Hold(signal) }),
+      Pay: (c) => Effect.as(office.pay("seller", c), c.to.Mail()),
+      Mail: ({ to }) => (holds === 1 ? Effect.fail("down") : Effect.succeed(holds > 3 ? to.Sleep(0) : to.Idle(0))),
+      Idle: Account.wait("Idle", { Go: ({ signal, to }) => to.Hold.after("90 seconds", signal) }),
+      Sleep: ({ payload, to }) => to.Hold.after("10 seconds", payload)
+    })
+    const layer = Durable.layer(account, options)
+    const id = yield* office.process(layer, Durable.start(Account, 50))
+    yield* office.process(layer, Durable.retry(Account, id))
+    if (detour !== "Sleep") yield* office.process(layer, Durable.signal(Account, id, { signal: "Go", payload: amount }))
+    yield* office.process(layer, Effect.void)
+    const { state, status } = yield* office.process(layer, Durable.get(Account, id))
+    assert.deepStrictEqual([state, status, holds], ["Idle", "waiting", 3])
+    office.bank.check(...Array.from({ length: payouts }, () => "seller"))
+  })
+)
