@@ -61,6 +61,23 @@ interface Return {
   readonly finals: ReadonlyArray<string>
 }
 
+/** Reads the signals that have ended a visit or its branches, from the visit `from` on, the last first. */
+export const movedBySignals = Effect.fnUntraced(function* (
+  journal: Journal,
+  run: LoadedRun,
+  from: number
+): Effect.fn.Return<ReadonlyArray<Moving>, JournalUnavailable> {
+  const all: Array<Moving> = []
+  for (let { cells } = run; cells[movingCell] !== undefined; ) {
+    const moving: Moving = JSON.parse(cells[movingCell])
+    // A fork begins with the entry of another run.
+    if (moving.seq < from || moving.seq >= (all.at(-1)?.seq ?? run.visit.seq + 1)) break
+    all.push(moving)
+    cells = yield* journal.cellsAt(run.key, moving.seq)
+  }
+  return all
+})
+
 /** Returns the entry for a run that goes back; `undefined` if no signal has moved it since. */
 export const behindEntry = Effect.fnUntraced(function* (
   journal: Journal,
@@ -71,10 +88,7 @@ export const behindEntry = Effect.fnUntraced(function* (
   const undone = overOf(run)?.undone
   const isUndone = (seq: number, piece: string) => undone?.[seq]?.includes(piece) === true
   const kept = by === "from" ? yield* lastKept(journal, run) : -1
-  for (let [cells, before] = [run.cells, run.visit.seq + 1]; cells[movingCell] !== undefined; ) {
-    const { branches = [], seq, signals }: Moving = JSON.parse(cells[movingCell])
-    // A fork begins with the entry of another run.
-    if (seq < to || seq >= before) break
+  for (const { branches = [], seq, signals } of yield* movedBySignals(journal, run, to)) {
     const isFinal = finals.length > 0 && (yield* journal.firstVisit(run.key, finals, seq + 1)) !== undefined
     const staysTaken = isFinal || kept > seq
     for (const { key, n, store } of signals) {
@@ -83,8 +97,6 @@ export const behindEntry = Effect.fnUntraced(function* (
     }
     // The join comes after the signal of a branch, in the same visit.
     for (const n of branches) behind[n] = !isFinal && kept < seq
-    cells = yield* journal.cellsAt(run.key, seq)
-    before = seq
   }
   return Object.keys(behind).length === 0
     ? undefined

@@ -23,6 +23,7 @@ import { hidden } from "../../durable/encoding/redaction.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import { type Checked, checkRuns, type Stranded } from "../../durable/versions/checkRuns.ts"
 import { heardByWorkers } from "../../durable/worker/maintenance/waking.ts"
+import { describeRetry } from "../page/describeRetry.ts"
 import {
   actionLine,
   dataLines,
@@ -42,7 +43,7 @@ import { compare } from "./runsCompare.ts"
 import { purge } from "./runsPurge.ts"
 import { serve } from "./runsServe.ts"
 import { testRun } from "./runsTest.ts"
-import { selection, steerSelected } from "./selectRuns.ts"
+import { type Notice, selection, steerSelected } from "./selectRuns.ts"
 import { servedBy } from "./servedWorkflows.ts"
 import { refusal, refusing, userErrors } from "./userErrors.ts"
 
@@ -212,10 +213,11 @@ const steer = <const Name extends string>(
   name: Name,
   description: string,
   statuses: ReadonlyArray<RunStatus>,
-  use: (located: Located) => Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady>
+  use: (located: Located) => Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady>,
+  noticeOf?: Notice
 ) =>
   Command.make(name, { ...selection, by }, ({ by, ...selected }) =>
-    steerSelected(selected, statuses, use).pipe(Effect.provideService(Operator, by), userErrors)
+    steerSelected(selected, statuses, use, noticeOf).pipe(Effect.provideService(Operator, by), userErrors)
   ).pipe(Command.withDescription(description))
 
 const cancel = steer("cancel", "Cancels runs, and undoes their completed steps", openStatuses, ({ client, run }) =>
@@ -240,7 +242,8 @@ const retry = steer(
   "retry",
   "Retries runs that are failed, cancelled or blocked",
   ["failed", "blocked"],
-  ({ client, run }) => operations.retry(client, run.id, undefined)
+  ({ client, run }) => operations.retry(client, run.id, undefined),
+  describeRetry
 )
 
 const skipSignal = steer(

@@ -4,6 +4,7 @@ import { Argument, type Command, Flag } from "effect/cli"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type RunStatus, runStatuses } from "../../core/base/status.ts"
+import { visible } from "../../core/base/visible.ts"
 import { describeSteered, steerAll } from "../../durable/client/bulkOperations.ts"
 import type { Client } from "../../durable/client/Client.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
@@ -67,18 +68,30 @@ export const forEachSelected = <E extends Error>(
 export const writeLines = (runs: ReadonlyArray<LoadedRun>): Effect.Effect<void> =>
   Effect.forEach(runs, (run) => Console.log(runLine(run)), { discard: true })
 
-/** Calls a function for each selected run, or lists the runs. */
+/** Returns what a user has to know about the change of a run, if anything. */
+export type Notice = (journal: Journal, run: LoadedRun) => Effect.Effect<string | undefined, JournalUnavailable>
+
+/** Calls a function for each selected run, or lists the runs. Notices go to the error output, because scripts read the other one. */
 export const steerSelected = (
   selected: Selected,
   statuses: ReadonlyArray<RunStatus>,
-  use: (located: Located) => Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady>
+  use: (located: Located) => Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady>,
+  noticeOf: Notice = () => Effect.undefined
 ): Effect.Effect<void, UserError, Scope.Scope> =>
   Effect.gen(function* () {
     const { isDry, place } = selected
     const journal = yield* place.open
     const located = yield* locateSelected(journal, selected)
-    if (located !== undefined) return yield* isDry ? writeLines([located.run]) : refusing(use(located))
-    if (isDry) return yield* forEachSelected(journal, selected, statuses, writeLines)
+    const withNotice = Effect.fnUntraced(function* <E>(run: LoadedRun, action: Effect.Effect<void, E>) {
+      const notice = yield* noticeOf(journal, run)
+      yield* action
+      if (notice !== undefined) yield* Console.error(visible(`${run.id}: ${notice}`))
+    })
+    const list = (runs: ReadonlyArray<LoadedRun>) =>
+      Effect.forEach(runs, (run) => withNotice(run, writeLines([run])), { discard: true })
+    if (located !== undefined)
+      return yield* refusing(withNotice(located.run, isDry ? writeLines([located.run]) : use(located)))
+    if (isDry) return yield* forEachSelected(journal, selected, statuses, list)
     const clients = new Map<string, Client>()
     let done = 0
     let all = 0
@@ -89,7 +102,7 @@ export const steerSelected = (
           if (!clients.has(name)) clients.set(name, yield* clientOf(journal, run))
         }
         all += runs.length
-        done += yield* steerAll(runs, (run) => use({ run, client: clients.get(versionOf(run))! }))
+        done += yield* steerAll(runs, (run) => withNotice(run, use({ run, client: clients.get(versionOf(run))! })))
       })
     )
     yield* Console.log(describeSteered(done, all))

@@ -41,7 +41,8 @@ type Chosen = EndedRun & Pick<LoadedRun, "id">
 const actions: Readonly<Record<string, Action>> = {
   retry: {
     words: "Retry",
-    explained: "Each run continues in its present state, or in the first one that was undone.",
+    explained:
+      "Each run continues in its present state, or in the first one that was undone. It repeats the states from there on, and their signals have to come again. The page of a run names these states.",
     statuses: ["failed", "blocked", "cancelled"],
     except: "cancelled",
     listedSince: ({ since }) => since,
