@@ -1,0 +1,134 @@
+/** A payout has a secret in each kind of data. It rests, restarts and is undone in a journal with a codec. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
+import { Bank } from "../Bank.ts"
+import { Failure } from "../worker/office.ts"
+import { newRun } from "./journal.ts"
+
+const codec: SqliteJournal.Codec = {
+  encode: (text) => Buffer.from(text).toString("hex"),
+  decode: (text) => Buffer.from(text, "hex").toString()
+}
+
+class Fee extends Workflow.define("Fee")
+  .failure(Failure)
+  .state("Take", Schema.String, ["Taken"])
+  .exit("Taken")
+  .start("Take") {}
+
+class Payouts extends Workflow.define("Payouts")
+  .failure(Failure)
+  .store({ lines: Schema.Array(Schema.String), last: Schema.String }, { lines: ["x".repeat(2000)] })
+  .event("Line", Schema.String, { keep: "all" })
+  .signal("Note", Schema.String)
+  .state("Pay", Schema.String, ["Fees"])
+  .state("Fees", Schema.String, ["Done"])
+  .exit("Done")
+  .start("Pay") {}
+
+const kinds = [
+  "input",
+  "item",
+  "field",
+  "name",
+  "unfinished",
+  "result",
+  "event",
+  "append",
+  "value",
+  "error",
+  "payload",
+  "caller",
+  "child",
+  "signal",
+  "start",
+  "reason"
+]
+
+const layerOf = (bank: Bank) => {
+  const fee = Fee.implement({
+    Take: Fee.forEach(
+      "Take",
+      () => [0],
+      (c) => bank.pay("fee", c),
+      { name: () => "secret_name" }
+    )
+      .compensate(bank.refund)
+      .join(Join.all, ({ to }) => to.Taken())
+  })
+  const payouts = Payouts.implement({
+    Pay: Payouts.forEach(
+      "Pay",
+      () => ["secret_item", { iban: "secret_field" }, "secret_unfinished"],
+      function* (c) {
+        yield* bank.pay(String(c.index), c)
+        yield* c.emit.Line("secret_event")
+        if (c.index === 2 && c.attempt === 1) yield* Effect.fail("secret_error")
+        yield* c.store.append("lines", "secret_append")
+        yield* c.store.set("last", "secret_value")
+        return "secret_result"
+      }
+    )
+      .policy((item) => item.retry({ times: 1, delay: "1 hour" }))
+      .journal(Schema.String)
+      .compensate(bank.refund, { unfinished: true })
+      .join(Join.all, ({ to }) => to.Fees("secret_payload")),
+    Fees: Payouts.forEach(
+      "Fees",
+      () => ["secret_caller"],
+      Workflow.call(Fee, () => "secret_child")
+    ).join(Join.all, ({ to }) => Effect.as(Effect.fail("secret_reason"), to.Done()))
+  })
+  return Layer.provide(Durable.layer(payouts), Workflow.layer(fee))
+}
+
+it.effect.each([
+  ["without a codec has each kind of data", {}, kinds],
+  ["with a codec has none, and each refund has the key of its item", { codec }, []]
+] as const)("the file of a journal %s", ([, options, expected]) =>
+  Effect.gen(function* () {
+    const folder = mkdtempSync(join(tmpdir(), "sluice-encoded-"))
+    yield* Effect.addFinalizer(() => Effect.sync(() => rmSync(folder, { recursive: true })))
+    const bank = new Bank()
+    const asClient = Effect.provide(Durable.client(Payouts))
+    // While the journal is open, its log also has the rows that were deleted.
+    const bytes = yield* Effect.gen(function* () {
+      const id = yield* asClient(Durable.start(Payouts, "secret_input"))
+      yield* Durable.work(layerOf(bank))
+      yield* TestClock.adjust("1 hour")
+      yield* Durable.work(layerOf(bank))
+      expect((yield* asClient(Durable.get(Payouts, id))).reason).toBe("secret_reason")
+      const signal = { signal: "Note", payload: "secret_signal", start: { input: "secret_start" } } as const
+      yield* asClient(Effect.repeat(Durable.signal(Payouts, "other", signal), { times: 1 }))
+      return readdirSync(folder)
+        .map((name) => readFileSync(join(folder, name), "latin1"))
+        .join()
+    }).pipe(Effect.provide([SqliteJournal.layer({ filename: join(folder, "runs.db"), ...options }), Logger.layer([])]))
+    expect(kinds.filter((kind) => bytes.includes(`secret_${kind}`))).toEqual(expected)
+    bank.check()
+  })
+)
+
+it.effect("a codec reads the plain name of an item that an earlier release has stored, beside encoded names", () =>
+  Effect.gen(function* () {
+    const plain = make()
+    const journal = encoded(plain, codec)
+    yield* journal.own(() => {})
+    const { key: run } = yield* journal.create(newRun("o-1"))
+    const [old, ...added] = ["DE89", "DE90", "encoded:", "a\nb"].map(
+      (name, n) => ({ seq: 0, n, state: "Pay", kind: "item", name, value: "{}", undo: true }) as const
+    )
+    yield* plain.commit({ run, seq: 0, parts: [{ ...old!, value: `encoded:${codec.encode("{}")}` }] })
+    yield* journal.commit({ run, seq: 0, parts: added })
+    expect((yield* journal.find("Order", "o-1"))?.parts).toMatchObject([old, ...added])
+  })
+)
