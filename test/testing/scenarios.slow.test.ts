@@ -54,6 +54,9 @@ const completed = ({ events }: { readonly events: ReadonlyArray<Event.RunEvent> 
 const steps = (compensations: ReadonlyArray<Testing.Compensation>) =>
   compensations.map(({ state, target }) => `${state} ${target}`)
 
+/** The smallest number that Effect generates is -0. It prints that sign only since 4.2.2. */
+const unsigned = (text: string) => text.replace("-0", "0")
+
 describe("a property of a workflow", () => {
   it("says that what was completed is undone once when the run fails, and never else", () =>
     fc.assert(
@@ -132,7 +135,7 @@ describe("a scenario", () => {
       fc.property(trips, () => false),
       { seed: 3 }
     )
-    expect(fc.stringify(counterexample![0])).toBe(
+    expect(unsigned(fc.stringify(counterexample![0]))).toBe(
       [
         "",
         'input: {"nights":0}',
@@ -242,7 +245,7 @@ describe("a wait", () => {
       fc.property(scenarios(letter), ({ options }) => options.stubs.Wait !== undefined || !options.signals?.length),
       { seed: 2 }
     )
-    expect(fc.stringify(counterexample![0])).toBe(
+    expect(unsigned(fc.stringify(counterexample![0]))).toBe(
       [
         "",
         "input: undefined",
