@@ -23,14 +23,21 @@ const mostBlocks = 100
 const invalid = (problem: string): Effect.Effect<never> =>
   Effect.die(new InvalidOptions({ of: "Testing.crashes", problems: [`\`onBlocked\` ${problem}`] }))
 
-/** Returns a function that asks `onBlocked` once about each block, and obeys. */
-export const deciding = (onBlocked: OnBlocked<never>): ((client: Client, run: LoadedRun) => Effect.Effect<void>) => {
+/** Returns a function that asks `onBlocked` once about each block, and obeys. `promises` holds the clock during a call. */
+export const deciding = (
+  onBlocked: OnBlocked<never>,
+  promises: Set<object>
+): ((client: Client, run: LoadedRun) => Effect.Effect<void>) => {
   const seen = new Set<string>()
   return Effect.fnUntraced(function* (client, { id, key, reason = "", since, visit, workflow }) {
     if (seen.has(`${key}/${since}`)) return
     if (seen.add(`${key}/${since}`).size > mostBlocks)
       return yield* invalid(`was called ${mostBlocks} times, and ${reason}. Remove the cause there, or return "cancel"`)
+    promises.add(onBlocked)
     const decision = yield* calling(() => onBlocked({ workflow, id, state: visit.place, reason }))
+    promises.delete(onBlocked)
+    // After a sleep, the clock waits until the runs cannot continue.
+    yield* Effect.sleep(1)
     if (decision === "retry") yield* operations.retry(client, id, undefined)
     else if (decision === "skipSignal") yield* operations.skipSignal(client, id)
     else if (decision === "cancel") yield* operations.command(client, id, "cancel")

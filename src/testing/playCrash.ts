@@ -186,20 +186,18 @@ class Play {
     })
   }
 
-  /** Decides about each block. `promises` holds the clock meanwhile, because an async function takes real time. */
+  /** Decides about each block. */
   private operate(onBlocked: OnBlocked<never>, promises: Set<object>): Effect.Effect<never> {
-    const decide = deciding(onBlocked)
+    const decide = deciding(onBlocked, promises)
     return Effect.gen({ self: this }, function* () {
       yield* this.hasBlocked.await
       yield* Effect.sleep("1 second")
       this.hasBlocked.closeUnsafe()
-      promises.add(onBlocked)
       for (const run of yield* this.blocked) {
         // Only a worker blocks a run, and all processes have the same workers.
         const { graph } = workerOf(this.journal!, run.workflow)!.code
         yield* decide(new Client(graph, this.client.journal, () => ({})), run)
       }
-      promises.delete(onBlocked)
     }).pipe(Effect.forever)
   }
 

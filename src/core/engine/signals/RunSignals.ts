@@ -144,6 +144,7 @@ export class RunSignals implements Signals {
   commit(): void {
     const { open } = this.queue
     this.claimed = undefined
+    this.queue.suspect = undefined
     if (open.length === 0) return
     this.queue.open = []
     for (const { draft } of open) draft?.commit()

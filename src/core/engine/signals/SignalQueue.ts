@@ -68,6 +68,8 @@ export class SignalQueue {
   readonly mailbox: Mailbox = new Mailbox(() => this.notify())
   /** Turns of the present visit that are neither final nor discarded. */
   open: ReadonlyArray<Turn> = []
+  /** Signal of the last call of the visit, unless its result is final. If a failure blocks the run, an operator can skip it. */
+  suspect: Received | undefined = undefined
   /** Receivers of the work. A guard may have started it several times. */
   private readonly work = new Set<Receiver>()
   private beside: Beside | undefined = undefined

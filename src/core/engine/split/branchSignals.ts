@@ -196,7 +196,7 @@ export class Claims implements Receiver {
 
   private offerNext(): boolean {
     const { queue, visit } = this
-    const { journal, signals } = visit.runtime
+    const { signals } = visit.runtime
     const happening = queue.peek(this)
     if (happening === undefined || !("signal" in happening)) return false
     const { signal } = happening
@@ -213,7 +213,7 @@ export class Claims implements Receiver {
     this.remove(signal.name, claim)
     this.taking = { named: claim.named, turn, isCounted: false }
     if (decision === true) signals.ofBranches.set(claim.named.name, signal)
-    else if (journal !== undefined) journal.visit.openSignal = signal
+    else queue.suspect = signal
     // The branch fails with the defect of its function. That does not concern the sender of the signal.
     claim.take(decision === true ? Effect.succeed({ value: signal.payload, signal }) : Effect.die(decision.defect))
     return true

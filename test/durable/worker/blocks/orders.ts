@@ -1,9 +1,10 @@
 /** An order with async handlers that blocks after a failure, and partners that can be down. */
+import { Schema } from "effect"
 import { CompensationFailed, Rejected, Workflow } from "sluice"
 import { z } from "zod"
 
 export class Order extends Workflow.define("Order")
-  .failure([Rejected, CompensationFailed])
+  .failure(Schema.Union([Rejected, CompensationFailed]))
   .signal("Tip", z.number())
   .event("Label", z.string(), { keep: "all" })
   .state("Charge", z.number(), ["Ship"])
