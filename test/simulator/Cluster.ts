@@ -4,6 +4,7 @@ import type { Act } from "./life/Life.ts"
 import { application } from "./program/application.ts"
 import { billing } from "./program/billing.ts"
 import { defineOrder, tagsOf } from "./program/definitions.ts"
+import { objectionsTo } from "./program/deployCheck.ts"
 import { deskLayer } from "./program/desk.ts"
 import { type Business, Program } from "./program/Program.ts"
 import { nextRelease, type Release } from "./program/releases.ts"
@@ -68,7 +69,7 @@ export class Cluster {
     const ended = this.stop(first!, act)
     return Effect.gen({ self: this }, function* () {
       yield* ended
-      if (act.act === "deploy") this.release = nextRelease(this.release, act.change, act.of)
+      if (act.act === "deploy") this.release = this.checked(nextRelease(this.release, act.change, act.of))
       yield* this.boot(first!)
       for (const slot of others) {
         yield* Effect.sleep("3 seconds")
@@ -104,6 +105,16 @@ export class Cluster {
       if (answer === "defect") world.violate("a call dies", `${label}: ${message}`)
       return answer
     })
+  }
+
+  /** Returns the release to deploy. If the check objects to the next one, the processes restart with the present one. */
+  private checked(next: Release): Release {
+    const { world } = this.business
+    if (!world.life.forward) return next
+    const moduleOf = (release: Release) => application(new Program(this.business, release, new Process(clientSlot)))
+    const [objection] = objectionsTo(moduleOf(this.release), moduleOf(next))
+    world.log(objection === undefined ? "the check passes" : `the check objects: ${objection}`)
+    return objection === undefined ? next : this.release
   }
 
   private clientOf(Order: Definition, journal: Layer.Layer<Journal>): AnyLayer {

@@ -113,6 +113,7 @@ export class Operator {
       default:
         return Effect.flatMap(this.parts.auditor.report(order), (report) => {
           if (report === undefined) return Effect.void
+          if (business.world.life.forward && act.act === "retry") return this.unblock(order, report, manner)
           return act.act === "resolve" ? this.resolve(order, report) : this.repeat(order, report, act)
         })
     }
@@ -207,7 +208,7 @@ export class Operator {
     )
   }
 
-  /** Cancels a run without compensation, and retries it as soon as it has ended. */
+  /** Cancels a run without compensation, and retries it as soon as it has ended, unless it only goes forward. */
   private suspend(order: Order): Effect.Effect<void> {
     const { auditor, cluster } = this.parts
     const { attempt, id, runId } = order
@@ -217,6 +218,8 @@ export class Operator {
         Durable.cancel(Order, runId, { compensate: false })
       )
       if (answer !== "accepted" && answer !== "unknown") return
+      order.isTerminated = this.parts.business.world.life.forward !== undefined
+      if (order.isTerminated) return
       for (let looks = 0; looks < 50 && order.attempt === attempt; looks++) {
         const report = yield* Effect.delay(auditor.report(order), "3 seconds")
         if (report?.run.status === "cancelled") yield* this.repeat(order, report, { act: "retry" })
@@ -285,6 +288,21 @@ export class Operator {
         if (answer === "accepted" || answer === "unknown") this.refundByHand(order, money.named(order, report))
       }
     )
+  }
+
+  /** Retries the blocked children of an order with `onFailure: "block"`, and then its own run, which must refuse that after its end. */
+  private unblock(order: Order, report: Report, manner: Manner): Effect.Effect<void> {
+    const { auditor, business, cluster } = this.parts
+    return Effect.gen(function* () {
+      order.isUnblocked = true
+      for (const { definition, run } of report.children.filter(({ run }) => run.status === "blocked")) {
+        const isAccepted = yield* auditor.ask(definition, Effect.isSuccess(Durable.retry(definition, run.id, {})))
+        business.world.log(`retry ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
+      }
+      const answer = yield* cluster.call(`retry ${order.id}`, manner, (Order) => Durable.retry(Order, order.runId, {}))
+      if (answer === "accepted" && endedStatuses.has(report.run.status))
+        business.world.violate("ended, and retried", order.id)
+    })
   }
 
   /** Retries or forks a run. */

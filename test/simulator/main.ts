@@ -1,7 +1,8 @@
 /**
  * `npm run simulate`: plays lives from the seed `--seed` on, for `--minutes` or as many as `--lives`. `--journal` is `none`, `memory`, `SQLite`
  * or `PostgreSQL` for all lives. `--without` leaves out features, with commas between them. `--life` prints the trace of one life, from its JSON
- * or its seed. `--beside` plays each life on that commit, too, and fails if one is worse or newly blocked here.
+ * or its seed. `--beside` plays each life on that commit, too, and fails if one is worse or newly blocked here. `--forward` plays only programs
+ * that have `onFailure: "block"` and keep the duties.
  */
 import { parseArgs } from "node:util"
 import { extract, hashOf } from "../support/commits.ts"
@@ -23,6 +24,7 @@ const { values } = parseArgs({
     lives: { type: "string" },
     journal: { type: "string" },
     without: { type: "string" },
+    forward: { type: "boolean" },
     life: { type: "string" },
     beside: { type: "string" }
   }
@@ -37,7 +39,9 @@ if (journal !== values.journal)
 if (!Number.isInteger(first) || !(minutes > 0))
   throw new Error("`--seed` must be a whole number, and `--minutes` a number above 0")
 if (!Number.isInteger(lives) || lives < 1) throw new Error("`--lives` must be a whole number above 0")
-const choices = { journal, without: values.without?.split(",") ?? [] }
+if (values.forward && (journal === "none" || values.beside !== undefined))
+  throw new Error("`--forward` needs a journal and the present sources: leave out `--journal none` and `--beside`")
+const choices = { forward: values.forward, journal, without: values.without?.split(",") ?? [] }
 
 function* seeds(): Generator<number> {
   console.log(`From seed ${first}`)

@@ -2,8 +2,9 @@
 import { Cause, Effect, Exit } from "effect"
 import { Auditor, type Report } from "./Auditor.ts"
 import { Cluster } from "./Cluster.ts"
-import { allSteps, type Life, type Moment } from "./life/Life.ts"
+import { type Act, allSteps, type Life, type Moment } from "./life/Life.ts"
 import { Operator } from "./Operator.ts"
+import { judgeCancelled, judgeFailure, judgeRetried } from "./oracle/blocks.ts"
 import { judgeCalls } from "./oracle/calls.ts"
 import { judgeLimits } from "./oracle/limits.ts"
 import { judgeList } from "./oracle/lists.ts"
@@ -50,6 +51,9 @@ const longestWork = 3_600_000
 
 /** Number of turns without time passing after which the fibers spin. */
 const mostTurns = 5000
+
+/** Number of times that an operator repeats a last act for each order. A retry may reach a step with further troubles. */
+const mostRounds = 4
 
 const outcomeOf = (world: World, { payments }: Bank, rests: ReadonlyArray<ReadonlyArray<Report>>): Outcome => {
   const last = rests.at(-1) ?? []
@@ -105,9 +109,10 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
   }
 
   const rest = Effect.gen(function* () {
+    const mostTooSlow = 20 + (life.forward ? timesTooSlow(world) : 0)
     for (
       let [quiet, until] = [0, world.now + longestWork];
-      quiet < longestWait && world.now < until && timesTooSlow(world) < 20;
+      quiet < longestWait && world.now < until && timesTooSlow(world) < mostTooSlow;
     ) {
       const { length } = world.trace
       yield* Effect.sleep(look)
@@ -134,10 +139,34 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
       judgeList(business, cluster.release, order, report.run)
       judgeCalls(world, order, report)
       judgeProgress(world, order, report, all)
+      if (life.forward) judgeFailure(world, order, report)
     }
     judgeLimits(business, orders)
     if (life.stream) for (const { run } of all) judgeStream(world, run, yield* auditor.stream(run))
     rests.push(all)
+  })
+
+  /** Repeats an act for the orders that need it, and returns the last reports. */
+  const insist = Effect.fnUntraced(function* (act: Act["act"], needs: (report: Report) => boolean) {
+    for (let round = 0; round < mostRounds * orders.length && rests.at(-1)!.some(needs); round++) {
+      for (const [order, report] of rests.at(-1)!.entries()) if (needs(report)) yield* operator.act({ act, order })
+      yield* Effect.andThen(rest, judge)
+    }
+    return rests.at(-1)!
+  })
+
+  /** Ends all runs while the bank works. `undoAgain` is only for a rollback that has failed. */
+  const settle = Effect.gen(function* () {
+    world.isMended = true
+    yield* Effect.andThen(rest, judge)
+    if (life.forward === "retry")
+      for (const report of yield* insist("retry", (one) => whyBlocked(one) !== undefined)) judgeRetried(world, report)
+    yield* insist("cancel", ({ run }) => !endedStatuses.has(run.status))
+    const owes = ({ run, toUndo }: Report) => run.status === "failed" && toUndo.length > 0
+    for (const [index, report] of (yield* insist("undoAgain", owes)).entries()) {
+      judgeCancelled(world, report)
+      money.judgeSettled(orders[index]!, report)
+    }
   })
 
   const story = Effect.gen(function* () {
@@ -151,6 +180,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
       yield* operator.act(act)
       yield* Effect.andThen(rest, judge)
     }
+    if (life.forward) yield* settle
     if (post) yield* post.judge
     yield* cluster.end
     const job = yield* auditor.job

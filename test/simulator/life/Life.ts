@@ -70,6 +70,13 @@ export interface Step {
   /** Only deploys set these: the end of the name of the state, and whether branches and items are in reverse order. */
   readonly renamed?: string
   readonly reversed?: true
+  /** Whether a deploy has changed the limit of the reminder, added a second timer, or removed the reminder. */
+  readonly laterTimer?: true
+  readonly moreTimers?: true
+  readonly fewerTimers?: true
+  /** Whether a deploy has added a branch to a split, or removed one. */
+  readonly moreBranches?: true
+  readonly fewerBranches?: true
 }
 
 export interface Child {
@@ -105,6 +112,11 @@ export type Change =
   | "reversed"
   | "final"
 
+/** Changes of timers and branches. Some are unsafe, so only a life that checks its deploys has them. */
+export type HandlerChange =
+  | ("remind" | "laterTimer" | "moreTimers" | "fewerTimers")
+  | ("moreBranches" | "fewerBranches" | "otherBranch")
+
 /** Something that an operator, a customer or a machine does. */
 export interface Act {
   readonly act:
@@ -122,7 +134,7 @@ export interface Act {
   readonly again?: number
   /** Time for which a process or the journal is away, or from the retry of a child to that of its parent, in milliseconds. */
   readonly down?: number
-  readonly change?: Change
+  readonly change?: Change | HandlerChange
   /** Step that a deploy changes. */
   readonly of?: string
   /** Whether a deploy kills the old processes. */
@@ -157,6 +169,8 @@ export interface Life {
   /** Acts of an operator, each when all runs have come to rest. */
   readonly acts?: ReadonlyArray<Act>
 
+  /** Present if all workflows have `onFailure: "block"`, and deploys are checked: the act that ends the runs which are open after `acts`. */
+  readonly forward?: "retry" | "cancel"
   /** Whether the runs have no journal. Such a life has only what these runs can do: see `withoutJournal` in generate.ts. */
   readonly noJournal?: true
   /** Default: the journal in memory. */

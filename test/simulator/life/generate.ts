@@ -1,6 +1,7 @@
 /** Makes a life from a seed. */
 import { Struct } from "effect"
 import { Dice } from "./Dice.ts"
+import { goingForward } from "./forward.ts"
 import type { Job, Life } from "./Life.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
@@ -28,9 +29,16 @@ export interface Choices {
   readonly without?: ReadonlyArray<string>
   /** Journal of all lives. Default: it depends on the seed. */
   readonly journal?: Journal | undefined
+  /** Whether all programs have `onFailure: "block"`, and keep the duties. */
+  readonly forward?: boolean | undefined
 }
 
-export const generate = (seed: number, { journal = journalOf(seed), without = [] }: Choices = {}): Life => {
+export const generate = (seed: number, { forward, journal = journalOf(seed), without = [] }: Choices = {}): Life => {
+  if (forward)
+    return goingForward(
+      generate(seed, { journal: journal === "none" ? "memory" : journal, without }),
+      new Dice(~seed, without)
+    )
   const dice = new Dice(seed, without)
   const database = journal === "none" || journal === "memory" ? undefined : journal
   const life: Life = {

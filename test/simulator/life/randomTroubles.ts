@@ -1,4 +1,5 @@
 /** Makes what happens to a program. Each trouble is aimed at a step where it can have an effect. */
+import { Record } from "effect"
 import type { Dice } from "./Dice.ts"
 import {
   type Act,
@@ -6,6 +7,7 @@ import {
   type Change,
   type Event,
   type Fault,
+  type HandlerChange,
   hasBranches,
   type Life,
   type Moment,
@@ -29,6 +31,18 @@ const changes: Record<Change, (step: Step, life: Life) => unknown> = {
   durable: ({ child }) => child?.inMemory,
   retry: () => true,
   final: ({ final }) => !final
+}
+
+const isSplit = ({ kind }: Step): boolean => kind === "split"
+
+const handlerChanges: Record<HandlerChange, (step: Step) => unknown> = {
+  remind: ({ remind }) => !remind,
+  laterTimer: ({ remind }) => remind,
+  moreTimers: ({ deadline, remind }) => remind || deadline,
+  fewerTimers: ({ remind }) => remind,
+  moreBranches: isSplit,
+  fewerBranches: isSplit,
+  otherBranch: isSplit
 }
 
 const eventActs: ReadonlyArray<Act["act"]> = [
@@ -69,8 +83,7 @@ const act = (dice: Dice, life: Life, among: ReadonlyArray<Act["act"]>): Act => {
   }
 }
 
-const event = (dice: Dice, life: Life): Event => {
-  const what = act(dice, life, eventActs)
+const event = (dice: Dice, life: Life, what: Act = act(dice, life, eventActs)): Event => {
   const after = dice.features<Event>({ after: [0.4, 50, 500, 3000, 8000, 20_000] })
   if (dice.next() < 0.07) return { ...what, step: "start", ...after }
   if (life.job && dice.next() < 0.3) return { ...what, step: "bill", on: "pay", nth: dice.pick([1, 2, 3]), ...after }
@@ -111,6 +124,27 @@ export const actsOnChildren = (dice: Dice, life: Life): ReadonlyArray<Act> =>
         ...dice.features<Act>({ stillDown: [0.2] })
       }))
     : []
+
+/** Makes a step fail through several retries. Deploys change its timers and branches while it works, and while it is blocked. */
+export const troublesOfBlocks = (dice: Dice, life: Life): Required<Pick<Life, "faults" | "events" | "acts">> => {
+  const changeable = allSteps(life.steps).filter((step) => step.remind || isSplit(step))
+  const step = dice.pick(changeable.length > 0 && dice.next() < 0.7 ? changeable : stepsOf(life))
+  const fitting = Record.keys(handlerChanges).filter(
+    (change) => dice.allows(`change=${change}`) && handlerChanges[change](step)
+  )
+  const changing = (one: Act): Act =>
+    one.act === "deploy" && fitting.length > 0 ? { ...one, change: dice.pick(fitting), of: step.id } : one
+  const among: ReadonlyArray<Act["act"]> = ["retry", "retry", "retry", "deploy", "deploy", "tip", "kill"]
+  return {
+    faults: [step, dice.pick(stepsOf(life))].map(({ id }) => ({
+      step: id,
+      ...dice.features<Fault>({ part: [0.7, 1, 2], how: [0.8, "after"] }),
+      times: dice.pick([2, 4, 7, 99, 99])
+    })),
+    events: dice.some(0, 2, () => event(dice, life, changing(act(dice, life, ["deploy", "deploy", "retry"])))),
+    acts: dice.some(1, 4, () => ({ ...changing(act(dice, life, among)), stillDown: true }))
+  }
+}
 
 export const randomTroubles = (dice: Dice, life: Life): Required<Pick<Life, "faults" | "events" | "acts">> => {
   // A last step that keeps failing lets all others be undone, and gives the operator something to retry.

@@ -2,7 +2,7 @@
 import { allSteps, type Life } from "./Life.ts"
 
 /** Properties without which an object means nothing. */
-const required = new Set(["id", "steps", "act", "step", "of"])
+const required = new Set(["id", "steps", "act", "step", "of", "forward"])
 
 /** Properties that say where and when, and not what. */
 const places = new Set([...["id", "step", "of", "order", "part"], ...["on", "nth", "after", "times", "down"]])
@@ -39,10 +39,11 @@ const smaller = (value: object, cut: Cut): ReadonlyArray<object> => [
   )
 ]
 
-const isProgram = ({ steps }: Life, leftOut: ReadonlyArray<string>): boolean =>
+const isProgram = ({ forward, steps }: Life, leftOut: ReadonlyArray<string>): boolean =>
   steps.length > 0 &&
   allSteps(steps).every(
-    ({ child, kind, name }) => child?.steps.length !== 0 && (kind !== "forEach" || name || !leftOut.includes("unnamed"))
+    ({ child, kind, name }) =>
+      child?.steps.length !== 0 && (kind !== "forEach" || name || !(forward || leftOut.includes("unnamed")))
   )
 
 export const shrink = async (

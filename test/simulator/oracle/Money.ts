@@ -60,7 +60,7 @@ export class Money {
     const undone = new Set(allSteps(release.steps).flatMap(({ id, undo }) => (undo ? id : [])))
     for (const payment of this.inForce(order)) {
       const { part, step } = framesOf(payment.id).at(-1)!
-      const isWork = part !== "voucher" && part !== "reminder"
+      const isWork = part !== "voucher" && !part.startsWith("reminder")
       if (isWork && undone.has(step) && this.wishes.isChosen(payment)) this.covered.add(payment)
     }
   }
@@ -110,6 +110,13 @@ export class Money {
       const isWanted = isPassed || isKept || (order.isMoved ? this.wishes.isChosen(payment) : ids.includes(payment.id))
       if (isDone && !isWanted) world.violate("done, and an abandoned payment stays", payment.id)
     }
+  }
+
+  /** After the last act of an operator, it is not enough that a run names what it owes. */
+  judgeSettled(order: Order, { run }: Report): void {
+    if (run.status === "done" || (run.status === "cancelled" && order.isTerminated)) return
+    for (const payment of this.inForce(order))
+      if (this.isOwed(order, payment)) this.business.world.violate("ended, and a payment is still owed", payment.id)
   }
 
   /** Whether a run without a journal, which cannot be blocked, has said that it may have repeated a step on the way to a payment. */

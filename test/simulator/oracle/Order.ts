@@ -32,6 +32,10 @@ export class Order {
   isStarted = false
   /** Whether an operator has chosen the place of the run. The program's decisions are no path then. */
   isMoved = false
+  /** Whether an operator has retried a run with `onFailure: "block"`. That begins no attempt, as all promises to callers still hold. */
+  isUnblocked = false
+  /** Whether an operator has cancelled such a run without compensation. */
+  isTerminated = false
 
   constructor(id: string) {
     this.id = id

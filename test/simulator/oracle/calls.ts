@@ -9,7 +9,7 @@ import { timesTooSlow } from "./progress.ts"
 
 export const judgeCalls = (world: World, order: Order, { children }: Report): void => {
   // A call of `work` that cuts a step off is a stop of its process.
-  if (world.isDisturbed || timesTooSlow(world) > 0 || order.attempts.length > 1) return
+  if (world.isDisturbed || timesTooSlow(world) > 0 || order.attempts.length > 1 || order.isUnblocked) return
   for (const [path, { length }] of Object.entries(Array.groupBy(children, ({ run }) => run.input!.path))) {
     const [frame, ...inner] = framesOf(path)
     const { each, guard, retry } = world.life.steps.find(({ id }) => id === frame!.step)!

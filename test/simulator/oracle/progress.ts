@@ -22,6 +22,8 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   const reason = whyBlocked(report)
   if (reason === "") world.violate("blocked without a reason", order.id)
   if (endedStatuses.has(status) || reason !== undefined) return
+  // A request of a slow bank fits into no call of `work`. The run has to end when the bank is mended.
+  if (world.life.forward && !world.isMended && timesTooSlow(world) > 0) return
   const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
   const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit
   const wantsApproval = (status === "waiting" || status === "running") && waitsFor.some((name) => name.startsWith("Ok"))

@@ -22,11 +22,21 @@ const removedFrom = ({ before, steps }: Release): ReadonlyArray<Step> =>
     ? []
     : [...before.steps.filter(({ id }) => steps.every((step) => step.id !== id)), ...removedFrom(before)]
 
-export const application = (program: Program): { readonly Order: Definition; readonly layer: AnyLayer } => {
+export interface Application {
+  readonly Order: Definition
+  readonly layer: AnyLayer
+  /** The order, and then its children. */
+  readonly workflows: ReadonlyArray<unknown>
+  readonly migrations: ReadonlyArray<unknown>
+}
+
+export const application = (program: Program): Application => {
   const { business, process, release } = program
   const { world } = business
   const { life } = world
   const options = { shutdownTimeout: life.grace, ...(life.keepVisits && { keep: { visits: 2 } }) }
+  const onFailure = life.forward && { onFailure: "block" }
+  const called: Array<unknown> = []
 
   /** Returns the handlers of a workflow, and a function that gives its Layer those of its children. */
   const assemble = (definition: Definition, steps: ReadonlyArray<Step>, removed: ReadonlyArray<Step> = []) => {
@@ -42,7 +52,8 @@ export const application = (program: Program): { readonly Order: Definition; rea
   const childOf = (step: Step): { readonly definition: Definition; readonly layer: AnyLayer } => {
     const definition = defineChild(world, step)
     const { handlers, provide } = assemble(definition, step.child!.steps)
-    const workflow = definition.implement(handlers)
+    const workflow = definition.implement(handlers, onFailure)
+    called.push(workflow)
     return {
       definition,
       layer: provide(
@@ -56,11 +67,18 @@ export const application = (program: Program): { readonly Order: Definition; rea
   const { handlers, provide } = assemble(Order, release.steps, removedFrom(release))
   const signals = sharedSignals(program)
   const order = Order.implement(handlers, {
+    ...onFailure,
     ...(reacts(life) && { policy: (handler: Handler) => handler.on(signals) }),
     ...(life.rollback && { rollback: rollbacks[life.rollback] })
   })
+  const migrations = migrationsTo(program, release, Order)
   const layer = life.noJournal
     ? Workflow.layer(order)
-    : Durable.layer(order, { ...options, ...tagsOf(life), migrations: migrationsTo(program, release, Order) })
-  return { Order, layer: Layer.provide(provide(layer), business.books.layer(process)) }
+    : Durable.layer(order, { ...options, ...tagsOf(life), migrations })
+  return {
+    Order,
+    layer: Layer.provide(provide(layer), business.books.layer(process)),
+    workflows: [order, ...called],
+    migrations
+  }
 }

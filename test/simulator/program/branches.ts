@@ -24,9 +24,10 @@ const rules = {
 
 /** Whether only a restart executes a step again, and finds its branches stored. */
 const keepsFallbacks = ({ program, step }: State): boolean => {
-  const { acts = [], events = [], noJournal, steps } = program.business.world.life
+  const { acts = [], events = [], forward, noJournal, steps } = program.business.world.life
   const isStored = steps.some(({ id, journal, undo }) => id === step.id && (journal || undo))
-  const isRepeated = step.retry || step.guard || [...acts, ...events].some(({ act }) => /^(retry|deploy)/.test(act))
+  const isRepeated =
+    forward || step.retry || step.guard || [...acts, ...events].some(({ act }) => /^(retry|deploy)/.test(act))
   return isStored && !noJournal && !isRepeated
 }
 
@@ -107,7 +108,8 @@ const paidParts = ({ program, step }: State, context: Context): ReadonlyArray<st
 
 export const branches = (state: State): Handler => {
   const { child, definition, name, program, step } = state
-  const ordered = step.reversed ? parts.toReversed() : parts
+  const present = [...parts.slice(step.fewerBranches ? 1 : 0), ...(step.moreBranches ? ["3"] : [])]
+  const ordered = step.reversed ? present.toReversed() : present
   /** Returns one value for each branch of a split, or the one for all items. */
   const each = <A>(make: (partOf: PartOf) => A) =>
     step.kind === "split"

@@ -73,14 +73,14 @@ export const withPolicies = (state: State, work: Handler): Handler => {
         return step.catch === "next" ? state.leave(context, "caught", []) : refuse(context)
       })
     )
-  if (!step.remind) return handler
-  return handler.after(
-    "2 seconds",
+  const reminding = (part: string) =>
     program.function(step, function* (context) {
-      yield send(context, "reminder")
+      yield send(context, part)
       return context.stay()
     })
-  )
+  if (step.moreTimers) handler = handler.after("6 seconds", reminding("reminder2"))
+  if (!step.remind || step.fewerTimers) return handler
+  return handler.after(step.laterTimer ? "4 seconds" : "2 seconds", reminding("reminder"))
 }
 
 /** `Tip` pays and stores, `Move` changes the account of later payments, and `Halt` rolls the order back. */

@@ -1,5 +1,5 @@
 /** The code of a program, and what a deploy changes in it. */
-import type { Change, Step } from "../life/Life.ts"
+import type { Act, Step } from "../life/Life.ts"
 
 export interface Release {
   readonly steps: ReadonlyArray<Step>
@@ -24,7 +24,7 @@ const edit = (steps: ReadonlyArray<Step>, id: string, change: (step: Step) => St
   })
 
 /** Returns the next release. A change of the root's definition gets a version. */
-export const nextRelease = (release: Release, change: Change | undefined, id = ""): Release => {
+export const nextRelease = (release: Release, change: Act["change"], id = ""): Release => {
   const { steps } = release
   const edited = (change: (step: Step) => Step) => ({ ...release, steps: edit(steps, id, change) })
   const versioned = (next: Release) => ({ ...next, version: release.version + 1, before: release })
@@ -52,6 +52,8 @@ export const nextRelease = (release: Release, change: Change | undefined, id = "
         const { inMemory: _, ...child } = step.child
         return { ...step, child }
       })
+    case "otherBranch":
+      return edited((step) => ({ ...step, moreBranches: true, fewerBranches: true }))
     case "retry":
       return edited((step) => ({ ...step, retry: step.retry === "long" ? "short" : "long" }))
     default:

@@ -163,6 +163,8 @@ export class Bank {
           ({ part, step }) => step === fault.step && (/^x|^ok/.test(part) || Number(part) === (fault.part ?? 0))
         )
     )
+    // A timeout may cut such a request off. Without a line, a run that retries it would seem to be at rest.
+    if (fault?.how === "late" || fault?.how === "slow") this.world.log(`the bank is slow to ${kind} ${id}`)
     if (fault) this.failures.set(fault, (this.failures.get(fault) ?? 0) + 1)
     return fault
   }

@@ -83,9 +83,9 @@ export class World {
     this.isOver.openUnsafe()
   }
 
-  /** Ends the life, unless a warning has announced the violation. Then the life is wrong, too, but continues. */
+  /** Ends the life, unless a warning has announced the violation. Then the life is wrong, too, but continues. With `forward`, no warning counts. */
   violateUnlessWarned(isWarned: boolean, law: string, detail: string): void {
-    if (!isWarned) this.violate(law, detail)
+    if (!isWarned || this.life.forward) this.violate(law, detail)
     else if (!this.warnedOf.some((known) => known.law === law && known.detail === detail)) {
       this.log(`WRONG WITH A WARNING ${law}: ${detail}`)
       this.warnedOf.push({ law, detail })

@@ -1,0 +1,28 @@
+/** The laws of `onFailure: "block"`: no failure ends a run, and an operator needs only `retry` or `cancel` to end it. */
+import type { Report } from "../Auditor.ts"
+import { endedStatuses } from "../world/Network.ts"
+import type { World } from "../world/World.ts"
+import type { Order } from "./Order.ts"
+import { whyBlocked } from "./progress.ts"
+
+/** A run fails only by its own timeout, or in a rollback that a cancellation or an exit has begun. */
+export const judgeFailure = (world: World, order: Order, { run }: Report): void => {
+  const isCancelled = order.attempts.some(({ mayBeCancelled }) => mayBeCancelled)
+  if (run.status === "failed" && !world.life.runTimeout && !isCancelled && run.state !== "Refused")
+    world.violate("failed, and not blocked", order.id)
+}
+
+/** Whether no plain retry can help: a child was cancelled, a step needs longer than its timeout, or a deploy has removed a begun step. */
+const needsCancel = (reason: string): boolean =>
+  /has failed: (RunCancelled|StateTimeout|JoinTimeout)|a migration has moved it/.test(reason)
+
+/** Judges a run that was retried again and again while nothing disturbed it. */
+export const judgeRetried = (world: World, report: Report): void => {
+  const reason = whyBlocked(report)
+  if (reason !== undefined && !needsCancel(reason)) world.violate("retried, and still blocked", reason)
+}
+
+export const judgeCancelled = (world: World, report: Report): void => {
+  for (const { run } of [report, ...report.children])
+    if (!endedStatuses.has(run.status)) world.violate("cancelled, and still open", `${run.id} is ${run.status}`)
+}
