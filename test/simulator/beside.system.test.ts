@@ -1,26 +1,17 @@
 /** `npm run simulate -- --beside` sees what has become worse, and nothing else. */
-import { cpSync, renameSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
 import { expect, it } from "vitest"
 import { hashOf } from "../support/commits.ts"
 import { Comparison } from "./beside/Comparison.ts"
 import { type Change, changeOf, isRegression, type Result } from "./beside/change.ts"
-import { OtherBuild, root } from "./beside/OtherBuild.ts"
+import { OtherBuild } from "./beside/OtherBuild.ts"
+import { replacing } from "./beside/replacing.ts"
 import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 /** Writes a library that blocks a run at its first recovery. That breaks no law. */
-const withNeedlessBlock = (folder: string): void => {
-  for (const path of ["src", "package.json"]) cpSync(join(root, path), join(folder, path), { recursive: true })
-  const index = join(folder, "src/durable/index.ts")
-  renameSync(index, join(index, "../original.ts"))
-  writeFileSync(
-    index,
-    `import * as Durable from "./original.ts"
-    export * from "./original.ts"
-    export const layer = (workflow, options) => Durable.layer(workflow, { ...options, maxRecoveries: 0 })`
-  )
-}
+const withNeedlessBlock = replacing(
+  "export const layer = (workflow, options) => Durable.layer(workflow, { ...options, maxRecoveries: 0 })"
+)
 
 it("a comparison fails for a build with a needless block, and names only the lives that meet it", () =>
   withStorages(async (storages) => {

@@ -27,6 +27,19 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a run whose timeouts cut off slow requests for minutes is not taken for one that never ends": {
+    steps: [
+      {
+        id: "S0",
+        kind: "split",
+        each: "long",
+        retry: "long",
+        child: { steps: [{ id: "S0a", retry: "long", timeout: "attempt" }] }
+      }
+    ],
+    faults: [{ step: "S0a", how: "late", times: 99 }],
+    noJournal: true
+  },
   "a termination during the read of a stream gives the key of a cut-off request to no other one": {
     steps: [{ id: "S0", kind: "wait", async: "aborts", request: "keep" }],
     lag: 5,

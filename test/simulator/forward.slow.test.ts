@@ -1,0 +1,70 @@
+/** `npm run simulate -- --forward` finds no fault in fixed lives, and finds those that were put in on purpose. */
+import { expect, it } from "vitest"
+import { OtherBuild } from "./beside/OtherBuild.ts"
+import { replacing } from "./beside/replacing.ts"
+import { generate } from "./life/generate.ts"
+import type { HandlerChange, Life } from "./life/Life.ts"
+import { play } from "./play.ts"
+import { withStorages } from "./world/storages.ts"
+import { World } from "./world/World.ts"
+
+const played = (life: Life) => withStorages((storages) => play(life, storages))
+
+it("finds no fault in the lives of ten seeds, and ends all their runs", async () => {
+  let blocks = 0
+  for (let seed = 1; seed <= 10; seed++) {
+    const outcome = await played(generate(seed, { forward: true, journal: "memory", without: ["job", "letters"] }))
+    expect(outcome, `seed ${seed}`).toMatchObject({ violation: undefined, warnedOf: [], blocked: undefined })
+    blocks += outcome.blocks.length
+  }
+  expect(blocks).toBeGreaterThan(10)
+})
+
+it.each<[HandlerChange, ReadonlyArray<string>]>([
+  ["laterTimer", ["0", "1", "2", "reminder"]],
+  ["moreTimers", ["0", "1", "2", "reminder", "reminder2"]],
+  ["moreBranches", ["0", "1", "2", "3", "reminder"]],
+  // The check objects to this one.
+  ["otherBranch", ["0", "1", "2", "reminder"]]
+])("a split that is blocked before and after the deploy '%s' pays %j once", async (change, parts) => {
+  const { ledger, violation } = await played({
+    forward: "retry",
+    steps: [{ id: "S0", kind: "split", retry: "long", remind: true }],
+    faults: [{ step: "S0", part: 2, how: "after", times: 99 }],
+    acts: [
+      { act: "deploy", change, of: "S0", stillDown: true },
+      { act: "retry", stillDown: true }
+    ]
+  })
+  expect(violation).toBeUndefined()
+  expect(ledger.flatMap((line) => /:\/(\w+) .* is paid/.exec(line)?.[1] ?? []).sort()).toEqual(parts)
+  expect(ledger.at(-1)).toBe("o-1 is done")
+})
+
+it("a warning pardons no violation", () => {
+  const world = new World({ forward: "retry", steps: [] })
+  world.violateUnlessWarned(true, "paid twice", "a")
+  expect(world.violation?.law).toBe("paid twice")
+})
+
+const lostAnswer: Life = { steps: [{ id: "S0", undo: true }, { id: "S1" }], faults: [{ step: "S1", how: "after" }] }
+
+it.each([
+  [
+    "`retry` takes a new key, and `cancel` refunds nothing",
+    `export const retry = (Order, id) => Durable.retry(Order, id, { visit: 1 })
+    export const cancel = (Order, id) => Durable.cancel(Order, id, { compensate: false })`,
+    { retry: "paid twice", cancel: "ended, and a payment is still owed" }
+  ],
+  [
+    "`retry` and `cancel` do nothing",
+    "export const retry = Durable.get, cancel = Durable.get",
+    { retry: "retried, and still blocked", cancel: "cancelled, and still open" }
+  ]
+])("the judge fails a build in which %s", async (_, code, laws) => {
+  await using broken = new OtherBuild(replacing(code))
+  for (const forward of ["retry", "cancel"] as const) {
+    expect((await played({ ...lostAnswer, forward })).violation).toBeUndefined()
+    expect((await broken.play({ ...lostAnswer, forward })).violation?.law).toBe(laws[forward])
+  }
+})
