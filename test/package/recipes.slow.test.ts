@@ -2,8 +2,9 @@
 import { readFileSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
 import { describe, expect, it } from "@effect/vitest"
-import { Clock, Context, DateTime, type Duration, Effect, Fiber, Layer, Redacted } from "effect"
+import { Clock, Context, DateTime, type Duration, Effect, Fiber, Layer, Redacted, Schema } from "effect"
 import * as TestClock from "effect/testing/TestClock"
+import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
@@ -311,5 +312,53 @@ test("a limit counts the runs that work, and not those that wait or have failed"
     expect(yield* durable.counts(Export, { state: "Review" })).toMatchObject({ waiting: 4 })
     yield* Export.signal("e", "Accept")
     expect((yield* durable.wait(Export, "e"))._tag).toBe("Accepted")
+  })
+})
+
+describe("a new state after a charge", () => {
+  const withBank = (ledger: Map<string, number>) =>
+    recipe("A new state after a charge", {
+      charge: (cents: number, key: string) => Effect.sync(() => ledger.set(key, cents)),
+      payBack: (charge: string, key: string) => Effect.sync(() => ledger.set(key, -ledger.get(charge)!))
+    })
+
+  test("refunds an order that an older process has charged", function* () {
+    const ledger = new Map<string, number>()
+    const { live, Order } = yield* withBank(ledger)
+    class Older extends Workflow.define("Order")
+      .signal("Approval")
+      .state("Charge", Schema.Int, ["Approve"])
+      .state("Approve", Schema.Void, ["Accepted"])
+      .exit("Accepted")
+      .failure(CompensationFailed)
+      .start("Charge") {}
+    const older = Older.implement({
+      Charge: Older.task("Charge", ({ payload, run, to }) => {
+        ledger.set(run.idempotencyKey, payload)
+        return to.Approve()
+      }).compensate({ Approve: () => Effect.void }),
+      Approve: Older.wait("Approve", { Approval: ({ to }) => to.Accepted() })
+    })
+    yield* inProcess(durable.layer(older), function* () {
+      yield* durable.start(Older, 4000, { id: "a" })
+      yield* pass(10, "1 second")
+    })
+    yield* inProcess(live, function* () {
+      yield* durable.cancel(Order, "a")
+      yield* pass(10, "1 second")
+      expect((yield* durable.get(Order, "a")).status).toBe("cancelled")
+    })
+    expect([...ledger.values()]).toEqual([4000, -4000])
+  })
+
+  test("refunds a new order once, wherever its process dies", function* () {
+    const ledger = new Map<string, number>()
+    const { order } = yield* withBank(ledger)
+    const report = yield* testing.crashes(order, 200_000, {
+      reset: () => ledger.clear(),
+      effects: () => [...ledger.values()]
+    })
+    testing.assertSurvives(report)
+    expect(report.effects).toEqual([200_000, -200_000])
   })
 })

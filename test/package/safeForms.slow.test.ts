@@ -1,0 +1,207 @@
+/** The forms that the guide teaches for money, taken from their pages. Each meets the fault that it is for, and a crash at every moment. */
+import { rmSync } from "node:fs"
+import { Clock, type Duration, Effect, Layer, Logger } from "effect"
+import * as TestClock from "effect/testing/TestClock"
+import { Rejected, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Testing from "sluice/testing"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { z } from "zod"
+import { load, paste, programs } from "../support/guide.ts"
+
+// biome-ignore lint/suspicious/noExplicitAny: the compiler does not see a program that is loaded from a page
+type Untyped = any
+
+const [durable, testing]: [Untyped, Untyped] = [Durable, Testing]
+const quiet = Logger.layer([])
+const down = () => Promise.reject(new Error("503"))
+
+/** Loads all exports of a page, except those of `main.ts`. `edit` may change the text of each file first. */
+const exportsOf = async (
+  name: string,
+  form = "async functions",
+  edit = (text: string, _file: string) => text
+): Promise<Untyped> => {
+  const program = programs.find((program) => program.page === `docs/guide/${name}` && program.form === form)!
+  const files = new Map([...program.files].map(([file, text]) => [file, edit(text, file)]))
+  files.delete("main.ts")
+  const folder = paste({ ...program, files })
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const all = {}
+  for (const file of files.keys()) Object.assign(all, await load(folder, file))
+  return all
+}
+
+const survives = async (workflow: unknown, input: unknown, options: object): Promise<Untyped> => {
+  const report: Untyped = await Effect.runPromise(testing.crashes(workflow, input, options).pipe(Effect.provide(quiet)))
+  expect(report.crashes.length).toBeGreaterThan(3)
+  testing.assertSurvives(report)
+  return report
+}
+
+/** The programs of the page on money. `books` has the options with which a crash test reads their ledger. */
+const money = async (form?: string): Promise<Untyped> => {
+  const page = await exportsOf("money.md", form)
+  const books = { reset: () => page.ledger.clear(), effects: () => [...page.ledger.values()] }
+  return { ...page, books, charge: page.bank.charge }
+}
+
+/** Lets the bank answer the first charge of a run only after this virtual time. Returns the `world` of the crash test. */
+const lateBank = ({ bank, charge, ledger }: Untyped, delay: Duration.Input) =>
+  Layer.effectDiscard(
+    Effect.map(Effect.context<never>(), (context) => {
+      bank.charge = async (cents: number, key: string) => {
+        const isFirst = ledger.size === 0
+        const answer = await charge(cents, key)
+        if (isFirst) await Effect.runPromiseWith(context)(TestClock.adjust(delay))
+        return answer
+      }
+    })
+  )
+
+describe.each(["async functions", "Effect"])("with %s,", (form) => {
+  it.each([
+    { action: "retry", status: "done", effects: [4000] },
+    { action: "cancel", status: "cancelled", effects: [4000, -4000] }
+  ])(
+    "an order that its carrier has blocked is charged once, and $status after $action",
+    async ({ action, effects, status }) => {
+      const { books, carrier, order } = await money(form)
+      const report = await survives(order, 4000, {
+        ...books,
+        reset: () => {
+          books.reset()
+          carrier.ship = down
+        },
+        onBlocked: () => {
+          expect(books.effects()).toEqual([4000])
+          carrier.ship = async () => {}
+          return action
+        }
+      })
+      expect(report).toMatchObject({ run: { status }, effects })
+    }
+  )
+
+  it("an order whose charge never gets an answer is refunded at its timeout", async () => {
+    const { bank, books, charge, order } = await money(form)
+    bank.charge = (cents: number, key: string) => charge(cents, key).then(down)
+    const report = await survives(order, 4000, { ...books, timeout: "1 minute" })
+    expect(report).toMatchObject({ run: { reason: expect.stringContaining("RunTimeout") }, effects: [4000, -4000] })
+  })
+
+  it("the chat answers the next message after an outage of its model", async () => {
+    const model =
+      form === "Effect"
+        ? `import { Stream } from "effect"
+         export const model = (lines) => lines.length === 1 ? Stream.fail("Overloaded") : Stream.make("Yes")`
+        : `export const model = async (lines) => lines.length === 1 ? Promise.reject(new Error("Overloaded")) : "Yes"`
+    const { chat } = await exportsOf("agents.md", form, (text, file) =>
+      file === "model.ts" ? model : text.replace("30 days", "1 minute")
+    )
+    const signals = ["Hello", "There?"].map((payload, n) => ({ at: 1000 + n * 20_000, signal: "Message", payload }))
+    const report = await survives(chat, null, { signals })
+    for (const { run } of [report, ...report.crashes])
+      expect(run.store.lines).toEqual(["Hello", "I cannot answer right now.", "There?", "Yes"])
+  })
+
+  it("a parent with a new optional field in the exit of its child reads the outcome of the older child", async () => {
+    const mute = (text: string) => text.replace(/.*onsole\.log.*/, "")
+    const { order, Shipment } = await exportsOf("child-workflows.md", form, mute)
+    const older = await exportsOf("child-workflows.md", form, (text) => mute(text).replace(/photo: \S+/, ""))
+    const process = [Layer.effectDiscard(Layer.build(durable.layer(older.shipment))), durable.client(Shipment)]
+    const { run } = await survives(order, { item: "lamp" }, { process })
+    expect(run).toMatchObject({ state: "Done", payload: "signed by Ada" })
+  })
+})
+
+it("a wallet whose charge succeeds after its timeout refunds that once, and credits what the bank has kept", async () => {
+  const page = await money()
+  const balance = () => page.books.effects().reduce((sum: number, cents: number) => sum + cents, 0)
+  const refund = vi.spyOn(page.bank, "refund")
+  const report = await survives(page.wallet, 4000, {
+    ...page.books,
+    effects: balance,
+    world: lateBank(page, "11 seconds")
+  })
+  expect(report).toMatchObject({ run: { state: "Credited", payload: 4000 }, effects: 4000 })
+  expect(refund).toHaveBeenCalled()
+})
+
+it("a billing does not ask again for a declined card while another item is retried", async () => {
+  const { bank, billing, books, charge } = await money()
+  const declinedAt: Array<number> = []
+  const world = Layer.effectDiscard(
+    Clock.clockWith((clock) =>
+      Effect.sync(() => {
+        bank.charge = (cents: number, key: string) => {
+          const now = clock.currentTimeMillisUnsafe()
+          if (cents === 9000) declinedAt.push(now)
+          return cents === 100 && now < 25_000 ? down() : charge(cents, key)
+        }
+      })
+    )
+  )
+  const report = await survives(
+    billing,
+    [
+      { id: "a", cents: 9000 },
+      { id: "b", cents: 100 }
+    ],
+    { ...books, world }
+  )
+  expect(report).toMatchObject({ run: { payload: ["declined", "paid"] }, effects: [100] })
+  expect(Math.max(...declinedAt)).toBeLessThan(5000)
+})
+
+it("an offer whose mail fails is not accepted after its deadline", async () => {
+  const { makeOffer } = await exportsOf("signals.md")
+  const keys: Array<string> = []
+  const report = await survives(
+    makeOffer(async (key: string) => keys.push(key) > 2 || down()),
+    undefined,
+    {
+      signals: [{ at: "72.5 hours", signal: "Accept" }],
+      reset: () => keys.splice(0),
+      effects: () => new Set(keys).size
+    }
+  )
+  expect(report).toMatchObject({ run: { state: "Expired" }, effects: 1 })
+})
+
+it("a retry that tests the name of an error gives up at a declined child, although the error has lost its class", async () => {
+  const { CardDeclined, unlessDeclined } = await exportsOf("retries.md")
+  class Card extends Workflow.define("Card")
+    .state("Charge", z.int(), ["Paid"])
+    .exit("Paid")
+    .failure(Rejected)
+    .start("Charge") {}
+  class Sale extends Workflow.define("Sale").state("Pay", z.void(), ["Ended"]).exit("Ended").start("Pay") {}
+  const keys = new Set<string>()
+  const decide = vi.spyOn(unlessDeclined, "while")
+  const hadClass = new Set<boolean>()
+  const card = Card.implement({
+    Charge: async ({ payload, run, to }) => {
+      keys.add(run.idempotencyKey)
+      if (payload > 5000) throw new CardDeclined()
+      return to.Paid()
+    }
+  })
+  const sale = Sale.implement({
+    Pay: Sale.call("Pay", Card, () => 9000, { Paid: ({ to }) => to.Ended() })
+      .retry(unlessDeclined)
+      .catch(({ error, to }) => {
+        hadClass.add(error.cause instanceof CardDeclined)
+        return to.Ended()
+      })
+  })
+  const report = await survives(sale, undefined, {
+    process: Durable.layer(card),
+    reset: () => keys.clear(),
+    effects: () => keys.size
+  })
+  expect(report.effects).toBe(1)
+  expect(decide).toHaveReturnedWith(false)
+  expect(decide).not.toHaveReturnedWith(true)
+  expect(hadClass).toContain(false)
+})
