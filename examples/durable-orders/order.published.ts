@@ -20,6 +20,11 @@ export const undone = {
   DurableOrder1: { Reserve: ["Charge"], Charge: ["Approve"] }
 }
 
+// Branches and unfinished work that have a compensation.
+export const compensated = {
+  DurableOrder1: { Charge: [["unfinished"]] }
+}
+
 // Branches of each handler, and its timers in milliseconds.
 export const handlers = {
   DurableOrder1: { Reserve: {}, Charge: {}, Approve: { timers: [259200000] }, Ship: {} }

@@ -6,13 +6,14 @@
  */
 import { Schedule, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
-import { Suppliers } from "./suppliers.ts"
+import { Suppliers, Unavailable } from "./suppliers.ts"
 
 const Reserved = Schema.Struct({ reservation: Schema.String })
 const Charged = Schema.Struct({ charge: Schema.String })
 
 export class Order extends Workflow.define("DurableOrder")
   .failure(CompensationFailed)
+  .failure(Unavailable)
   .signal("Approval", Schema.Struct({ by: Schema.String }))
   .signal("Refusal", Schema.Struct({ by: Schema.String }))
   .fallback(["Cancelled"])
@@ -27,7 +28,7 @@ export class Order extends Workflow.define("DurableOrder")
 /** Retries for about an hour: a supplier may be unavailable for some time, and an order in a journal can wait. */
 const patiently = { schedule: Schedule.exponential("1 second"), times: 12 }
 
-/** Requests to suppliers are not interrupted: afterwards, the shop would not know whether there is something to undo. */
+/** A reservation is not interrupted: afterwards, the shop would not know whether there is something to undo. */
 const undoing = { retry: patiently, uninterruptible: true }
 
 export const Reserve = Order.task("Reserve", function* ({ payload, run, to }) {
@@ -41,7 +42,13 @@ export const Reserve = Order.task("Reserve", function* ({ payload, run, to }) {
 export const Charge = Order.task("Charge", function* ({ input, run, to }) {
   yield* Suppliers.use((_) => _.request("charges", run.idempotencyKey, input.price))
   return to.Approve({ charge: run.idempotencyKey })
-}).compensate({ Approve: ({ payload }) => Suppliers.use((_) => _.withdraw("charges", payload.charge)) }, undoing)
+})
+  .retry(patiently)
+  // A charge without a response may have been made, so `unfinished` refunds it, too.
+  .compensate(
+    { Approve: ({ payload }) => Suppliers.use((_) => _.withdraw("charges", payload.charge)) },
+    { unfinished: ({ run }) => Suppliers.use((_) => _.withdraw("charges", run.workKey)), retry: patiently }
+  )
 
 export const Approve = Order.wait("Approve", {
   Approval: ({ to }) => to.Ship(),
@@ -57,6 +64,9 @@ export const order = Order.implement(
   { Reserve, Charge, Approve, Ship },
   {
     policy: (step) =>
-      step.retry(patiently).catchTag("Unavailable", ({ error, to }) => to.Cancelled({ reason: error.reason }))
+      step.retry(patiently).catchTag("Unavailable", ({ error, to }) => to.Cancelled({ reason: error.reason })),
+    // If the bank stays away, a refund would fail, too. So the order is blocked.
+    except: ["Charge"],
+    onFailure: "block"
   }
 )

@@ -16,19 +16,22 @@ export class Order extends Workflow.define("PlainOrder")
 const retry = { times: 10, delay: "1 second", maxDelay: "1 minute" } as const
 
 export const makeOrder = (bank: Bank) =>
-  Order.implement({
-    Charge: Order.task("Charge", async ({ payload, run, to }) =>
-      to.Decide({ receipt: await bank.charge(run.idempotencyKey, payload.cents) })
-    )
-      .retry(retry)
-      // A charge without a response may have been made, so `unfinished` refunds it, too.
-      .compensate(
-        { Decide: ({ run }) => bank.refund(run.workKey) },
-        { unfinished: ({ run }) => bank.refund(run.workKey), retry }
-      ),
+  Order.implement(
+    {
+      Charge: Order.task("Charge", async ({ payload, run, to }) =>
+        to.Decide({ receipt: await bank.charge(run.idempotencyKey, payload.cents) })
+      )
+        .retry(retry)
+        // A charge without a response may have been made, so `unfinished` refunds it, too.
+        .compensate(
+          { Decide: ({ run }) => bank.refund(run.workKey) },
+          { unfinished: ({ run }) => bank.refund(run.workKey), retry }
+        ),
 
-    Decide: Order.wait("Decide", {
-      Decision: ({ payload, signal, to }) =>
-        signal.approved ? to.Accepted(payload) : to.Refused({ reason: "not approved" })
-    }).after("3 days", ({ to }) => to.Refused({ reason: "no decision" }))
-  })
+      Decide: Order.wait("Decide", {
+        Decision: ({ payload, signal, to }) =>
+          signal.approved ? to.Accepted(payload) : to.Refused({ reason: "not approved" })
+      }).after("3 days", ({ to }) => to.Refused({ reason: "no decision" }))
+    },
+    { onFailure: "block" }
+  )

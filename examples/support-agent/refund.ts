@@ -18,19 +18,22 @@ export type Pay = (claim: Claim, key: string) => Promise<void>
 export type Notify = (chat: string, text: string, key: string) => Promise<void>
 
 export const makeRefund = (pay: Pay, notify: Notify): Workflow.Workflow<typeof Refund, Rejected, never> =>
-  Refund.implement({
-    Decide: Refund.wait("Decide", {
-      Approve: ({ to }) => to.Pay(),
-      Decline: ({ to }) => to.Notify("declined")
-    }).after("3 days", ({ to }) => to.Notify("not decided in time")),
+  Refund.implement(
+    {
+      Decide: Refund.wait("Decide", {
+        Approve: ({ to }) => to.Pay(),
+        Decline: ({ to }) => to.Notify("declined")
+      }).after("3 days", ({ to }) => to.Notify("not decided in time")),
 
-    Pay: Refund.task("Pay", async ({ input, run, to }) => {
-      await pay(input, run.idempotencyKey)
-      return to.Notify("paid")
-    }).retry({ times: 10, delay: "1 second" }),
+      Pay: Refund.task("Pay", async ({ input, run, to }) => {
+        await pay(input, run.idempotencyKey)
+        return to.Notify("paid")
+      }).retry({ times: 10, delay: "1 second" }),
 
-    Notify: Refund.task("Notify", async ({ input, payload, run, to }) => {
-      await notify(input.chat, `The refund of order ${input.order} was ${payload}.`, run.idempotencyKey)
-      return to.Ended(payload)
-    }).retry({ times: 10, delay: "1 second" })
-  })
+      Notify: Refund.task("Notify", async ({ input, payload, run, to }) => {
+        await notify(input.chat, `The refund of order ${input.order} was ${payload}.`, run.idempotencyKey)
+        return to.Ended(payload)
+      }).retry({ times: 10, delay: "1 second" })
+    },
+    { onFailure: "block" }
+  )
