@@ -65,6 +65,15 @@ expectType<Waited<Workflow.Outcome<typeof Parcel>>>(Durable.wait(Parcel, "p-1"))
 expectType<Waited<Workflow.Outcome<typeof Parcel> | Approved>>(Durable.wait(Parcel, "p-1", { until: "Approve" }))
 expectType<Waited<Workflow.Outcome<typeof Parcel> | Approved | Weighed>>(Durable.wait(Parcel, "p-1", until))
 expectError(Durable.wait(Parcel, "p-1", { until: "Sent" }))
+
+// Only `unlessBlocked` adds the error of a block.
+type Unless<A> = Effect.Effect<A, Effect.Error<Waited<A>> | Durable.RunNotReady, Parcel>
+const unlessBlocked = Durable.wait(Parcel, "p-1", { unlessBlocked: true })
+expectType<Unless<Workflow.Outcome<typeof Parcel>>>(unlessBlocked)
+expectType<Unless<Workflow.Outcome<typeof Parcel> | Approved>>(
+  Durable.wait(Parcel, "p-1", { until: "Approve", unlessBlocked: Date.now() > 0 })
+)
+expectType<Waited<Workflow.Outcome<typeof Parcel>>>(Durable.wait(Parcel, "p-1", { unlessBlocked: false }))
 Durable.list(Parcel, { status: ["waiting", "blocked"], state: "Approve", tags: { urgent: true }, limit: 10 })
 expectError(Durable.list(Parcel, { tags: { urgent: "yes" } }))
 expectError(Durable.list(Parcel, { state: "Typo" }))
@@ -74,6 +83,7 @@ expectError(Durable.retry(Parcel, "p-1", { state: "Approve", payload: { customer
 type NotRetried = Durable.JournalUnavailable | Durable.RunNotReady | RunNotFound
 expectType<Effect.Effect<void, NotRetried, Parcel>>(Durable.retry(Parcel, "p-1", { from: { Approve: { grams: 1 } } }))
 expectType<Effect.Effect<void, NotRetried | Durable.VisitNotFound, Parcel>>(Durable.retry(Parcel, "p-1", { visit: 0 }))
+expectType<Effect.Effect<void, NotRetried, Parcel>>(Durable.retry(Parcel, "p-1", { skipSignal: true }))
 expectError(Durable.retry(Parcel, "p-1", { from: { Approve: { customer: "c" } } }))
 expectError(Durable.retry(Parcel, "p-1", { from: { Sent: { by: "Ada" } } }))
 

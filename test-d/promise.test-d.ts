@@ -54,6 +54,7 @@ expectError(open(order, { journal, alongside: [bank] }))
 // The methods have the types of the definition.
 expectType<Promise<string>>(orders.with({ signal: AbortSignal.abort() }).start(1))
 expectType<"Shipped">((await orders.wait("o-1"))._tag)
+expectType<"Shipped">((await orders.wait("o-1", { unlessBlocked: true }))._tag)
 expectType<"Shipped" | "Approve">((await orders.wait("o-1", { until: "Approve" }))._tag)
 expectType<Promise<Durable.Run<typeof Order>>>(orders.get("o-1"))
 expectType<AsyncIterable<Durable.Visit<typeof Order>>>(orders.follow("o-1"))

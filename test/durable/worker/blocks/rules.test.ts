@@ -1,0 +1,179 @@
+/** `onFailure: "block"` with SQL, migrations, jobs, child workflows and observers. */
+import { expect, it } from "@effect/vitest"
+import { Cause, Effect, Fiber, Layer, Logger, Metric, Schema } from "effect"
+import { PrometheusMetrics } from "effect/observability"
+import { SqlClient } from "effect/sql"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import * as Metrics from "sluice/metrics"
+import * as Scheduler from "sluice/scheduler"
+import { newFile } from "../../files.ts"
+import { assertBlocked, minute, Office } from "../office.ts"
+
+class Bill extends Workflow.define("Bill")
+  .failure(Schema.Unknown)
+  .signal("Note")
+  .state("Pay", Schema.Int, ["Paid"])
+  .exit("Paid")
+  .start("Pay") {}
+
+const block = { onFailure: "block" } as const
+const start = Effect.andThen(Durable.start(Bill, 2, { id: "b" }), minute)
+const get = Durable.get(Bill, "b")
+
+const decline = (): void => {
+  throw new Error("declined")
+}
+const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.sync(decline), to.Paid()))
+const failing = Bill.implement({ Pay }, block)
+
+it("implement refuses another value, and the option beside rollback", () => {
+  // @ts-expect-error
+  expect(() => Bill.implement({ Pay }, { onFailure: "wait" })).toThrow('must be "fail" or "block"')
+  // @ts-expect-error
+  expect(() => Bill.implement({ Pay }, { ...block, rollback: () => true })).toThrow("remove one")
+})
+
+it("a run in memory fails", () => expect(Effect.runPromise(failing.run(1))).rejects.toThrow("declined"))
+
+it.effect("a block is logged once with its stack, and the metrics count the run as blocked, not as ended", () => {
+  const log: Array<string> = []
+  const logger = Logger.make(({ cause, logLevel, message }) =>
+    log.push(`${logLevel} ${message} ${Cause.pretty(cause)}`)
+  )
+  const layer = Durable.metrics(Bill).pipe(
+    Layer.provideMerge(Durable.layer(failing)),
+    Layer.provide([MemoryJournal.layer, Metrics.layer, Logger.layer([logger])])
+  )
+  return Effect.gen(function* () {
+    yield* start
+    expect(log).toEqual([
+      expect.stringMatching(/^Error Run 'b' .* 'Pay', and is blocked: retry or cancel it.*declined.*rules\.test\.ts/s)
+    ])
+    const text = yield* PrometheusMetrics.format({ metricNameMapper: Metrics.prometheusName })
+    expect(text).toMatch(/workflow_durable_runs\{.*"blocked".*\} 1/)
+    expect(text).not.toMatch(/^workflow_runs_total.* 1$/m)
+  }).pipe(Effect.provide(layer), Effect.provideService(Metric.MetricRegistry, new Map()))
+})
+
+it.effect("the SQL of once is written once after two blocks", () =>
+  Effect.gen(function* () {
+    let calls = 0
+    const book = Durable.once(function* ({ to }: Workflow.Context<typeof Bill, "Pay">) {
+      yield* SqlClient.SqlClient.use((sql) => sql`insert into ledger values (${++calls})`)
+      if (calls < 3) yield* Effect.fail("deadlock")
+      return to.Paid()
+    })
+    const client = SqliteJournal.sqlClient({ filename: yield* newFile })
+    const playing = Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      yield* sql`create table ledger (call integer)`
+      yield* start
+      for (const _ of [1, 2]) {
+        assertBlocked(yield* get, /deadlock/)
+        yield* Effect.andThen(Durable.retry(Bill, "b"), minute)
+      }
+      expect([(yield* get).status, yield* sql`select call from ledger`.values]).toEqual(["done", [[3]]])
+    })
+    yield* new Office().process(
+      Layer.provideMerge(Durable.layer(Bill.implement({ Pay: book }, block)), client),
+      playing
+    )
+  })
+)
+
+it.effect.each(["retry", "cancel"] as const)(
+  "a migration wakes no blocked run, and %s has the key of its work",
+  (act) =>
+    Effect.gen(function* () {
+      class Next extends Workflow.define("Bill", { version: 2 })
+        .failure(Schema.Unknown)
+        .signal("Note")
+        .state("Pay", Schema.String, ["Paid"])
+        .exit("Paid")
+        .start("Pay") {}
+      const office = new Office()
+      const undo = [{ Paid: office.bank.refund }, { unfinished: office.bank.refund }] as const
+      const old = Bill.task("Pay", (c) => Effect.as(office.pay("sum", c), c.to.Paid())).compensate(...undo)
+      const next = Next.task("Pay", (c) => Effect.as(office.pay("sum", c), c.to.Paid())).compensate(...undo)
+      const migration = Durable.migrate(Bill, Next, {
+        input: ({ input }) => `${input}`,
+        states: { Pay: ({ payload, to }) => to.Pay(`${payload}`) }
+      })
+      office.failing.add("sum")
+      yield* office.process(Durable.layer(Bill.implement({ Pay: old }, block)), start)
+      const layer = Durable.layer(Next.implement({ Pay: next }, block), { migrations: [migration] })
+      yield* office.process(layer, Durable.retry(Next, "b"))
+      office.failing.clear()
+      const read = office.process(layer, Effect.andThen(minute, Durable.get(Next, "b")))
+      assertBlocked(yield* read, /down/)
+      yield* office.process(layer, act === "retry" ? Durable.retry(Next, "b") : Durable.cancel(Next, "b"))
+      expect((yield* read).status).toBe(act === "retry" ? "done" : "cancelled")
+      office.bank.check(...(act === "retry" ? ["sum"] : []))
+    })
+)
+
+it.effect("a job begins later runs beside a blocked one", () => {
+  const jobs = Scheduler.define("Jobs", { bill: Scheduler.job(Bill, { every: "2 minutes", input: 1 }) })
+  const counting = Effect.andThen(Effect.repeat(minute, { times: 6 }), Durable.counts(Bill))
+  return Effect.map(
+    new Office().process(Layer.provideMerge(jobs.layer(), Durable.layer(failing)), counting),
+    (counts) => {
+      expect(Object.keys(counts)).toEqual(["blocked"])
+      expect(counts.blocked).toBeGreaterThan(1)
+    }
+  )
+})
+
+it.effect(
+  "wait with unlessBlocked names a grandchild that is blocked later, and not after the parent is cancelled",
+  () => {
+    class Middle extends Workflow.define("Middle")
+      .failure(Schema.Unknown)
+      .state("Call", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Call") {}
+    class Top extends Workflow.define("Top")
+      .failure(Schema.Unknown)
+      .state("Call", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Call") {}
+    const top = Top.implement({ Call: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Done() }) })
+    const middle = Middle.implement({ Call: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
+    const late = Bill.implement(
+      { Pay: ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "20 seconds"), to.Paid()) },
+      block
+    )
+    const waited = Effect.gen(function* () {
+      const waiting = yield* Effect.forkChild(Effect.exit(Durable.wait(Top, "t", { unlessBlocked: true })), {
+        startImmediately: true
+      })
+      return String(yield* Effect.andThen(minute, Fiber.join(waiting)))
+    })
+    const playing = Effect.gen(function* () {
+      yield* Durable.start(Top, undefined, { id: "t" })
+      expect(yield* waited).toContain("of workflow 'Bill' is blocked: state 'Pay' has failed")
+      yield* Durable.cancel(Top, "t")
+      expect(yield* waited).toContain("Interrupt")
+      expect(yield* Durable.counts(Bill)).toEqual({ cancelled: 1 })
+    })
+    return new Office().process(
+      Durable.layer(top).pipe(Layer.provide(Durable.layer(middle)), Layer.provideMerge(Durable.layer(late))),
+      playing
+    )
+  }
+)
+
+it.effect("skipSignal refuses a signal whose handler only the failure of the work has interrupted", () => {
+  const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "90 seconds"), to.Paid())).on({
+    Note: ({ stay }) => Effect.delay(Effect.succeed(stay()), "40 seconds")
+  })
+  const playing = Effect.gen(function* () {
+    yield* Effect.all([start, Durable.signal(Bill, "b", { signal: "Note" }), minute])
+    assertBlocked(yield* get, /state 'Pay' has failed: /)
+    expect(yield* Effect.flip(Durable.retry(Bill, "b", { skipSignal: true }))).toBeInstanceOf(Durable.RunNotReady)
+  })
+  return new Office().process(Durable.layer(Bill.implement({ Pay }, block)), playing)
+})

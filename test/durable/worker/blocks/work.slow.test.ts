@@ -1,0 +1,166 @@
+/** Each kind of work under `onFailure: "block"`: blocked twice, then continued or cancelled, with a crash at every moment. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Logger, Schedule, Schema, Semaphore } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Testing from "sluice/testing"
+import type { Handler, ServiceOf } from "sluice/types"
+
+class Job extends Workflow.define("Job")
+  .failure(Schema.Unknown)
+  .store({ count: Schema.Int }, { count: 0 })
+  .signal("Pay", Schema.String)
+  .state("Work", Schema.Void, ["Count"])
+  .state("Count", Schema.Void, ["Done"])
+  .exit("Done", Schema.Int)
+  .start("Work") {}
+
+class Child extends Workflow.define("Child")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .start("Pay") {}
+
+const paid = new Map<string, string>()
+const refunded = new Set<string>()
+let blocks = 0
+
+const ledger = () => [...paid].flatMap(([key, name]) => (refunded.has(key) ? [] : name)).sort()
+
+type Keyed = { readonly run: { readonly idempotencyKey: string } }
+
+/** The answers to "late" are lost until the second block, and those to "bad" always. */
+const pay = (name: string, { run }: Keyed) =>
+  Effect.suspend(() => {
+    if (!paid.has(run.idempotencyKey)) paid.set(run.idempotencyKey, name)
+    return name === "bad" || (name === "late" && blocks < 2) ? Effect.fail("down") : Effect.void
+  })
+
+const refund = ({ run }: { readonly run: { readonly workKey: string } }) =>
+  Effect.sync(() => void refunded.add(run.workKey))
+const undo = [{ Count: refund }, { unfinished: refund }] as const
+
+type Context = Keyed & Pick<Workflow.Context<typeof Job, "Work">, "store" | "to">
+
+const count = ({ store, to }: Context) =>
+  Effect.as(
+    store.update("count", (n) => n + 1),
+    to.Count()
+  )
+const work = (c: Context, name = "late") => Effect.tap(count(c), pay(name, c))
+
+const child = Child.implement(
+  { Pay: Child.task("Pay", (c) => Effect.as(pay("late", c), c.to.Paid())).compensate({ Paid: refund }, undo[1]) },
+  { onFailure: "block" }
+)
+
+type Work = Handler<typeof Job, "Work", "Count", unknown, ServiceOf<typeof Child>>
+
+const play = Effect.fnUntraced(
+  function* (Work: Work, last: "retry" | "cancel" | "skipSignal", signals: ReadonlyArray<string>) {
+    const Count = Job.task("Count", ({ store, to }) => Effect.map(store.get("count"), to.Done))
+    const report = yield* Testing.crashes(Job.implement({ Work, Count }, { onFailure: "block" }), undefined, {
+      process: Durable.layer(child),
+      limit: "20 minutes",
+      signals: signals.map((payload) => ({ at: "1 second", signal: "Pay", payload }) as const),
+      reset: () => {
+        paid.clear()
+        refunded.clear()
+        blocks = 0
+      },
+      effects: ledger,
+      onBlocked: () => (++blocks < 2 ? "retry" : last)
+    })
+    Testing.assertSurvives(report)
+    expect(blocks).toBeGreaterThan(1)
+    return [report.run.state === "Done" ? report.run.payload : report.run.status, ...report.effects]
+  },
+  Effect.provide(Logger.layer([]))
+)
+
+const task = Job.task("Work", (c) => work(c))
+const wait = Job.wait("Work", { Pay: (c) => work(c, c.signal) })
+const beside = Job.task("Work", ({ to }) => Effect.delay(Effect.succeed(to.Count()), "10 minutes")).on({
+  Pay: (c) => Effect.as(work(c, c.signal), c.stay())
+})
+
+describe.each<[string, Work, string?]>([
+  ["a task", task.compensate(...undo)],
+  [
+    "a task with retries around its compensation",
+    Job.task("Work", (c) => Effect.andThen(pay("late", c), count(c)))
+      .compensate(...undo)
+      .retry({ times: 1, delay: "1 minute" })
+  ],
+  [
+    "a task that times out",
+    Job.task("Work", (c) => Effect.catch(work(c), () => Effect.never))
+      .timeout("1 minute")
+      .compensate(...undo)
+  ],
+  ["a guarded task", task.compensate(...undo).guard((work) => Semaphore.makeUnsafe(1).withPermit(work))],
+  ["a poll", Job.poll("Work", (c) => work(c), { schedule: Schedule.spaced("1 minute") }).compensate(...undo)],
+  ["the handler of a signal", wait.compensate(...undo), "late"],
+  ["the handler of a deadline", wait.after("1 minute", (c) => work(c)).compensate(...undo)],
+  [
+    "a child workflow",
+    Job.task(
+      "Work",
+      Workflow.call(Child, () => undefined, { Paid: (c) => count(c) })
+    )
+  ]
+])("%s", (_, Work, signal) => {
+  const signals = signal === undefined ? [] : [signal]
+
+  it.live("pays once, and changes the store once, after retry", () =>
+    Effect.map(play(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
+  )
+
+  it.live("is undone by cancel", () =>
+    Effect.map(play(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
+  )
+})
+
+it.live("retry keeps the key and the change of the store of a branch that had succeeded", () => {
+  const split = Job.split("Work", {
+    first: (c) =>
+      Effect.andThen(
+        c.store.update("count", (n) => n + 1),
+        pay("good", c)
+      ),
+    second: (c) => Effect.delay(pay("late", c), "1 second")
+  }).join(Join.all, (c) => count(c))
+  return Effect.map(play(split, "retry", []), (end) => expect(end).toEqual([2, "good", "late"]))
+})
+
+const accepts = (signal: string) => {
+  if (signal === "bad") throw new Error("unreadable")
+  return true
+}
+
+const twoSignals = Job.wait("Work", { Pay: (c) => (c.signal === "stay" ? c.stay() : work(c, c.signal)) }).compensate(
+  ...undo
+)
+
+it.live.each<readonly [string, Work, ReadonlyArray<string>, ReadonlyArray<string>]>([
+  ["a wait", wait, [], ["bad", "good"]],
+  ["a wait, whose unfinished work is undone", twoSignals, [], ["good"]],
+  ["a wait after another signal, whose unfinished work is undone", twoSignals, ["stay"], ["good"]],
+  [
+    "a handler that hangs",
+    Job.wait("Work", { Pay: (c) => Effect.catch(work(c, c.signal), () => Effect.never) }).timeout("1 minute"),
+    [],
+    ["bad", "good"]
+  ],
+  ["a handler beside the work", beside, [], ["bad", "good"]],
+  [
+    "a branch",
+    Job.split("Work", { paid: Workflow.signal("Pay", ({ signal }) => accepts(signal)) }).join(Join.all, (c) =>
+      work(c, c.results.paid)
+    ),
+    [],
+    ["good"]
+  ]
+])("skipSignal gets past a signal in %s", ([, Work, before, expected]) =>
+  Effect.map(play(Work, "skipSignal", [...before, "bad", "good"]), (end) => expect(end).toEqual([1, ...expected]))
+)
