@@ -89,6 +89,8 @@ export interface Child {
 export interface Fault {
   readonly step: string
   readonly part?: number
+  /** Function whose requests fail, in place of those for a part. The step of a tip is `tip`. */
+  readonly by?: "reminder" | "tip" | "join" | "voucher"
   readonly refund?: true
   /** Default: it fails before its effect. `after` loses the answer, `slow` answers after 12 s, and `late` has its effect only then. */
   readonly how?: "after" | "slow" | "late"

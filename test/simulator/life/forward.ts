@@ -2,7 +2,7 @@
 import { Struct } from "effect"
 import type { Dice } from "./Dice.ts"
 import { type Act, allSteps, type Life, type Step } from "./Life.ts"
-import { troublesOfBlocks } from "./randomTroubles.ts"
+import { faultsBesideWork, troublesOfBlocks } from "./randomTroubles.ts"
 
 const dutiful = (step: Step): Step => {
   const { child, guard, kind } = step
@@ -40,7 +40,7 @@ export const goingForward = (given: Life, dice: Dice): Life => {
   return {
     ...life,
     forward: dice.pick(["retry", "retry", "cancel"]),
-    faults: [...(life.faults ?? []), ...more.faults],
+    faults: [...(life.faults ?? []), ...more.faults, ...faultsBesideWork(dice, life)],
     events: [...allowed(life.events), ...more.events],
     acts: allowed([...more.acts, ...(life.acts ?? [])])
   }

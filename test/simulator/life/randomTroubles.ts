@@ -125,6 +125,16 @@ export const actsOnChildren = (dice: Dice, life: Life): ReadonlyArray<Act> =>
       }))
     : []
 
+/** Makes the handlers of signals and timers fail, and joins and catches. */
+export const faultsBesideWork = (dice: Dice, { steps }: Life): ReadonlyArray<Fault> => {
+  const ofSteps = allSteps(steps).flatMap(({ id }) =>
+    (["reminder", "join", "voucher"] as const).map((by) => ({ step: id, by }))
+  )
+  return [{ step: "tip", by: "tip" } as const, ...ofSteps]
+    .filter(({ by }) => dice.has(`by=${by}`, 0.6))
+    .map((fault) => ({ ...fault, ...dice.features<Fault>({ how: [0.7, "after"], times: [0.8, 2, 99] }) }))
+}
+
 /** Makes a step fail through several retries. Deploys change its timers and branches while it works, and while it is blocked. */
 export const troublesOfBlocks = (dice: Dice, life: Life): Required<Pick<Life, "faults" | "events" | "acts">> => {
   const changeable = allSteps(life.steps).filter((step) => step.remind || isSplit(step))

@@ -159,9 +159,7 @@ export class Bank {
         !isMended &&
         (fault.refund ? "refund" : "pay") === kind &&
         (this.failures.get(fault) ?? 0) < (fault.times ?? 1) &&
-        frames.some(
-          ({ part, step }) => step === fault.step && (/^x|^ok/.test(part) || Number(part) === (fault.part ?? 0))
-        )
+        frames.some(({ part, step }) => step === fault.step && isHit(fault, part))
     )
     // A timeout may cut such a request off. Without a line, a run that retries it would seem to be at rest.
     if (fault?.how === "late" || fault?.how === "slow") this.world.log(`the bank is slow to ${kind} ${id}`)
@@ -169,5 +167,8 @@ export class Bank {
     return fault
   }
 }
+
+const isHit = (fault: Fault, part: string): boolean =>
+  fault.by ? part.startsWith(fault.by) : /^x|^ok/.test(part) || Number(part) === (fault.part ?? 0)
 
 const numberOf = (id: string): number => Number(framesOf(id).at(-1)?.part) || 0
