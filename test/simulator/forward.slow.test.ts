@@ -41,6 +41,21 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   expect(ledger.at(-1)).toBe("o-1 is done")
 })
 
+it("`cancel` ends a run whose timers two checked deploys have confused", async () => {
+  const { blocks, ledger, violation } = await played({
+    forward: "retry",
+    steps: [{ id: "S0", kind: "wait", remind: true }],
+    faults: [{ step: "S0" }],
+    acts: [
+      { act: "deploy", change: "moreTimers", of: "S0" },
+      { act: "deploy", change: "laterTimer", of: "S0" }
+    ]
+  })
+  expect(violation).toBeUndefined()
+  expect(blocks.at(-1)).toContain("a deploy has moved or replaced it")
+  expect(ledger).toEqual(["o-1/S0:/reminder to reminder is paid", "o-1 is cancelled"])
+})
+
 it("a warning pardons no violation", () => {
   const world = new World({ forward: "retry", steps: [] })
   world.violateUnlessWarned(true, "paid twice", "a")

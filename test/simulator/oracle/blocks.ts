@@ -1,5 +1,6 @@
 /** The laws of `onFailure: "block"`: no failure ends a run, and an operator needs only `retry` or `cancel` to end it. */
 import type { Report } from "../Auditor.ts"
+import type { Life } from "../life/Life.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
 import type { Order } from "./Order.ts"
@@ -16,10 +17,16 @@ export const judgeFailure = (world: World, order: Order, { run }: Report): void 
 const needsCancel = (reason: string): boolean =>
   /has failed: (RunCancelled|StateTimeout|JoinTimeout)|a migration has moved it/.test(reason)
 
+/** Two deploys can pass the check one by one, and confuse the timers of a run that has slept through both. */
+const hasConfusedTimers = ({ acts = [], events = [] }: Life, reason: string): boolean =>
+  reason.includes("a deploy has moved or replaced it") &&
+  [...acts, ...events].filter(({ change = "" }) => /remind|Timer/.test(change)).length > 1
+
 /** Judges a run that was retried again and again while nothing disturbed it. */
 export const judgeRetried = (world: World, report: Report): void => {
   const reason = whyBlocked(report)
-  if (reason !== undefined && !needsCancel(reason)) world.violate("retried, and still blocked", reason)
+  if (reason !== undefined && !needsCancel(reason) && !hasConfusedTimers(world.life, reason))
+    world.violate("retried, and still blocked", reason)
 }
 
 export const judgeCancelled = (world: World, report: Report): void => {
