@@ -138,3 +138,30 @@ expectError(Guard.rateLimiter({ key: "", limit: 0, window: "1 second" }))
 expectError(Guard.rateLimiter({ key: "", limit: 1.5, window: "1 second" }))
 expectError(Guard.rateLimiter({ key: "", limit: 1, window: "1 sec" }))
 expectError(Guard.bulkhead(Gate))
+
+// A shared rate adds no failure and no service, and its function sees the context.
+const calls = { limit: 40, window: "1 second" } as const
+expectType<true>(
+  has<"Review", Failure, Shelves>()(
+    task.guard(Guard.sharedRate("shelves", ({ payload }) => ({ tenant: payload.id, limits: { calls } })))
+  )
+)
+Sale.forEach(
+  "Reserve",
+  () => [{ tokens: 1 }],
+  () => Effect.void
+).policy((each) =>
+  each.guard(
+    Guard.sharedRate("shelves", ({ item }) => {
+      expectType<number>(item.tokens)
+      return { limits: { tokens: { ...calls, tokens: item.tokens, perTenant: true } } }
+    })
+  )
+)
+expectType<Effect.Effect<number>>(Effect.succeed(1).pipe(Guard.sharedRate("shelves", () => ({ limits: { calls } }))))
+expectError(Guard.sharedRate("shelves", () => ({ tenant: "north" })))
+expectError(Guard.sharedRate("shelves", () => ({ tenant: 7, limits: { calls } })))
+expectError(Guard.sharedRate("shelves", () => ({ limits: { calls: { limit: 40 } } })))
+expectError(Guard.sharedRate("shelves", () => ({ limits: { calls: { limit: 40, window: "1 sec" } } })))
+expectError(Guard.sharedRate("shelves", async () => ({ limits: { calls } })))
+expectError(task.guard(Guard.sharedRate("shelves", ({ item }) => ({ tenant: item, limits: { calls } }))))

@@ -40,7 +40,7 @@ export interface AnyRun<D extends AnyDefinition> {
   readonly reason: string | undefined
   /** Reason why the run does not continue: no running process can execute it, or it is in a deadlock behind the limit of a tag. */
   readonly stalled: string | undefined
-  /** Reason why a queued run waits: `other runs with customer "c-7": at most 5 at a time`. */
+  /** Limit of a tag, process or service that delays the run: `other runs with customer "c-7": at most 5 at a time`. */
   readonly queuedFor?: string | undefined
 }
 

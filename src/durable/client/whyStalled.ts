@@ -1,10 +1,11 @@
 /**
  * Reasons why runs do not continue, as far as their journal shows them. Stalled runs are due, but no process continues them. Runs in a
  * deadlock are stalled, too, and so are those that wait for an overdue function.
- * Queued runs wait because of the limits of their queue.
+ * Queued runs wait because of the limits of their queue, of their process, or of a service.
  */
 import { Array, Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { readNotes } from "../../core/engine/waits/notes.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { readOverdue } from "../encoding/overdueWait.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
@@ -16,6 +17,9 @@ import { describeQueue, type QueueLimits, readLimits } from "../journal/tagLimit
 
 /** Time for which a run may be due without an owner before it counts as stalled, in milliseconds. Processes look for runs more often. */
 const patience = 60_000
+
+/** Time within which a process with a free slot takes a due run, in milliseconds. */
+const untilTaken = 1000
 
 /** Reason why a run does not continue; empty for other runs. */
 export interface WhyStill {
@@ -44,11 +48,15 @@ export const whyStill = Effect.fnUntraced(function* (
       ? undefined
       : `no running process accepts version ${version} of '${workflow}', or all are at their \`concurrency\` limit`
   }
-  return (run) => {
-    const { deadline, status, tags, wakeAt, workflow } = run
-    const known = status === "queued" ? limits.get(workflow) : undefined
-    return { stalled: whyStalled(run), queuedFor: known && describeQueue(known, tags, wakeAt !== deadline) }
+  const whyQueued = ({ deadline, notes, status, tags, wakeAt, workflow }: LoadedRun): string | undefined => {
+    if (status === "queued") return describeQueue(limits.get(workflow)!, tags, wakeAt !== deadline)
+    if (!hasWorkers || (status !== "running" && status !== "waiting")) return undefined
+    if (now - (wakeAt ?? now) >= untilTaken)
+      return `a process with a free slot: see the \`concurrency\` of '${workflow}'`
+    const { delayedBy } = readNotes(notes)
+    return delayedBy === undefined ? undefined : `its calls of '${delayedBy}', which a shared rate has delayed`
   }
+  return (run) => ({ stalled: whyStalled(run), queuedFor: whyQueued(run) })
 })
 
 /** Returns the ids of the callees of the present visit of a run, with the name of their workflow. */

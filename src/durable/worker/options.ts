@@ -12,6 +12,8 @@ import type { Keep } from "./maintenance/retention.ts"
 export interface WorkerOptions {
   /** Largest number of runs that execute at once. */
   readonly concurrency: number
+  /** Whether a run keeps its slot while its branches wait for durable children. */
+  readonly countsParents: boolean
   /** Time that runs have to end their present steps when the process stops. Default: `ShutdownTime`. */
   readonly stopWithin: Duration.Duration | undefined
   /** Largest number of recoveries of a run in one visit. A run with more is blocked. */
@@ -45,7 +47,7 @@ export const optionProblems = ({
 
 /** Returns the options of a worker, with defaults for missing ones. */
 export const settingsOf = ({
-  concurrency = 1000,
+  concurrency,
   keep = {},
   maxRecoveries = 10,
   migrations = [],
@@ -56,7 +58,8 @@ export const settingsOf = ({
 }: DurableOptions): WorkerOptions => {
   const { cancelled = "30 days", done = "30 days", failed = Duration.infinity, undone = "30 days" } = keep
   return {
-    ...{ concurrency, maxRecoveries, migrations, payloadLimit, readBack, visits: keep.visits },
+    ...{ concurrency: concurrency ?? 1000, countsParents: concurrency !== undefined },
+    ...{ maxRecoveries, migrations, payloadLimit, readBack, visits: keep.visits },
     stopWithin: shutdownTimeout === undefined ? undefined : Duration.fromInputUnsafe(shutdownTimeout),
     keep: Record.map({ cancelled, done, failed, undone }, (kept) => Duration.fromInputUnsafe(kept))
   }

@@ -4,13 +4,16 @@
  */
 import { Cause, Effect, Exit } from "effect"
 import type { GuardStarts, RunJournal, Visit } from "../../../core/engine/model.ts"
-import { ofGuard, ofStart } from "../../../core/engine/storedNames.ts"
+import { ofBranch, ofGuard, ofStart } from "../../../core/engine/storedNames.ts"
+import { guardStartOf } from "../../../core/engine/undo/frame.ts"
 import { depthOf, failedBefore, noting } from "../../../core/engine/waits/failuresBefore.ts"
 import type { Position } from "../../../core/engine/waits/RestNotes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import { EarlierProgress, type Progress, type Queueing, WithQueueing } from "../../../guard/durableCall.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
+import type { Parking } from "./Parking.ts"
 
-type JournalWithParts = RunJournal & { readonly parts: VisitParts }
+type JournalWithParts = RunJournal & { readonly parts: VisitParts; readonly waits: Parking }
 
 /** Time that a guard gets beyond twice its earlier time to interrupt a start again, in milliseconds. After that, the start does its work. */
 const grace = 1000
@@ -92,8 +95,24 @@ export class EndedStarts implements GuardStarts {
     return noting(this.journal, ofGuard(this.visit.named?.name), Cause.interrupt(), undo)
   }
 
+  reporting<G extends object>(guard: G & { readonly [WithQueueing]?: (queueing: Queueing) => G }): G {
+    // Within another guard, a second start may be at work.
+    if (guardStartOf(this.visit.frame) !== undefined) return guard
+    return guard[WithQueueing]?.(this.journal.waits.queueingOf(this.visit.named)) ?? guard
+  }
+
+  private get progress(): Progress | undefined {
+    const { parts, waits } = this.journal
+    const { frame, named } = this.visit
+    if (named === undefined) return undefined
+    if (parts.hasValue(named, frame)) return "stored"
+    const hasFailed = waits.notes.failures.peek(ofBranch(named.name, "work", 0)) !== undefined
+    return hasFailed || parts.hasCalledRun(named) ? "begun" : undefined
+  }
+
   around(guard: AnyEffect): AnyEffect {
-    return Effect.onExitPrimitive(guard, () => {
+    const informed = this.progress && Effect.provideService(guard, EarlierProgress, () => this.progress)
+    return Effect.onExitPrimitive(informed ?? guard, () => {
       for (const name of this.ended.keys()) this.journal.waits.notes.forget(name)
       return undefined
     })

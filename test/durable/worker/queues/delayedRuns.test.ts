@@ -1,0 +1,298 @@
+/** Durable runs that wait at a rate, or for the children of their branches: their slots, their stops and their restarts. */
+import { describe, expect, it } from "@effect/vitest"
+import {
+  Array,
+  Clock,
+  DateTime,
+  type Duration,
+  Effect,
+  Layer,
+  Logger,
+  Random,
+  Schedule,
+  Schema,
+  type Scope
+} from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Guard from "sluice/guard"
+import type { DurableOptions, Guard as AnyGuard } from "sluice/types"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { keepUp, passing } from "../../../support/processes.ts"
+
+class Document extends Workflow.define("Document")
+  .state("Read", Schema.Struct({ tenant: Schema.String, pages: Schema.Int }), ["Done"])
+  .exit("Done")
+  .failure(Schema.Unknown)
+  .start("Read") {}
+
+class Page extends Workflow.define("Page")
+  .state("Ask", Schema.Int, ["Read"])
+  .exit("Read")
+  .failure(CompensationFailed)
+  .start("Ask") {}
+
+type Reading = Pick<Workflow.BranchContext<typeof Document, "Read">, "payload">
+
+const pagesOf = ({ payload }: Reading) => Array.range(1, payload.pages)
+const oneEach = (window: Duration.Input) =>
+  Guard.sharedRate("model", ({ payload }: Reading) => ({
+    tenant: payload.tenant,
+    limits: { calls: { limit: 1, window } }
+  }))
+
+class World {
+  readonly memory = new Memory()
+  readonly calls: Array<number> = []
+  readonly undone: Array<number> = []
+
+  /** Services of a new process. */
+  process<A, E, R>(layer: Layer.Layer<A, E, R>) {
+    return Layer.provideMerge(Layer.fresh(layer), Layer.succeed(Journal, make(this.memory)))
+  }
+
+  pages<E, R>(guard: AnyGuard<E, R, [Reading]>) {
+    const read = (page: number) =>
+      Effect.delay(
+        Effect.sync(() => this.calls.push(page)),
+        100
+      )
+    return Document.forEach("Read", pagesOf, ({ item }) => read(item), { concurrency: 1 }).policy((page) =>
+      page.guard(guard)
+    )
+  }
+
+  stored<E, R>(guard: AnyGuard<E, R, [Reading]>) {
+    return this.pages(guard).journal(Schema.Int)
+  }
+}
+
+const play = (
+  name: string,
+  scenario: (world: World) => Effect.fn.Return<void, unknown, Document | Journal | Scope.Scope>
+) =>
+  it.live(name, () => {
+    const world = new World()
+    const services = [world.process(Durable.client(Document)), Logger.layer([])] as const
+    return passing(Effect.provide(Effect.scoped(Effect.gen(() => scenario(world))), [...services])).pipe(
+      Random.withSeed(1)
+    )
+  })
+
+const start = (id: string, pages: number, tenant = "big") => Durable.start(Document, { tenant, pages }, { id })
+const get = (id: string) => Durable.get(Document, id)
+
+/** Keeps a process up for a time, and returns how long it takes to stop, in milliseconds. */
+const upFor = <A, E, R>(millis: number, process: Layer.Layer<A, E, R>) =>
+  Effect.flatMap(Effect.provide(Effect.delay(Clock.currentTimeMillis, millis), process), (since) =>
+    Effect.map(Clock.currentTimeMillis, (now) => now - since)
+  )
+
+describe("a run that Guard.sharedRate delays", () => {
+  const workerOf = (world: World, window: Duration.Input, options: Pick<DurableOptions, "concurrency"> = {}) =>
+    world.process(
+      Durable.layer(
+        Document.implement({ Read: world.stored(oneEach(window)).join(Join.all, ({ to }) => to.Done()) }),
+        options
+      )
+    )
+
+  play("gives up its slot, and says why it waits", function* (world) {
+    yield* Layer.build(workerOf(world, 1000, { concurrency: 1 }))
+    for (const id of ["a", "b", "c"]) yield* start(id, 20)
+    yield* start("small", 1, "small")
+    yield* Effect.sleep(7000)
+    expect((yield* get("small")).status).toBe("done")
+    expect((yield* get("c")).queuedFor).toBe("its calls of 'model', which a shared rate has delayed")
+  })
+
+  play("stays in the journal beyond five times `concurrency`", function* (world) {
+    yield* Layer.build(workerOf(world, "1 minute", { concurrency: 1 }))
+    for (const id of "abcdef") yield* start(id, 20)
+    yield* Effect.sleep(7000)
+    expect((yield* get("e")).queuedFor).toContain("shared rate")
+    expect((yield* get("f")).queuedFor).toContain("free slot")
+  })
+
+  play("lets its process stop at once, and repeats no call", function* (world) {
+    yield* start("a", 5)
+    expect(yield* upFor(2500, workerOf(world, 1000))).toBe(0)
+    yield* upFor(3000, workerOf(world, 1000))
+    expect([(yield* get("a")).status, world.calls]).toEqual(["done", [1, 2, 3, 4, 5]])
+  })
+
+  play("without stored branches ends its step before the process stops", function* (world) {
+    const Read = world.pages(oneEach(1000)).join(Join.all, ({ to }) => to.Done())
+    yield* start("a", 5)
+    yield* upFor(2500, world.process(Durable.layer(Document.implement({ Read }))))
+    expect([(yield* get("a")).status, world.calls]).toEqual(["done", [1, 2, 3, 4, 5]])
+  })
+
+  play("within another guard ends its step before the process stops", function* (world) {
+    const Read = world
+      .stored(oneEach(1000))
+      .join(Join.all, ({ to }) => to.Done())
+      .guard((work) => work)
+    yield* start("a", 5)
+    expect(yield* upFor(2500, world.process(Durable.layer(Document.implement({ Read }))))).toBeGreaterThan(1500)
+    expect([(yield* get("a")).status, world.calls]).toEqual(["done", [1, 2, 3, 4, 5]])
+  })
+
+  play("undoes only its completed branches if it is cancelled after a restart", function* (world) {
+    const Read = world
+      .stored(oneEach(1000))
+      .compensate(({ item }) => Effect.sync(() => void world.undone.push(item)))
+      .join(Join.all, ({ to }) => to.Done())
+    const worker = Durable.layer(Document.implement({ Read }))
+    yield* start("a", 9)
+    yield* upFor(1500, world.process(worker))
+    yield* Layer.build(world.process(worker))
+    // The first process has booked one turn that it did not use.
+    yield* Effect.sleep(2000)
+    yield* Durable.cancel(Document, "a")
+    yield* Effect.sleep(5000)
+    expect([world.calls, world.undone]).toEqual([
+      [1, 2, 3],
+      [3, 2, 1]
+    ])
+  })
+
+  play("counts the attempts of its state on through stops", function* (world) {
+    const Read = Document.task("Read", ({ attempt }) => Effect.fail(world.calls.push(attempt)))
+      .guard(oneEach("10 seconds"))
+      .retry({ times: 3 })
+      .catch(({ to }) => to.Done())
+    yield* start("a", 1)
+    for (let stop = 0; stop < 12; stop++) yield* upFor(4000, world.process(Durable.layer(Document.implement({ Read }))))
+    expect(world.calls).toEqual([1, 2, 3, 4])
+  })
+
+  play("takes one turn for each attempt of a branch through stops", function* (world) {
+    const ask = Effect.flatMap(Clock.currentTimeMillis, (now) =>
+      Effect.fail(world.calls.push(Math.floor(now / 10_000)))
+    )
+    const Read = Document.forEach("Read", pagesOf, () => ask)
+      .policy((page) => page.guard(oneEach("10 seconds")).retry({ times: 3, schedule: Schedule.spaced(1000) }))
+      .journal(Schema.Never)
+      .join(Join.allSettled, ({ to }) => to.Done())
+    yield* start("a", 1)
+    for (let stop = 0; stop < 12; stop++) yield* upFor(4000, world.process(Durable.layer(Document.implement({ Read }))))
+    expect(world.calls).toEqual([0, 1, 2, 3])
+  })
+
+  play("ends a call of `work` at once, which returns the time of its turn", function* (world) {
+    yield* start("a", 3)
+    for (const minute of [1, 2]) {
+      const before = yield* Clock.currentTimeMillis
+      const next = DateTime.toEpochMillis(
+        (yield* Durable.work(workerOf(world, "1 minute"), { timeout: "20 seconds" }))!
+      )
+      expect((yield* Clock.currentTimeMillis) - before).toBe(100)
+      expect([Math.floor(next / 60_000), world.calls.length]).toEqual([minute, minute])
+      yield* Effect.sleep(next - before - 100)
+    }
+  })
+})
+
+describe("after a crash, stored branches", () => {
+  const limiter = Guard.rateLimiter({ key: "model", limit: 7, window: "1 day" })
+  const wrapped: typeof limiter = (work) => Effect.suspend(() => limiter(work))
+
+  for (const [name, guard] of Object.entries({ directly: limiter, "within a function": wrapped }))
+    play(`take no permits of Guard.rateLimiter ${name}, but other branches do`, function* (world) {
+      const Read = world.stored(guard).join(Join.all, ({ to }) => to.Done())
+      yield* start("a", 6)
+      const kill = yield* keepUp(
+        world.memory,
+        Layer.provide(Durable.layer(Document.implement({ Read })), Guard.layer())
+      )
+      yield* Effect.delay(Effect.sync(kill), 450)
+      yield* Effect.delay(start("b", 1), 60_000)
+      yield* Effect.sleep(1000)
+      expect([(yield* get("a")).status, (yield* get("b")).status]).toEqual(["done", "failed"])
+    })
+
+  play("keep their values at an open circuit", function* (world) {
+    const [guards, breaker] = [
+      Guard.layer({ failures: 1, openDuration: "1 day" }),
+      Guard.circuitBreaker({ key: "model" })
+    ]
+    let successes = 0
+    const Read = world.stored(breaker).join(Join.allSettled, ({ results, to }) => {
+      successes = results.successes.length
+      return to.Done()
+    })
+    yield* start("a", 6)
+    const kill = yield* keepUp(world.memory, Layer.provide(Durable.layer(Document.implement({ Read })), guards))
+    yield* breaker(Effect.fail("down")).pipe(Effect.ignore, Effect.delay(450), Effect.provide(guards))
+    kill()
+    yield* Effect.sleep(60_000)
+    expect(successes).toBe(4)
+  })
+})
+
+describe("a parent whose branches wait for durable children", () => {
+  const page = Page.implement({ Ask: ({ payload, to }) => Effect.as(Effect.sleep(payload), to.Read()) })
+  const children = Document.forEach(
+    "Read",
+    pagesOf,
+    Workflow.call(Page, ({ payload }) => (payload.tenant === "big" ? 20_000 : 1))
+  )
+  const document = Document.implement({ Read: children.join(Join.all, ({ to }) => to.Done()) })
+  /** Executes the children until the scenario ends. */
+  const withPages = (world: World) =>
+    Effect.map(Layer.build(world.process(Durable.layer(page, { concurrency: 2000 }))), Layer.succeedContext)
+
+  play("holds up no other run, even with 999 more", function* (world) {
+    yield* Layer.build(Layer.provide(Durable.layer(document), yield* withPages(world)))
+    for (let n = 0; n < 1000; n++) yield* start(`big-${n}`, 1)
+    yield* start("small", 1, "small")
+    yield* Effect.sleep(2000)
+    expect((yield* get("small")).status).toBe("done")
+  })
+
+  play("counts toward a given `concurrency`, and the next run says so", function* (world) {
+    yield* Layer.build(Layer.provide(Durable.layer(document, { concurrency: 1 }), yield* withPages(world)))
+    yield* start("a", 1)
+    yield* start("small", 1, "small")
+    yield* Effect.sleep(2000)
+    expect((yield* get("a")).queuedFor).toBeUndefined()
+    expect((yield* get("small")).queuedFor).toBe("a process with a free slot: see the `concurrency` of 'Document'")
+  })
+
+  play("lets its process stop at once, and takes no permits for its children again", function* (world) {
+    const Read = children
+      .policy((child) => child.guard(Guard.rateLimiter({ key: "pages", limit: 3, window: "1 day" })))
+      .join(Join.all, ({ to }) => to.Done())
+    const parents = Layer.provide(Layer.fresh(Durable.layer(Document.implement({ Read }))), [
+      yield* withPages(world),
+      Guard.layer()
+    ])
+    yield* start("a", 3)
+    expect(yield* upFor(1000, parents)).toBe(0)
+    yield* upFor(20_000, parents)
+    expect((yield* get("a")).status).toBe("done")
+  })
+
+  play("in a split lets its process stop at once", function* (world) {
+    const Read = Document.split("Read", {
+      front: Workflow.call(Page, () => 10),
+      back: Workflow.call(Page, () => 20_000)
+    }).join(Join.all, ({ to }) => to.Done())
+    yield* start("a", 1)
+    expect(
+      yield* upFor(1000, Layer.provide(Durable.layer(Document.implement({ Read })), yield* withPages(world)))
+    ).toBe(0)
+  })
+
+  play("ends its step before a stop that would lose the value of another branch", function* (world) {
+    const Read = Document.split("Read", { front: () => Effect.void, back: Workflow.call(Page, () => 20_000) }).join(
+      Join.all,
+      ({ to }) => to.Done()
+    )
+    yield* start("a", 1)
+    yield* upFor(1000, Layer.provide(Durable.layer(Document.implement({ Read })), yield* withPages(world)))
+    expect((yield* get("a")).status).toBe("done")
+  })
+})

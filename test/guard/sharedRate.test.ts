@@ -1,0 +1,113 @@
+/** The limits of `Guard.sharedRate`, within one process and among several. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Clock, Effect, Fiber, Logger, Random } from "effect"
+import * as Guard from "sluice/guard"
+import type { SharedRateOptions } from "sluice/types"
+import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
+import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { Journal } from "../../src/durable/journal/Journal.ts"
+import { rateName } from "../../src/durable/journal/names.ts"
+import { passing } from "../support/processes.ts"
+import { peakOf } from "../support/rates.ts"
+
+const calls = { limit: 40, window: "1 second" } as const
+const atOnce = { concurrency: "unbounded" } as const
+
+/** Makes calls at once, and returns the times at which they begin. */
+const flood = (count: number, options: SharedRateOptions = { limits: { calls } }) =>
+  Effect.replicateEffect(Guard.sharedRate("model", () => options)(Clock.currentTimeMillis), count, atOnce)
+
+const play = <A>(name: string, scenario: () => Effect.fn.Return<A, unknown>) =>
+  it.live(name, () => passing(Effect.gen(scenario)).pipe(Random.withSeed(1), Effect.provide(Logger.layer([]))))
+
+describe("Guard.sharedRate", () => {
+  for (const limit of [1, 7, 40])
+    play(`without a journal keeps a limit of ${limit}, and uses 95% of it`, function* () {
+      const times = yield* flood(5 * limit, { limits: { calls: { ...calls, limit } } })
+      expect(peakOf(times)).toBe(limit)
+      expect(Math.max(...times)).toBeLessThan(5000 / 0.95)
+    })
+
+  play("with calls and tokens keeps the tighter limit", function* () {
+    expect(peakOf(yield* flood(30, { limits: { calls, tokens: { ...calls, limit: 1000, tokens: 100 } } }))).toBe(10)
+  })
+
+  play("with a plan for each tenant leaves the rest of the common limit to others", function* () {
+    const withPlan = (limit: number) =>
+      flood(4 * limit, { tenant: `${limit}`, limits: { calls, plan: { ...calls, limit, perTenant: true } } })
+    const [small, large] = yield* Effect.all([withPlan(2), withPlan(50)], atOnce)
+    expect([peakOf(small), peakOf([...small, ...large])]).toEqual([2, 40])
+    expect(Math.max(...small, ...large)).toBeLessThan(5600)
+  })
+
+  play("serves a new tenant before the backlog of another", function* () {
+    yield* Effect.forkChild(flood(500))
+    yield* Effect.sleep(1000)
+    expect(Math.max(...(yield* flood(3, { tenant: "small", limits: { calls } })))).toBeLessThan(1400)
+  })
+
+  play("gives the turns of interrupted calls to later ones", function* () {
+    yield* Effect.timeoutOption(flood(500), 1000)
+    expect(Math.max(...(yield* flood(1)))).toBeLessThan(1200)
+  })
+
+  for (const [wrong, words] of [
+    [{ limit: 0 }, "`calls.limit`"],
+    [{ window: 0 }, "`calls.window`"],
+    [{ tokens: Number.NaN }, "`calls.tokens`"],
+    [{ tokens: 41 }, "a call takes 41 tokens of 'calls', whose limit is 40"]
+  ] as const)
+    play(`with an invalid limit fails only that call: ${words}`, function* () {
+      const others = yield* Effect.forkChild(flood(10), { startImmediately: true })
+      const cause = yield* Effect.flip(Effect.sandbox(flood(1, { limits: { calls: { ...calls, ...wrong } } })))
+      expect(Cause.pretty(cause)).toContain(words)
+      expect(yield* Fiber.join(others)).toHaveLength(10)
+    })
+})
+
+describe("Guard.sharedRate with a journal", () => {
+  /** Floods from three processes. `before` precedes each statement. */
+  const fromThree = (before: Effect.Effect<unknown, JournalUnavailable>, memory = new Memory()) =>
+    Effect.forEach(
+      [make(memory), make(memory), make(memory)],
+      (journal) =>
+        Effect.provideService(flood(80), Journal, {
+          ...journal,
+          note: (name) => Effect.flatMap(before, () => journal.note(name)),
+          replaceNote: (...given) => Effect.flatMap(before, () => journal.replaceNote(...given))
+        }),
+      atOnce
+    )
+
+  for (const latency of [1, 50])
+    play(`divides the limit among three processes that are ${latency} ms from it`, function* () {
+      const times = yield* fromThree(Effect.sleep(latency))
+      expect(peakOf(times.flat())).toBeLessThanOrEqual(latency === 1 ? 41 : 43)
+      expect(Math.max(...times.flat())).toBeLessThan(6000 / 0.9)
+      for (const own of times) expect(own.filter((at) => at < 3000).length).toBeGreaterThan(25)
+    })
+
+  play("waits during an outage, and makes up no calls after it", function* () {
+    const outage = Effect.flatMap(Clock.currentTimeMillis, (now) =>
+      now > 1000 && now < 9000 ? Effect.fail(new JournalUnavailable({ reason: "down" })) : Effect.void
+    )
+    const times = (yield* fromThree(Effect.delay(outage, 1))).flat()
+    expect(times.filter((at) => at > 2000 && at < 9000)).toEqual([])
+    expect(peakOf(times)).toBeLessThanOrEqual(41)
+  })
+
+  play("stores no name of a tenant, and drops the counts that have passed", function* () {
+    const journal = make(new Memory())
+    for (const tenant of ["north", "south"]) {
+      yield* Effect.sleep(1000)
+      yield* Effect.provideService(
+        flood(1, { tenant, limits: { plan: { ...calls, perTenant: true } } }),
+        Journal,
+        journal
+      )
+    }
+    const note = yield* journal.note(rateName("model"))
+    expect(note).not.toContain("south")
+    expect(JSON.parse(note!)).toHaveLength(1)
+  })
+})
