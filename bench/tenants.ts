@@ -6,13 +6,13 @@ import { type ChildProcess, fork } from "node:child_process"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import * as PostgresJournal from "sluice/durable/postgres"
-import { connect } from "sluice/promise"
+import { open } from "sluice/promise"
 import { startServer } from "../test/durable/server.ts"
 import { peakOf } from "../test/support/rates.ts"
 import { type Call, Document, limit } from "./tenantsProcess.ts"
 
 const postgres = await startServer({ safe: true })
-const documents = await connect(Document, { journal: PostgresJournal.layer({ url: postgres.url }) })
+const documents = await open.client(Document, { journal: PostgresJournal.layer({ url: postgres.url }) })
 const calls: Array<Call> = []
 
 const startProcess = (): ChildProcess =>
