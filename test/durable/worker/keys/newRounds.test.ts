@@ -1,4 +1,4 @@
-/** An account pays out and fails. After the retry, it reaches a final state before it has repeated the payout. */
+/** An account pays an invoice and fails. After the retry, it reaches a final state before it has repeated the payout. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -17,11 +17,11 @@ class Account extends Workflow.define("Account")
   .start("Hold") {}
 
 it.effect.each([
-  ["a new request for the same amount has a new key", "Idle", 50, 2],
-  ["a new request for another amount has a new key", "Idle", 70, 2],
-  ["a payout keeps its key through a final state on the way to it", "Review", 50, 1],
-  ["a payout keeps its key if the run comes back to it without a signal", "Sleep", 50, 1]
-] as const)("after a retry, %s", ([, detour, amount, payouts]) =>
+  ["an invoice that is requested again is paid once", "Idle", 50, ["Idle", "waiting"]],
+  ["another invoice blocks the run, because it may be the same", "Idle", 70, ["Pay", "blocked"]],
+  ["a payout keeps its key through a final state on the way to it", "Review", 50, ["Idle", "waiting"]],
+  ["a payout keeps its key if the run comes back to it without a signal", "Sleep", 50, ["Idle", "waiting"]]
+] as const)("after a retry, %s", ([, detour, invoice, end]) =>
   Effect.gen(function* () {
     const office = new Office()
     let holds = 0
@@ -38,10 +38,11 @@ it.effect.each([
     const layer = Durable.layer(account, options)
     const id = yield* office.process(layer, Durable.start(Account, 50))
     yield* office.process(layer, Durable.retry(Account, id))
-    if (detour !== "Sleep") yield* office.process(layer, Durable.signal(Account, id, { signal: "Go", payload: amount }))
+    if (detour !== "Sleep")
+      yield* office.process(layer, Durable.signal(Account, id, { signal: "Go", payload: invoice }))
     yield* office.process(layer, Effect.void)
     const { state, status } = yield* office.process(layer, Durable.get(Account, id))
-    assert.deepStrictEqual([state, status, holds], ["Idle", "waiting", 3])
-    office.bank.check(...Array.from({ length: payouts }, () => "seller"))
+    assert.deepStrictEqual([state, status, holds], [...end, 3])
+    office.bank.check("seller")
   })
 )
