@@ -7,6 +7,7 @@ import { BranchTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { withinUnfinished } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
+import { reachOf } from "../call/reach.ts"
 import { FallbackVisit, GivenVisit, using } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import { type Around, type Placed, withPolicies } from "../policies.ts"
@@ -44,9 +45,11 @@ export const withinPolicies = (
       }),
     timedOut: (duration) => new BranchTimeout({ state: node.name, branch: inEvents.branch, duration }),
     recover: (handle) => (visit, error) => {
-      let hasReadRun = false
+      const { isByName, sees } = reachOf(handle)
+      // `({ run }) => void mail(run)` may read its key after it has returned.
+      let usesRun = isByName && sees("run")
       const onRead = () => {
-        hasReadRun = true
+        usesRun = true
       }
       const [own, given] = [contextOf(visit), { ...label, error }]
       const result = performing(handle)(
@@ -54,7 +57,7 @@ export const withinPolicies = (
       )
       return tapEffect(withinUnfinished(visit, result), (value) => {
         const isDefault = Object.is(result, value) || Exit.isExit(result)
-        if (!isDefault || hasReadRun) caught?.(value)
+        if (!isDefault || usesRun) caught?.(value)
         return run.hooks?.branchRecovered(attempt, inEvents, error)
       })
     }

@@ -88,6 +88,7 @@ it.effect.each([
   ["gives a default as an Effect within a wrapper", wrapped(() => Effect.succeed(null)), 2],
   ["reads its key within a wrapper", wrapped(({ run }) => run.idempotencyKey), 1],
   ["makes a key of its own within a wrapper", wrapped(({ run }) => `${run.id}/cheque`), 1],
+  ["passes `run` to a function that reads it later", ({ run }: Context) => void setImmediate(() => run.id), 1],
   ["clones `run`", ({ run }: Context) => structuredClone(run).id, 1],
   ["changes the store within a wrapper", wrapped(({ store }) => store.set("cheques", 1)), 1],
   ["only gives a default", () => null, 2],
