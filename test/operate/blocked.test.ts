@@ -20,7 +20,7 @@ class Api extends HttpApi.make("Shop").add(
 const page = Effect.flatMap(HttpClient.get("/runs/Order/o"), ({ text }) => text)
 const waited = Effect.map(send("GET", "/orders/o?wait=45s&unlessBlocked=true"), ({ body }) => body.status)
 
-it.live("HTTP reports the block, and the page and the command show its stack and skip a signal", () =>
+it.live("HTTP reports the block, the page and the command show its stack, and each skips a signal", () =>
   Effect.gen(function* () {
     const { calls, carrier, order } = makeShop()
     const filename = yield* newFile
@@ -39,9 +39,10 @@ it.live("HTTP reports the block, and the page and the command show its stack and
         expect(text).toMatch(/carrier is down.*orders\.ts/s)
       expect(yield* page).not.toContain("Skip the signal")
       expect((yield* command("skip-signal")).stderr).toContain("that the handler of a signal has blocked")
+      expect((yield* send("POST", "/orders/o/retry?skipSignal=true")).status).toBe(409)
 
       carrier.isDown = false
-      for (const payload of [-1, -2, -3]) yield* Durable.signal(Order, "o", { signal: "Tip", payload })
+      for (const payload of [-1, -2, -3, -4]) yield* Durable.signal(Order, "o", { signal: "Tip", payload })
       yield* send("POST", "/orders/o/retry")
       expect(yield* waited).toBe("blocked")
       expect(yield* page).toContain("without the signal Tip")
@@ -51,12 +52,23 @@ it.live("HTTP reports the block, and the page and the command show its stack and
       expect(yield* waited).toBe("blocked")
       expect(yield* command("skip-signal")).toMatchObject({ code: 0 })
       expect(yield* waited).toBe("blocked")
+      expect((yield* send("POST", "/orders/o/retry?skipSignal=true&ticket=7")).status).toBe(202)
+      expect(yield* waited).toBe("blocked")
 
       yield* send("POST", "/orders/o/cancel")
       expect(yield* waited).toBe("cancelled")
       expect(yield* page).not.toContain('value="retry"')
       expect((yield* send("POST", "/orders/o/retry")).status).toBe(409)
-      expect(calls).toEqual(["charge 0", "ship 1", "ship 1", "tip 2", "tip signal", "tip signal", "refund 0"])
+      expect(calls).toEqual([
+        "charge 0",
+        "ship 1",
+        "ship 1",
+        "tip 2",
+        "tip signal",
+        "tip signal",
+        "tip signal",
+        "refund 0"
+      ])
     }).pipe(Effect.provide(Layer.provideMerge(served(routes), runs)))
   }).pipe(Effect.provide(Logger.layer([])))
 )

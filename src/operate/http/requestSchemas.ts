@@ -82,12 +82,16 @@ const keyOf = <S extends Schema.Codec<string>>(schema: S) => {
 const aside = (fields: Schema.Struct.Fields) =>
   Schema.Struct(fields).pipe(Schema.catchEncoding(() => Effect.succeed(Option.some({}))))
 
+/** The same for a query whose other parameters are ignored. Clients may add some, for example to avoid a cache. */
+const openQuery = (fields: Schema.Struct.Fields) =>
+  Schema.StructWithRest(Schema.Struct(fields), [Schema.Record(Schema.String, Schema.Unknown)]).pipe(
+    Schema.catchEncoding(() => Effect.succeed(Option.some({})))
+  )
+
 export const startHeaders = aside({ "idempotency-key": keyOf(NewRunId) })
 export const startQuery = aside(waiting)
-/** Other parameters are ignored, because clients may add some, for example to avoid a cache. */
 export const getQuery = (graph: Graph) =>
-  Schema.StructWithRest(Schema.Struct({ until: Schema.optionalKey(Schema.Literals(statesOf(graph))), ...waiting }), [
-    Schema.Record(Schema.String, Schema.Unknown)
-  ]).pipe(Schema.catchEncoding(() => Effect.succeed(Option.some({}))))
+  openQuery({ until: Schema.optionalKey(Schema.Literals(statesOf(graph))), ...waiting })
+export const retryQuery = openQuery({ skipSignal: Schema.optionalKey(Schema.Boolean) })
 export const signalHeaders = aside({ "idempotency-key": keyOf(Schema.String) })
 export const eventsHeaders = aside({ "last-event-id": Schema.optionalKey(EventId) })
