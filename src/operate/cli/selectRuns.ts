@@ -5,7 +5,7 @@ import type { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type RunStatus, runStatuses } from "../../core/base/status.ts"
 import { visible } from "../../core/base/visible.ts"
-import { describeSteered, steerAll } from "../../durable/client/bulkOperations.ts"
+import { type Chosen, chosenFor, describeSteered, steerAll } from "../../durable/client/bulkOperations.ts"
 import type { Client } from "../../durable/client/Client.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import { forEachPage } from "../../durable/journal/forEachPage.ts"
@@ -93,19 +93,22 @@ export const steerSelected = (
       return yield* refusing(withNotice(located.run, isDry ? writeLines([located.run]) : use(located)))
     if (isDry) return yield* forEachSelected(journal, selected, statuses, list)
     const clients = new Map<string, Client>()
-    let done = 0
-    let all = 0
-    yield* forEachSelected(journal, selected, statuses, (runs) =>
-      Effect.gen(function* () {
-        for (const run of runs) {
-          const name = versionOf(run)
-          if (!clients.has(name)) clients.set(name, yield* clientOf(journal, run))
-        }
-        all += runs.length
-        done += yield* steerAll(runs, (run) => withNotice(run, use({ run, client: clients.get(versionOf(run))! })))
-      })
-    )
-    yield* Console.log(describeSteered(done, all))
+    const clientFor = Effect.fnUntraced(function* (run: LoadedRun) {
+      const client = clients.get(versionOf(run)) ?? (yield* clientOf(journal, run))
+      clients.set(versionOf(run), client)
+      return client
+    })
+    // All runs are selected before the first change, which may move others: a cancellation lets a queued run begin.
+    const chosen: Array<Chosen> = []
+    yield* forEachSelected(journal, selected, statuses, (runs) => {
+      chosen.push(...runs.map((run) => chosenFor(statuses, run)))
+      return Effect.forEach(runs, clientFor, { discard: true })
+    })
+    const steer = (run: LoadedRun) => Effect.flatMap(clientFor(run), (client) => withNotice(run, use({ run, client })))
+    const skipped = yield* refusing(steerAll(journal, statuses, chosen, steer))
+    for (const { id, why, workflow } of skipped)
+      yield* Console.error(visible(`Skipped run '${id}' of workflow '${workflow}': ${why}`))
+    yield* Console.log(describeSteered(chosen.length - skipped.length, chosen.length))
   })
 
 const versionOf = ({ version, workflow }: LoadedRun): string => JSON.stringify([workflow, version])

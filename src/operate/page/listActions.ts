@@ -1,23 +1,25 @@
 /** Actions for all runs of a list: a view that first shows the number of these runs, and its form. */
-import { Clock, Effect, Option, Struct } from "effect"
+import { Clock, Effect, Option } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { endedStatuses, openStatuses, type RunStatus } from "../../core/base/status.ts"
 import { count } from "../../core/base/words.ts"
 import {
+  type Chosen,
+  chosenFor,
   describeRemoved,
   describeSteered,
-  type EndedRun,
-  removable,
-  removeAll,
+  removeChosen,
+  type Skipped,
   steerAll
 } from "../../durable/client/bulkOperations.ts"
 import type { Client } from "../../durable/client/Client.ts"
 import * as operations from "../../durable/client/operations.ts"
 import { using } from "../../durable/client/service.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
-import type { Served } from "../http/readRuns.ts"
+import { confirmedIn, drawConfirmed, fitting } from "./confirmedRuns.ts"
 import { type Found, filterOf, findRuns, reasonIn, workflowsOf } from "./filter.ts"
 import { type Html, html } from "./html.ts"
-import { type Asking, addressOf, type Site } from "./Site.ts"
+import { type Asking, addressOf, linkToRun, type Site } from "./Site.ts"
 
 /** Operation on all runs of a list. */
 interface Action {
@@ -28,35 +30,41 @@ interface Action {
   readonly statuses: ReadonlyArray<RunStatus>
   /** Status that the action skips, unless the filter selects it. */
   readonly except?: RunStatus
-  /** Returns the time since which a run has been in the list. The form changes only the runs that were in it before. */
+  /** Returns the time since which a run has been in the list. Only a form that does not name its runs needs it. */
   readonly listedSince: (run: LoadedRun, query: URLSearchParams) => number
-  /** Changes the runs, and returns how many it has changed. */
-  readonly steer: (client: Client, runs: ReadonlyArray<Chosen>) => ReturnType<typeof steerAll>
+  /** Changes the runs, and returns those that it has skipped. */
+  readonly steer: (
+    client: Client,
+    runs: ReadonlyArray<Chosen>
+  ) => Effect.Effect<ReadonlyArray<Skipped>, JournalUnavailable>
   /** Describes the result for `all` runs, of which `done` were changed. */
   readonly describe: (done: number, all: number) => string
 }
 
-type Chosen = EndedRun & Pick<LoadedRun, "id">
+const retriable: ReadonlyArray<RunStatus> = ["failed", "blocked", "cancelled"]
 
 const actions: Readonly<Record<string, Action>> = {
   retry: {
     words: "Retry",
     explained:
       "Each run continues in its present state, or in the first one that was undone. It repeats the states from there on, and their signals have to come again. The page of a run names these states.",
-    statuses: ["failed", "blocked", "cancelled"],
+    statuses: retriable,
     except: "cancelled",
     listedSince: ({ since }) => since,
-    steer: (client, runs) => steerAll(runs, ({ id }) => operations.retry(client, id, undefined)),
+    steer: (client, runs) =>
+      steerAll(client.journal, retriable, runs, ({ id }) => operations.retry(client, id, undefined)),
     describe: describeSteered
   },
   cancel: {
     words: "Cancel",
-    explained: "Each run ends in its present state, and undoes its completed steps.",
+    explained:
+      "Each run ends, and undoes its completed steps. That includes a run that reaches another state or status before you confirm.",
     statuses: openStatuses,
     // An open run changes its status and its state by itself. That matters only if the list has a filter for it.
     listedSince: ({ since, startedAt, visit }, query) =>
       Math.max(startedAt, query.get("status") || reasonIn(query) ? since : 0, query.get("state") ? visit.at : 0),
-    steer: (client, runs) => steerAll(runs, ({ id }) => operations.command(client, id, "cancel")),
+    steer: (client, runs) =>
+      steerAll(client.journal, openStatuses, runs, ({ id }) => operations.command(client, id, "cancel")),
     describe: describeSteered
   },
   delete: {
@@ -65,14 +73,8 @@ const actions: Readonly<Record<string, Action>> = {
       "The runs are deleted for good. Runs that have steps to undo, count for a rate limit or have a parent are kept.",
     statuses: endedStatuses,
     listedSince: ({ since }) => since,
-    steer: ({ journal }, runs) =>
-      Effect.flatMap(removable(journal, runs), (found) =>
-        removeAll(
-          journal,
-          found.map(({ key }) => key)
-        )
-      ),
-    describe: describeRemoved
+    steer: ({ journal }, runs) => removeChosen(journal, endedStatuses, runs),
+    describe: (done, all) => `${describeRemoved(done, all)}${done < all ? ", or as listed here" : ""}`
   }
 }
 
@@ -115,14 +117,15 @@ export const confirmation = (site: Site, query: URLSearchParams): Asking<Html> |
   if (action === undefined || site.isReadOnly || !isFiltered(query)) return undefined
   return Effect.gen(function* () {
     const now = yield* Clock.currentTimeMillis
-    const chosen = yield* choose(site, query, action, now)
-    const length = chosen.reduce((sum, { runs }) => sum + runs.length, 0)
+    const found = yield* choose(site, query, action, Number.POSITIVE_INFINITY)
+    const chosen = yield* fitting(found)
+    const { length } = chosen
     const list = new URLSearchParams([...query].filter(([key]) => key !== parameter))
     const { explained, words } = action
     return html`<h1>${words} ${count(length, "run")}?</h1>
 <section class="card"><p>${explained}</p>
-${length === most && html`<p>There may be more: repeat this for the others.</p>`}
-<form method="post"><input type="hidden" name="until" value="${now}">
+${(length === most || length < found.length) && html`<p>There may be more: repeat this for the others.</p>`}
+<form method="post"><input type="hidden" name="until" value="${now}">${drawConfirmed(chosen)}
 <div class="row"><a class="button" href="${addressOf(site, [], list)}">Back to the list</a>${
       length > 0 &&
       html`<button class="primary" name="do" value="${name!}" formaction="${addressOf(site, [], list)}">${words} ${count(length, "run")}</button>`
@@ -130,48 +133,48 @@ ${length === most && html`<p>There may be more: repeat this for the others.</p>`
   })
 }
 
-/** Executes the action of a form for the runs that the list had when the form was made. Returns a text with their number. */
-export const steerList = (site: Site, query: URLSearchParams, form: URLSearchParams): Asking<string | undefined> => {
+/** Executes the action of a form for the runs that were confirmed. Returns a notice with their number, and each skipped run. */
+export const steerList = (site: Site, query: URLSearchParams, form: URLSearchParams): Asking<Html | undefined> => {
   const action = actionOf(form.get(parameter))
   if (action === undefined || !isFiltered(query)) return Effect.undefined
   return Effect.gen(function* () {
-    const chosen = yield* choose(site, query, action, Number(form.get("until")))
-    let done = 0
-    let all = 0
-    for (const { runs, workflow } of chosen) {
-      done += yield* using(workflow, (client) => action.steer(client, runs))
-      all += runs.length
+    // Earlier releases write and read only `until`. During a deploy, a form may come from such a process, or go to one.
+    const chosen = confirmedIn(form) ?? (yield* choose(site, query, action, Number(form.get("until"))))
+    const skipped: Array<Skipped> = []
+    for (const name of new Set(chosen.map(({ workflow }) => workflow))) {
+      const runs = chosen.filter(({ workflow }) => workflow === name)
+      const workflow = site.workflows.get(name)
+      if (workflow === undefined)
+        skipped.push(...runs.map((run) => ({ ...run, why: "the dashboard does not have its workflow" })))
+      else skipped.push(...(yield* using(workflow, (client) => action.steer(client, runs))))
     }
-    return action.describe(done, all)
+    const result = action.describe(chosen.length - skipped.length, chosen.length)
+    return html`<div class="card notice"><p role="status">${result}.</p>${skipped.length > 0 && drawSkipped(site, skipped)}</div>`
   })
 }
 
-/** Returns the listed runs that an action can change, by workflow. Runs that joined the list after `until` are left out. */
-const choose = (
-  site: Site,
-  query: URLSearchParams,
-  action: Action,
-  until: number
-): Asking<ReadonlyArray<{ readonly workflow: Served; readonly runs: ReadonlyArray<Chosen> }>> =>
+const drawSkipped = (site: Site, skipped: ReadonlyArray<Skipped>): Html =>
+  html`<ul class="skipped" aria-label="Skipped runs">${skipped.map(
+    ({ id, why, workflow }) => html`<li>${workflow} ${linkToRun(site, workflow, id)}: ${why}</li>`
+  )}</ul>`
+
+/** Returns the listed runs that an action can change. Runs that joined the list after `until` are left out. */
+const choose = (site: Site, query: URLSearchParams, action: Action, until: number): Asking<ReadonlyArray<Chosen>> =>
   Effect.gen(function* () {
     const status = statusesOf(action, query.get("status"))
-    const chosen: Array<{ readonly workflow: Served; readonly runs: ReadonlyArray<Chosen> }> = []
-    let room = most
+    const chosen: Array<Chosen> = []
     for (const workflow of workflowsOf(site, query)) {
       const filter = Option.getOrUndefined(filterOf(workflow, query))
       if (filter === undefined || status.length === 0) continue
-      const runs: Array<Chosen> = []
-      for (let after: string | undefined, rest = true; rest && room > 0; ) {
+      for (let after: string | undefined, rest = true; rest && chosen.length < most; ) {
         const found: Found = yield* using(workflow, (client) =>
           findRuns(client, { ...filter, status, after, limit: page }, query)
         )
-        const old = found.runs.filter((run) => action.listedSince(run, query) <= until).slice(0, room)
-        runs.push(...old.map((run) => Struct.pick(run, ["id", "key", "since", "status", "workflow"])))
-        room -= old.length
+        const old = found.runs.filter((run) => action.listedSince(run, query) <= until).slice(0, most - chosen.length)
+        chosen.push(...old.map((run) => chosenFor(action.statuses, run)))
         after = found.last
         rest = after !== undefined
       }
-      chosen.push({ workflow, runs })
     }
     return chosen
   })

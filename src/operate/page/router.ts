@@ -180,8 +180,7 @@ const change = (
 /** Executes the action of a form for all runs of a list, and shows the list with the result. */
 const changeList = (site: Site, query: URLSearchParams, form: URLSearchParams): Asking<Response> =>
   Effect.gen(function* () {
-    const done = yield* steerList(site, query, form)
+    const notice = yield* steerList(site, query, form)
     const { content, title, version } = yield* listView(site, query)
-    const notice = done !== undefined && html`<p class="card notice" role="status">${done}.</p>`
     return pageOf(site, { title, content: html`${notice}${yield* content}`, version })
   })
