@@ -43,9 +43,9 @@ export const addressOf = (
 ): string => [path, ...names.map(encodeURIComponent)].join("/") + (query.size === 0 ? "" : `?${query}`)
 
 /** Links to a run. An id that is too long for an address is only shown. */
-export const linkToRun = (site: Site, workflow: string, id: string): Html =>
+export const linkToRun = (site: Site, workflow: string, id: string, name: string = id): Html =>
   id.length > longest
-    ? html`<span class="id">${short(id)}</span>`
-    : html`<a class="id" href="${addressOf(site, [workflow, id])}" title="${short(id)}">${short(id)}</a>`
+    ? html`<span class="id">${short(name)}</span>`
+    : html`<a class="id" href="${addressOf(site, [workflow, id])}" title="${short(id)}">${short(name)}</a>`
 
 const longest = 1000

@@ -1,13 +1,14 @@
 /** Runs of a list, each with the runs that it has called. */
-import { callerIdsOf } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
+import { firstParentIds } from "./runNames.ts"
 
 /** Run in a list with runs of several workflows. */
 export interface Listed {
   readonly workflow: string
   readonly run: Run<AnyDefinition>
+  readonly loaded: LoadedRun
   /** Text with which the ids of all runs begin that the first caller has called, directly or not. */
   readonly origin: string
   /** Whether the run is shown under its caller. */
@@ -18,15 +19,12 @@ export interface Listed {
 export interface Family {
   readonly head: Listed | undefined
   readonly callees: ReadonlyArray<Listed>
+  /** Whether the run belongs to an older page, which may have more of its callees. */
+  readonly isContinued?: boolean
 }
 
 export const firstOrigin = ({ caller, id, origin = id }: LoadedRun): string =>
-  caller === undefined ? origin : outermost(id)
-
-const outermost = (id: string): string => {
-  const [origin] = callerIdsOf(id)
-  return origin === undefined ? id : outermost(origin)
-}
+  caller === undefined ? origin : (firstParentIds(id)[0] ?? id)
 
 /** Groups runs, the newest first, until there are `most` families. Returns the families, and the runs in them. */
 export const familiesOf = (

@@ -11,6 +11,7 @@ import { type Family, familiesOf, firstOrigin, type Listed } from "./families.ts
 import { filterOf, findRuns, reasonIn, workflowsOf } from "./filter.ts"
 import { type Content, type Html, html, short, table, typed } from "./html.ts"
 import { drawActions, isFiltered } from "./listActions.ts"
+import { childName, firstParentIds, fullName } from "./runNames.ts"
 import { countOf, placeOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
 import { type Asking, addressOf, linkToRun, type Site, type View } from "./Site.ts"
 import { ago } from "./times.ts"
@@ -27,7 +28,7 @@ const mostSearched = 1000
 /** Number of runs of each workflow that are read for one page if called runs are among them. */
 const mostFolded = 500
 
-/** Number of called runs that are shown under their caller, the newest ones. */
+/** Number of called runs that are shown under their caller: blocked ones first, then the newest. */
 const mostCallees = 20
 
 /** Runs of one workflow for a page. */
@@ -48,11 +49,13 @@ export const listView = (site: Site, query: URLSearchParams): Asking<View> =>
     const found = newest(lists)
     const counts = yield* Effect.forEach(workflows, (workflow) => Durable.counts(workflow, { limit: mostCounted }))
     const now = yield* Clock.currentTimeMillis
-    const { families, taken: runs } = familiesOf(found, pageSize)
+    const { families: grouped, taken: runs } = familiesOf(found, pageSize)
+    const families = yield* Effect.forEach(grouped, (family) => withParent(site, family))
     const hasOlder =
       found.length > runs.length || lists.some(({ isCut, searchedTo }) => isCut || searchedTo !== undefined)
     const next = hasOlder ? addressOf(site, [], nextPage(query, runs, lists)) : undefined
-    const stands = runs.map(({ run }) => [run.id, run.status, run.seq, DateTime.toEpochMillis(run.since)])
+    const shown = [...runs, ...families.flatMap(({ head }) => head ?? [])]
+    const stands = shown.map(({ run }) => [run.id, run.status, run.seq, DateTime.toEpochMillis(run.since)])
     return {
       title: "Runs",
       version: revision === undefined ? versionOf(now, stands, counts) : versionOf(now, revision),
@@ -67,6 +70,21 @@ ${next !== undefined && html`<nav class="pager" aria-label="Pages"><a class="but
 </section>`
       )
     }
+  })
+
+/** Adds the parent to children that are so much newer that the page does not reach it. */
+const withParent = (site: Site, family: Family): Asking<Family> =>
+  Effect.gen(function* () {
+    if (family.head !== undefined) return family
+    const { origin, run: child } = family.callees[0]!
+    for (const id of firstParentIds(child.id).toReversed())
+      for (const [workflow, shown] of site.workflows) {
+        const loaded = yield* using(shown, ({ journal }) => journal.find(workflow, id, true))
+        if (loaded === undefined || firstOrigin(loaded) !== origin) continue
+        const [run] = yield* using(shown, (client) => client.view<AnyDefinition>([loaded]))
+        return { ...family, head: { workflow, run: run!, loaded, origin, isFolded: false }, isContinued: true }
+      }
+    return family
   })
 
 /** Returns the runs of one workflow for a page, and one more if there are more. */
@@ -92,6 +110,7 @@ const runsOf = (definition: Served, query: URLSearchParams): Asking<OfWorkflow> 
       const listed = (yield* client.view<AnyDefinition>(kept)).map((run, index) => ({
         workflow,
         run,
+        loaded: kept[index]!,
         origin: firstOrigin(kept[index]!),
         isFolded: isFolded(kept[index]!)
       }))
@@ -183,12 +202,13 @@ const drawRuns = (site: Site, families: ReadonlyArray<Family>, now: number): Htm
     "runs",
     "Runs, the newest first",
     ["Run", "Workflow", "Status", "Tags", "Started", "Continues"],
-    families.flatMap(({ callees, head }) => {
+    families.flatMap((family) => {
+      const { callees, head } = family
       // A single run needs no fold if its caller is not there.
       if (head === undefined && callees.length === 1) return [drawRow(site, callees[0]!, now)]
       return [
         ...(head === undefined ? [] : [drawRow(site, head, now)]),
-        ...(callees.length === 0 ? [] : [[drawCallees(site, callees, head !== undefined)]])
+        ...(callees.length === 0 ? [] : [[drawCallees(site, family)]])
       ]
     })
   )
@@ -196,7 +216,7 @@ const drawRuns = (site: Site, families: ReadonlyArray<Family>, now: number): Htm
 const drawRow = (site: Site, listed: Listed, now: number): ReadonlyArray<Content> => {
   const { run, workflow } = listed
   return [
-    linkToRun(site, workflow, run.id),
+    linkToRun(site, workflow, run.id, fullName(listed.loaded)),
     html`<a class="quiet" href="${addressOf(site, [workflow])}">${workflow}</a>`,
     drawStatus(site, listed),
     tagsOf(run),
@@ -215,21 +235,26 @@ const drawStatus = (site: Site, { run, workflow }: Listed): Html => {
   const name = placeOf(run)
   const exit = shown.graph.places.filter(({ kind }) => kind === "exit").findIndex((exit) => exit.name === name)
   const place = exit === -1 ? name : html`<b class="exit-${exit % exitLooks}">${name}</b>`
-  return html`${statusOf(run.status)} at ${place}${why !== undefined && html` <span class="why" title="${why}">${why}</span>`}`
+  // The row names the state, and has little room for the error.
+  const brief = why?.replace(`state '${name}' has failed: `, "")
+  return html`${statusOf(run.status)} at ${place}${why !== undefined && html` <span class="why" title="${why}">${brief}</span>`}`
 }
 
-const drawCallees = (site: Site, callees: ReadonlyArray<Listed>, hasCaller: boolean): Html => {
-  const { origin } = callees[0]!
+const drawCallees = (site: Site, { callees, head, isContinued }: Family): Html => {
+  const { origin, run: child } = callees[0]!
+  const hasCaller = head !== undefined
+  const rank = ({ run }: Listed): number => (run.status === "blocked" ? 0 : 1)
   const statuses = runStatuses.flatMap((status) => {
     const { length } = callees.filter(({ run }) => run.status === status)
     return length === 0 ? [] : html` ${statusOf(status)} ${length}`
   })
   const all = addressOf(site, [], new URLSearchParams({ search: `${origin}/` }))
-  return html`<details class="callees${!hasCaller && " alone"}" id="called-${Hash.string(origin)}"><summary>${count(callees.length, "called run")}${!hasCaller && html` of ${short(origin)}`}${statuses}</summary>
+  return html`<details class="callees${!hasCaller && " alone"}" id="called-${Hash.string(origin)}"><summary>${count(callees.length, "called run")}${!hasCaller && html` of ${short(firstParentIds(child.id).at(-1) ?? origin)}`}${isContinued === true && " on this page"}${statuses}</summary>
 <ul>${callees
+    .toSorted((one, other) => rank(one) - rank(other))
     .slice(0, mostCallees)
     .map(
       (one) =>
-        html`<li>${linkToRun(site, one.workflow, one.run.id)} <span class="soft">${one.workflow}</span> <span>${drawStatus(site, one)}</span></li>`
-    )}${callees.length > mostCallees && html`<li><a href="${all}">Show all</a></li>`}</ul></details>`
+        html`<li>${linkToRun(site, one.workflow, one.run.id, childName(one.loaded))} <span>${drawStatus(site, one)}</span></li>`
+    )}${(isContinued || callees.length > mostCallees) && html`<li><a href="${all}">Show all</a></li>`}</ul></details>`
 }

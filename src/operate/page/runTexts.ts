@@ -37,7 +37,7 @@ export const whyOf = (workflow: Shown, run: Run<AnyDefinition>): string | undefi
   if (why !== undefined) return short(why)
   if (queuedFor !== undefined) return `for ${queuedFor}`
   if (awaited.length > 0) return `for ${awaited.join(" or ")}`
-  if (callee !== undefined) return `for ${short(callee)}`
+  if (callee !== undefined) return "for a child workflow"
   return attempt > 1 ? `attempt ${attempt}` : undefined
 }
 

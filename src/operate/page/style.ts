@@ -41,6 +41,8 @@ a { color: var(--accent); text-underline-offset: 2px; }
 caption { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
 .card { padding: 16px; background: var(--card); border: 1px solid var(--line); border-radius: 10px; }
 .notice { border-color: var(--bad); margin-bottom: 16px; }
+.notice > p { margin: 0; }
+.skipped { max-height: 240px; margin: 8px 0 0; padding-left: 20px; overflow-y: auto; }
 .empty { padding: 48px 0; text-align: center; color: var(--soft); }
 
 /* A status is a word, a colour and a shape. */
@@ -112,7 +114,7 @@ td { padding: 7px 12px; border-top: 1px solid var(--line); vertical-align: top; 
 /* Each run has one line, so a list does not move when its texts change. */
 .runs { table-layout: fixed; }
 .runs td { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-.runs th:nth-child(3) { width: 34%; } .runs th:nth-child(5), .runs th:nth-child(6) { width: 11%; }
+.runs th:first-child { width: 22%; } .runs th:nth-child(3) { width: 34%; } .runs th:nth-child(n + 5) { width: 10.5%; }
 .runs td[colspan] { white-space: normal; }
 .runs tr:has(.callees:not(.alone)), .runs td:has(.callees:not(.alone)) { padding-top: 0; border-top: 0; }
 .callees summary { color: var(--soft); font-size: 13px; } .callees summary .status { margin-left: 8px; }
@@ -132,13 +134,17 @@ td { padding: 7px 12px; border-top: 1px solid var(--line); vertical-align: top; 
 #next details { margin-bottom: 12px; } #next summary { margin-bottom: 6px; }
 dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 6px 16px; margin: 0; }
 dt { color: var(--soft); } dd, dd p, td > p { margin: 0; }
+.child { display: flex; gap: 8px; } .child a { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+dd:has(.child) { grid-column: 1 / -1; } dd .child { justify-content: space-between; }
 .visits { table-layout: fixed; } .visits th:first-child { width: 60px; }
 .visits th:nth-child(3) { width: 96px; } .visits th:nth-child(4) { width: 186px; } .visits th:nth-child(5) { width: 92px; }
 .visits summary { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; color: var(--soft); }
 .visits td > button { padding: 0 8px; }
 
 /* A workflow */
-main > .card { margin-bottom: 16px; }
+main > .card, main > section > .card { margin-bottom: 16px; }
+#limits dl { grid-template-columns: fit-content(40%) minmax(0, 1fr); margin-bottom: 12px; }
+.backlog :is(td, th):not(:first-child) { text-align: right; white-space: nowrap; }
 .states td:nth-child(n + 2):not(:last-child), .states th:nth-child(n + 2):not(:last-child) { text-align: right; white-space: nowrap; }
 
 /* Pictures take the colours of the page: any rule overrides their own colours. */
@@ -188,6 +194,9 @@ main > .card { margin-bottom: 16px; }
   .runs td:nth-child(3) { grid-area: 2 / 1; white-space: normal; } .runs td[colspan] { grid-column: 1 / -1; }
   .runs td:nth-child(2) { grid-area: 2 / 2; max-width: 32vw; text-align: right; } .runs td:nth-child(4) { grid-area: 3 / 1 / auto / -1; }
   .states td:nth-child(3):not(:empty)::before { content: "p50 "; } .states td:nth-child(4):not(:empty)::before { content: "p95 "; }
+  .backlog tr { display: flex; flex-wrap: wrap; padding-inline: 0; } .backlog td:first-child { width: 100%; }
+  .backlog td:nth-child(2)::after { content: " queued"; } .backlog td:nth-child(3)::after { content: " in progress"; }
+  .backlog td:nth-child(4)::after { content: " blocked"; } .backlog td:nth-child(5)::before { content: "oldest "; }
   .visits tr { grid-template-columns: 3ch minmax(0, 1fr) auto; padding-inline: 0; }
   .visits td:nth-child(3) { grid-area: 2 / 3; } .visits td:nth-child(4) { grid-area: 2 / 2; } .visits td:nth-child(5) { grid-area: 1 / 3; }
 }

@@ -9,6 +9,7 @@ import * as Durable from "../../durable/index.ts"
 import type { Counts } from "../../durable/journal/Journal.ts"
 import { formatMillis } from "../../observe/history/pictureTexts.ts"
 import { type Html, html, short, table } from "./html.ts"
+import { drawLimits, mostRead } from "./limitsView.ts"
 import { drawDiagram } from "./pictures.ts"
 import { countOf } from "./runTexts.ts"
 import { type Asking, addressOf, type Shown, type Site, type View } from "./Site.ts"
@@ -21,7 +22,7 @@ export const workflowView = (site: Site, workflow: Shown): Asking<View> =>
   Effect.gen(function* () {
     const version =
       (yield* revisionOf(site)) ??
-      versionOf(yield* Clock.currentTimeMillis, yield* Durable.counts(workflow, { limit: mostCounted }))
+      versionOf(yield* Clock.currentTimeMillis, yield* Durable.counts(workflow, { limit: mostRead }))
     return { title: workflow.graph.name, version, content: drawWorkflow(site, workflow) }
   })
 
@@ -34,17 +35,22 @@ const drawWorkflow = (site: Site, workflow: Shown): Asking<Html> =>
         runs: runsAt(place, counts)
       }))
     )
-    const notes = standing.flatMap(({ place, runs }) => (runs === 0 ? [] : [[place.name, count(runs, "run")] as const]))
+    const notes = standing.flatMap(({ place, runs }) =>
+      runs === 0
+        ? []
+        : [[place.name, runs < mostCounted ? count(runs, "run") : `${countOf(runs, mostCounted)} runs`] as const]
+    )
     const diagram = yield* drawDiagram(workflow.picture, { notes: Object.fromEntries(notes) })
     const summary = yield* Durable.summary(workflow)
     return html`<h1>${name}</h1>
+${drawBlocked(site, name, summary)}
 <section class="card" aria-labelledby="diagram-title"><h2 id="diagram-title">Where its runs are</h2>
 <div class="picture" id="diagram" data-live tabindex="0" role="region" aria-label="Diagram with runs">${diagram}</div></section>
 <section class="card" id="states" data-live aria-labelledby="states-title"><h2 id="states-title">States</h2>
 ${drawStates(site, name, standing, summary)}
 <p class="soft">p50: half of the steps took no longer. p95: 95 % of the steps took no longer. Times and failures are from the newest 200 runs.</p></section>
-${drawVersions(summary)}
-${drawBlocked(site, name, summary)}`
+${yield* drawLimits(site, workflow)}
+${drawVersions(summary)}`
   })
 
 /** State or exit with the number of its runs. For an exit, these are all runs that have reached it. */

@@ -1,0 +1,181 @@
+/** The dashboard and the CLI for a document service: limited tenants, and a child workflow for each page. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { Join, Rejected, Workflow } from "sluice"
+import type { RunStatus } from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { open } from "sluice/promise"
+import { expect, it, onTestFinished } from "vitest"
+import { z } from "zod"
+import { runHere } from "../cli/project.ts"
+
+class Page extends Workflow.define("Page")
+  .state("Ask", z.string(), ["Read"])
+  .exit("Read")
+  .failure(Rejected)
+  .start("Ask") {}
+
+class Document extends Workflow.define("Document")
+  .tag("tenant", z.string(), { concurrency: 1 })
+  .signal("Approval")
+  .state("Read", z.object({ tenant: z.string(), pages: z.array(z.string()) }), ["Approve"])
+  .state("Approve", z.void(), ["Done"])
+  .exit("Done")
+  .failure(Rejected)
+  .start("Read") {}
+
+const page = Page.implement(
+  {
+    Ask: async ({ payload, to }) => {
+      if (payload === "torn") throw new Error("503")
+      return to.Read()
+    }
+  },
+  { onFailure: "block" }
+)
+
+const document = Document.implement({
+  Read: Document.forEach(
+    "Read",
+    ({ payload }) => payload.pages,
+    Workflow.call(Page, ({ item }) => item),
+    { concurrency: 4 }
+  ).join(Join.all, ({ to }) => to.Approve()),
+  Approve: Document.wait("Approve", { Approval: ({ to }) => to.Done() })
+})
+
+const unescaped = (text: string) => text.replace(/&#(\d+);/g, (_, code) => String.fromCodePoint(Number(code)))
+const wordsOf = (markup: string) => unescaped(markup.replace(/<\/?a\b[^>]*>/g, "").replace(/(<[^>]*>|\s)+/g, " "))
+const numbered = (length: number) => Array.from({ length }, (_, n) => `p${n}`)
+const patience = { timeout: 30_000, interval: 5 }
+
+const service = async () => {
+  const folder = mkdtempSync(join(tmpdir(), "sluice-tenants-"))
+  const filename = join(folder, "documents.db")
+  const journal = SqliteJournal.layer({ filename })
+  const pages = await open(page, { journal, logger: false })
+  const documents = await open(document, {
+    journal,
+    logger: false,
+    provide: [pages.layer],
+    tags: ({ input }) => ({ tenant: input.tenant })
+  })
+  onTestFinished(async () => {
+    await documents.close()
+    await pages.close()
+    rmSync(folder, { recursive: true })
+  })
+  const handler = documents.handler({ page: "/runs", workflows: [pages] })
+  const request = async (path: string, init?: RequestInit) =>
+    (await handler(new Request(`http://localhost/runs${path}`, init))).text()
+  const until = (id: string, status: RunStatus) =>
+    expect.poll(() => documents.get(id), patience).toMatchObject({ status })
+  return {
+    documents,
+    pages,
+    until,
+    start: (id: string, tenant: string, pages: Array<string> = []) => documents.start({ tenant, pages }, { id }),
+    show: async (path: string) => wordsOf(await request(path)),
+    command: (...args: ReadonlyArray<string>) => runHere(folder, ["runs", ...args, "--db", filename]),
+    /** Opens the confirmation of an action. Returns a function that sends its form. */
+    ask: async (query: string, action: string) => {
+      const fields = (await request(`?${query}&do=${action}`)).matchAll(/ name="([^"]+)" value="([^"]*)"/g)
+      const form = Object.fromEntries([...fields].map(([, name, value]) => [name!, unescaped(value!)]))
+      return async (other: Record<string, string> = {}) =>
+        wordsOf(await request(`?${query}`, { method: "POST", body: new URLSearchParams({ ...form, ...other }) }))
+    }
+  }
+}
+
+it("'Cancel all' reaches confirmed runs that have left the filter, spares new ones, and names one that has ended", async () => {
+  const { ask, documents, start, until } = await service()
+  const odd = 'c "<&>\n ü'
+  for (const id of ["a", "b", odd, "d"]) await start(id, "big")
+  await until("d", "queued")
+  const confirm = await ask("status=queued", "cancel")
+  for (const id of ["a", "b"]) await documents.signal(id, { signal: "Approval" })
+  await until(odd, "waiting")
+  await start("new", "big")
+  expect(await confirm({ runs: "[1" })).toContain("0 runs changed.")
+  expect(await confirm()).toContain("2 runs changed, 1 skipped. Document b: it is already done")
+  for (const id of [odd, "d"]) await until(id, "cancelled")
+  await until("new", "waiting")
+})
+
+it("'Cancel all' skips a deleted run, and a new run with the id of a confirmed one", async () => {
+  const { ask, documents, start, until } = await service()
+  for (const id of ["d-1", "d-2"]) await start(id, id)
+  const confirm = await ask("search=d-", "cancel")
+  await confirm()
+  for (const id of ["d-1", "d-2"]) await until(id, "cancelled")
+  expect(await (await ask("search=d-", "delete"))()).toContain("2 runs deleted.")
+  await start("d-1", "other")
+  expect(await confirm()).toContain(
+    "2 skipped. Document d-2: it was deleted Document d-1: it has changed or was replaced"
+  )
+  await documents.signal("d-1", { signal: "Approval" })
+  await until("d-1", "done")
+})
+
+it("'Retry all' does not repeat a retry when its form is sent again", async () => {
+  const { ask, documents, start, until } = await service()
+  const cancel = async () => {
+    await until("a", "waiting")
+    await documents.cancel("a")
+    await until("a", "cancelled")
+  }
+  await start("a", "big")
+  await cancel()
+  const confirm = await ask("status=cancelled", "retry")
+  expect(await confirm()).toContain("1 run changed.")
+  await cancel()
+  expect(await confirm()).toContain("0 runs changed, 1 skipped. Document a: it has changed")
+})
+
+it("'Delete all' and `runs retry` name each run that they skip, with the reason", async () => {
+  const { ask, command, documents, start } = await service()
+  await documents.wait(await start("a", "big", ["cover"]), { until: "Approve" })
+  expect(await (await ask("status=done", "delete"))()).toMatch(
+    /0 runs deleted.* Page a\S+cover: its parent still exists/
+  )
+  expect(await command("retry", "--status", "done")).toEqual({
+    code: 0,
+    stdout: "0 runs changed, 1 skipped\n",
+    stderr: expect.stringMatching(/^Skipped run 'a\S+cover' of workflow 'Page': .*failed, blocked or cancelled\n$/)
+  })
+})
+
+it("the page of a workflow shows its limits, and the backlog of each tenant, the longest first", async () => {
+  const { show, start, until } = await service()
+  await Promise.all(numbered(260).map((id) => start(id, "big")))
+  await start("small", "small")
+  await until("small", "waiting")
+  const words = await show("/Document")
+  expect(words).toContain("Each tenant 1 run at once State Read concurrency 4 in each run")
+  expect(words).toMatch(/Oldest queued big 259 1 .* ago small 0 1/)
+  expect(await show("/Page")).not.toContain("Limits")
+})
+
+it("the list shows a parent of an older page by its id, and its children by workflow and item", async () => {
+  const { documents, show, start } = await service()
+  await start("first", "big")
+  await start("old", "big", ["cover.png", "back"])
+  for (const id of numbered(55)) await start(id, "big")
+  await documents.signal("first", { signal: "Approval" })
+  await documents.wait("old", { until: "Approve" })
+  expect(await show("")).toMatch(
+    / old Document \w+ at Approve .* 2 called runs on this page Done 2 Page back .* Page cover\.png /
+  )
+  expect(await show("?workflow=Page")).toContain("old › Page cover.png")
+  expect(await show("/Document/old")).toContain("Has called Page back Done Page cover.png Done")
+})
+
+it("a blocked child comes first, in the list and on the page of its parent, however many are newer", async () => {
+  const { pages, show, start } = await service()
+  await start("a", "big", ["torn", ...numbered(21)])
+  await expect.poll(() => pages.list({ status: ["done", "blocked"] }), patience).toHaveLength(22)
+  expect(await show("")).toContain("Blocked 1 Done 21 Page torn Blocked at Ask")
+  expect(await show("/Document/a")).toContain("Has called Page torn Blocked")
+  expect(await show("/Document/a")).toContain("its child workflow Page torn is blocked")
+})
