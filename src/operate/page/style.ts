@@ -197,6 +197,7 @@ main > .card, main > section > .card { margin-bottom: 16px; }
   .backlog tr { display: flex; flex-wrap: wrap; padding-inline: 0; } .backlog td:first-child { width: 100%; }
   .backlog td:nth-child(2)::after { content: " queued"; } .backlog td:nth-child(3)::after { content: " in progress"; }
   .backlog td:nth-child(4)::after { content: " blocked"; } .backlog td:nth-child(5)::before { content: "oldest "; }
+  .visits .child { flex-wrap: wrap; gap: 0 8px; }
   .visits tr { grid-template-columns: 3ch minmax(0, 1fr) auto; padding-inline: 0; }
   .visits td:nth-child(3) { grid-area: 2 / 3; } .visits td:nth-child(4) { grid-area: 2 / 2; } .visits td:nth-child(5) { grid-area: 1 / 3; }
 }

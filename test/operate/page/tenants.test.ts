@@ -118,6 +118,13 @@ it("'Cancel all' skips a deleted run, and a new run with the id of a confirmed o
   await until("d-1", "done")
 })
 
+it("'Cancel all' offers only as many runs as one request can name, and says so", async () => {
+  const { ask, show, start } = await service()
+  for (const id of numbered(3)) await start(id.padEnd(400_000, "x"), "big")
+  expect(await show("?search=p&do=cancel")).toMatch(/Cancel 2 runs\?.*There may be more/)
+  expect(await (await ask("search=p", "cancel"))()).toContain("2 runs changed.")
+})
+
 it("'Retry all' does not repeat a retry when its form is sent again", async () => {
   const { ask, documents, start, until } = await service()
   const cancel = async () => {
