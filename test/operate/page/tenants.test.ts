@@ -4,7 +4,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { Join, Rejected, Workflow } from "sluice"
 import type { RunStatus } from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import * as Guard from "sluice/guard"
 import { open } from "sluice/promise"
 import { expect, it, onTestFinished } from "vitest"
 import { z } from "zod"
@@ -162,6 +164,21 @@ it("the page of a workflow shows its limits, and the backlog of each tenant, the
   expect(words).toContain("Each tenant 1 run at once State Read concurrency 4 in each run")
   expect(words).toMatch(/Oldest queued big 259 1 .* ago small 0 1/)
   expect(await show("/Page")).not.toContain("Limits")
+})
+
+it("the page of a workflow says which work has a guard", async () => {
+  const Ask = Page.forEach(
+    "Ask",
+    ({ payload }) => [payload],
+    async () => {}
+  )
+    .policy((item) =>
+      item.guard(Guard.sharedRate("model", () => ({ limits: { calls: { limit: 40, window: "1 second" } } })))
+    )
+    .join(Join.all, ({ to }) => to.Read())
+  await using pages = await open(Page.implement({ Ask }), { journal: MemoryJournal.layer, logger: false })
+  const response = await pages.handler({ page: "/runs" })(new Request("http://localhost/runs/Page"))
+  expect(wordsOf(await response.text())).toMatch(/Limits State Ask .*a guard for each item/)
 })
 
 it("the list shows a parent of an older page by its id, and its children by workflow and item", async () => {
