@@ -20,30 +20,30 @@ const startProcess = (): ChildProcess =>
 
 const callsBetween = (from: number, to: number): number => calls.filter(({ at }) => at >= from && at < to).length
 
-/** Starts a document, and returns the number of calls before its first one; infinite if there is none within five seconds. */
+/** Starts a document, and returns the number of calls before its first one. */
 const callsBefore = async (tenant: string): Promise<number> => {
   const since = Date.now()
-  await documents.start(tenant)
-  await sleep(5000)
-  const first = calls.find((call) => call.tenant === tenant)
-  return first === undefined ? Number.POSITIVE_INFINITY : callsBetween(since, first.at)
+  await documents.wait(await documents.start(tenant))
+  return callsBetween(since, calls.find((call) => call.tenant === tenant)!.at)
 }
 
 const processes = [startProcess(), startProcess()]
 try {
-  for (let batch = 0; batch < 40; batch++) await Promise.all(Array.from({ length: 50 }, () => documents.start("big")))
-  await sleep(10_000)
-  const since = Date.now()
+  const backlog: Array<string> = []
+  while (backlog.length < 2000)
+    backlog.push(...(await Promise.all(Array.from({ length: 50 }, () => documents.start("big")))))
+  await sleep(30_000)
   const waits = [await callsBefore("small")]
   for (const index of processes.keys()) {
     processes[index]!.kill("SIGKILL")
     processes[index] = startProcess()
-    await sleep(25_000)
+    await sleep(30_000)
     waits.push(await callsBefore(`small ${index}`))
   }
-  const until = Date.now()
-  const peak = peakOf(calls.map(({ at }) => at))
-  const used = callsBetween(since, until) / ((limit * (until - since)) / 1000)
+  for (const id of backlog) await documents.wait(id)
+  const times = calls.map(({ at }) => at)
+  const peak = peakOf(times)
+  const used = times.length / ((limit * (Math.max(...times) - Math.min(...times))) / 1000)
   const rows = [
     ["most calls within a second", peak, "at most 46", peak <= 46],
     ["share of the limit that is used", `${(100 * used).toFixed(1)}%`, "at least 90%", used >= 0.9],

@@ -31,7 +31,7 @@ const Read = Document.forEach(
     await emit.PageRead(item)
     return `page ${item}`
   },
-  { concurrency: 4, name: String }
+  { concurrency: 4 }
 )
   .policy((page) =>
     page.guard(

@@ -107,6 +107,14 @@ test("a fallback is used only after a failure or a timeout", function* () {
   yield* ends(rate, "30!", "Unknown", undefined, 30)
 })
 
+test("a circuit breaker sends no request after three failures", function* () {
+  let requests = 0
+  const { ask } = yield* recipe("A circuit breaker", { fetch: () => Promise.reject(new Error(`down ${++requests}`)) })
+  for (let call = 0; call < 5; call++)
+    expect(yield* Effect.promise(() => ask("https://carrier.test"))).toMatchObject({ _tag: "Unknown" })
+  expect(requests).toBe(3)
+})
+
 test("a bounded fan-out runs four items at once, and stops at the third failure", function* () {
   const started: Array<string> = []
   const upload = (file: string) =>
