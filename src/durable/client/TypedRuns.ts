@@ -58,7 +58,7 @@ export class TypedRuns {
     }
     const place = this.place(visit, input)
     const data =
-      place.state === undefined
+      place.state === undefined || loaded.whyIncomplete !== undefined
         ? { events: {}, store: {} }
         : { events: this.events(loaded.cells), store: this.store(cells) }
     const hasOutcome = (status === "done" || status === "undone") && this.isExit(visit.place)

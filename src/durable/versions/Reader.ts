@@ -54,6 +54,7 @@ export class Reader {
   /** Reads a run. Throws if it cannot continue. */
   decode(loaded: LoadedRun, given?: DecodedRun): ReadableRun {
     const { codecs, graph } = this
+    if (loaded.whyIncomplete !== undefined) throw new Error(loaded.whyIncomplete)
     refuseIfAhead(loaded, graph)
     const run = this.migrations.run(loaded)
     const { input, visit } = run

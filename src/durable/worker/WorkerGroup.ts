@@ -1,5 +1,5 @@
 /** Workers of this process that share a journal. They search for runs and read messages together, and a run of one may wait for a run of another. */
-import { type Clock, Effect } from "effect"
+import { type Clock, Effect, Semaphore } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, Message } from "../journal/Journal.ts"
 import { PoisonRuns } from "./PoisonRuns.ts"
@@ -28,6 +28,8 @@ export class WorkerGroup<Worker extends Member> {
   private lastMessage = 0
   private readonly journal: Journal
   private readonly searches = new WeakMap<Clock.Clock, Poller>()
+  /** Reads after a notification. If 100 of them read at once, each would get all 100 messages. A second permit passes a read that hangs. */
+  readonly readNews = Semaphore.makeUnsafe(2).withPermit(Effect.suspend(() => this.readMessages()))
 
   constructor(journal: Journal) {
     this.journal = journal

@@ -1,6 +1,7 @@
 /** The object's side of the protocol. */
 import { Effect, Option, Predicate } from "effect"
 import type { Journal, NewMessage, NewRun } from "../../journal/Journal.ts"
+import { withStreams } from "./longTexts.ts"
 import { firstBatches, firstPage, hasPages } from "./pages.ts"
 import { type Method, methods, type ObjectAnswer, type ObjectCall, protocol, type Remote } from "./protocol.ts"
 import { onlyOnce } from "./receipts.ts"
@@ -20,6 +21,10 @@ export const answer = async (
     return {
       unavailable: `The object has an older release of Sluice than its caller (protocol ${protocol}, and '${call.method}' of ${call.protocol}): deploy the class of the object first`
     }
+  if (call.takesStreams) {
+    const whole = await answer(storage, open, wake, { ...call, takesStreams: false })
+    return "value" in whole ? { ...whole, value: withStreams(whole.value) } : whole
+  }
   try {
     const { journal, notify, revision } = open()
     // The check above has found the method.

@@ -5,6 +5,7 @@ import { storingAll } from "../../journal/features.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { remoteObjects } from "../../journal/remoteObjects.ts"
 import { backoff } from "../../journal/whenAvailable.ts"
+import { withTexts } from "./longTexts.ts"
 import { restOf } from "./pages.ts"
 import { type Method, methods, type ObjectAnswer, type ObjectCall, protocolOf, type Remote } from "./protocol.ts"
 
@@ -14,6 +15,18 @@ export interface Stub {
 
 /** A deploy restarts each object, and breaks the calls that it has not answered. */
 const repetitions = Schedule.max([backoff, Schedule.recurs(12)])
+
+const tooLarge = /Serialized RPC .* limited/
+
+const ask = async (stub: () => Stub, call: ObjectCall & { readonly method: Method }): Promise<ObjectAnswer> => {
+  try {
+    return await stub().journal(call)
+  } catch (error) {
+    if (methods[call.method] !== "reads" || !tooLarge.test(String(error))) throw error
+    const answer = await stub().journal({ ...call, takesStreams: true })
+    return "value" in answer ? { ...answer, value: await withTexts(answer.value) } : answer
+  }
+}
 
 /** A stub that has thrown stays broken, so `stub` makes a new one for each call. */
 export const remoteJournal = (stub: () => Stub): Journal => {
@@ -29,7 +42,7 @@ export const remoteJournal = (stub: () => Stub): Journal => {
     return Effect.tryPromise({
       try: async () => {
         if (needsTicket) ticket ??= { at: Date.now(), id: crypto.randomUUID() }
-        return stub().journal({ protocol: protocolOf(method, given), method, given, ticket, takesPages: true })
+        return ask(stub, { protocol: protocolOf(method, given), method, given, ticket, takesPages: true })
       },
       catch: (error) => error
     }).pipe(
@@ -86,7 +99,7 @@ const isOverloaded = (error: unknown): boolean =>
 
 /** Errors of the platform that no repetition mends, each with what to do. The platform has no codes for them. */
 const permanentErrors: ReadonlyArray<readonly [RegExp, string]> = [
-  [/Serialized RPC .* limited/, "one run has more data than a call can pass, so store large values elsewhere"],
+  [tooLarge, "one run has more data than a call can pass, so store large values elsewhere"],
   [
     /does not (implement the method|support RPC)|journal is not a function/,
     "bind a class that extends `ObjectJournal.make(...)`"

@@ -3,6 +3,7 @@ import type { PgClient } from "@effect/sql-pg/PgClient"
 import * as PgPool from "@effect/sql-pg/PgPool"
 import { Effect, type Scope, Semaphore } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
+import { largestRow } from "./largeRows.ts"
 import { sharing } from "./sharing.ts"
 
 export const defaultPoolSize = 4
@@ -26,7 +27,13 @@ export class Pools {
   get present(): Effect.Effect<{ readonly pool: PgPool.PgPool; readonly retire: () => void }, SqlError, Scope.Scope> {
     return Effect.suspend(() => {
       const { generation, program, size } = this
-      const making = PgPool.make({ ...program.config, minConnections: 0, maxConnections: size, multiplex: false })
+      const making = PgPool.make({
+        ...program.config,
+        minConnections: 0,
+        maxConnections: size,
+        multiplex: false,
+        maxMessageSize: largestRow
+      })
       const retire = () => {
         this.generation = Math.max(this.generation, generation + 1)
       }

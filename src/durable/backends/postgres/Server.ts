@@ -119,6 +119,10 @@ export class Server implements Executor, Greeting, Pool {
     }).pipe(inMachineTime, Effect.catch(failure))
   }
 
+  get isOfProgram(): boolean {
+    return !this.isOwn
+  }
+
   get hasSessions(): boolean {
     return this.sessions ?? true
   }

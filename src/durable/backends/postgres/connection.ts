@@ -11,6 +11,8 @@ export interface Pool {
 
 /** Executes single statements, each in its own transaction. `sent` is called as soon as the statement may reach the server. */
 export interface Executor {
+  /** Whether it uses connections of the program's `PgClient`, whose limit for a row the journal cannot raise. */
+  readonly isOfProgram?: boolean
   execute(
     sql: string,
     parameters: ReadonlyArray<unknown>,
@@ -95,11 +97,17 @@ export const longestAnswer = 5000
 /** Longest time that the server may take for a statement of the journal, in milliseconds. */
 export const longestStatement = 30_000
 
+const noAnswer = "The server did not answer"
+
+/** Whether a statement has failed by `answered`. */
+export const isLate = (error: unknown): boolean =>
+  error instanceof JournalUnavailable && error.reason.startsWith(noAnswer)
+
 /** Fails if the server does not answer within `longest` milliseconds. The network may have lost the connection without telling either side. */
 export const answered = <A>(query: Effect.Effect<A, SqlError>, longest: number): Effect.Effect<A, SqlError> =>
   Effect.timeoutOrElse(query, {
     duration: longest,
-    orElse: () => Effect.fail(connectionLost(`The server did not answer within ${longest} ms`))
+    orElse: () => Effect.fail(connectionLost(`${noAnswer} within ${longest} ms`))
   })
 
 /** Delay before a process tries again to reach the server, in milliseconds. */

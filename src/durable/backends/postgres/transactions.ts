@@ -97,6 +97,7 @@ const transactionOf = (server: Server): Effect.Effect<Connection | undefined, Jo
 
 /** Returns what executes statements in a transaction of the `PgClient`. It leaves none prepared in a session that a pooler may give away. */
 const executorFor = (server: Server, connection: Connection): Executor => ({
+  isOfProgram: true,
   execute: (sql, parameters) =>
     connection[server.hasSessions ? "execute" : "executeUnprepared"](sql, parameters, undefined)
 })
@@ -127,6 +128,7 @@ export const askWithin = <Row>(
 
 /** Returns what reads in the transaction of a driver, if the caller has given one. Transactions may hold all connections of a pooler. */
 export const readerOf = (server: Server): Executor => ({
+  isOfProgram: server.isOfProgram,
   execute: (...statement) => Effect.flatMap(Within, (within) => (within?.given ?? server).execute(...statement))
 })
 

@@ -10,3 +10,14 @@ it("an object undoes steps whose results fit into no row", async () => {
       .soft(await (await workerd.fetch(`/${name}`)).json())
       .toEqual({ end: expect.stringContaining(end), refunds: [true], pieces: 0 })
 })
+
+it("a Worker reads a run with a full input, payload, store value, list and stream after a restart", async () => {
+  const workerd = await startWorkerd({
+    entry: join(import.meta.dirname, "sizes.ts"),
+    objects: { ARCHIVES: "Archives" }
+  })
+  onTestFinished(() => workerd.stop())
+  expect(await (await workerd.fetch("/fill")).json()).toBe("filled")
+  await workerd.restart()
+  expect(await (await workerd.fetch("/close")).json()).toEqual({ copies: 17, events: 15, lines: 16, runs: 2 })
+}, 180_000)

@@ -1,0 +1,34 @@
+/** A workflow that fills the limits of a run, waits, and then counts what it finds. */
+import { Schema } from "effect"
+import { Workflow } from "sluice"
+
+/** Just below 1 MiB as JSON. A second escaping doubles it, and one of its characters needs two bytes in memory. */
+export const full = `😀${'"'.repeat(512 * 1024 - 64)}`
+
+/** The same with as many characters as possible. */
+export const prose = `😀${"a".repeat(1024 * 1024 - 128)}`
+
+export class Archive extends Workflow.define("Archive")
+  .store({ lines: Schema.Array(Schema.String), last: Schema.String }, { lines: [], last: "" })
+  .event("Line", Schema.String, { keep: "all" })
+  .signal("Add", Schema.Int)
+  .signal("Close")
+  .state("Open", Schema.String, ["Open", "Closed"])
+  .exit("Closed", Schema.Int)
+  .start("Open") {}
+
+/** `Add` appends the payload to the list, and emits it as often as the signal says. `Closed` has the number of intact copies in the store. */
+export const archive = Archive.implement({
+  Open: Archive.wait("Open", {
+    Add: function* ({ emit, payload, signal, store, to }) {
+      yield* store.append("lines", payload)
+      yield* store.set("last", payload)
+      for (let n = 0; n < signal; n++) yield* emit.Line(payload)
+      return to.Open(payload)
+    },
+    Close: function* ({ payload, store, to }) {
+      const all = [...(yield* store.get("lines")), yield* store.get("last")]
+      return to.Closed(all.filter((line) => line === payload).length)
+    }
+  })
+})
