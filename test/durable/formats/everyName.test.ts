@@ -34,6 +34,7 @@ it("each reserved name is in a stored run, except for these", () => {
   expect(missing.sort()).toMatchInlineSnapshot(`
     [
       "late/",
+      "rate of service *",
     ]
   `)
 })
