@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Layer, Logger, Metric, Schema } from "effect"
 import { PrometheusMetrics } from "effect/observability"
 import { SqlClient } from "effect/sql"
-import { Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
@@ -176,4 +176,37 @@ it.effect("skipSignal refuses a signal whose handler only the failure of the wor
     expect(yield* Effect.flip(Durable.retry(Bill, "b", { skipSignal: true }))).toBeInstanceOf(Durable.RunNotReady)
   })
   return new Office().process(Durable.layer(Bill.implement({ Pay }, block)), playing)
+})
+
+it.effect("retry of a run that the failed refund of its child has blocked repeats that refund, and continues", () => {
+  class Top extends Workflow.define("Top")
+    .failure(Schema.Unknown)
+    .state("Call", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Call") {}
+  const ledger: Array<string> = []
+  let isDown = true
+  const refund = Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.sync(() => void ledger.push("refund"))))
+  const Pay = Bill.task("Pay", ({ to }) =>
+    Effect.as(
+      Effect.sync(() => ledger.push("pay")),
+      to.Paid()
+    )
+  ).compensate({ Paid: () => refund })
+  const Call = Top.split("Call", {
+    bill: Workflow.call(Bill, () => 1),
+    stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
+  })
+    .join(Join.all, ({ to }) => to.Done())
+    .catch(({ to }) => to.Done())
+  const playing = Effect.gen(function* () {
+    yield* Effect.andThen(Durable.start(Top, undefined, { id: "t" }), minute)
+    assertBlocked(yield* Durable.get(Top, "t"), /CompensationFailed/)
+    isDown = false
+    yield* Effect.andThen(Durable.retry(Top, "t"), minute)
+    expect((yield* Durable.get(Top, "t")).status).toBe("done")
+    expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
+  })
+  const bills = Durable.layer(Bill.implement({ Pay }, block))
+  return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
 })
