@@ -3,7 +3,7 @@ import { gzipSync } from "node:zlib"
 import { rolldown } from "rolldown"
 
 const sizeOf = async (input: string, external: ReadonlyArray<RegExp>): Promise<number> => {
-  const bundle = await rolldown({ input, external: [...external] })
+  const bundle = await rolldown({ input, external: [...external], tsconfig: false })
   const { output } = await bundle.generate({ format: "esm", minify: true })
   return gzipSync(output[0].code).length
 }
@@ -15,3 +15,4 @@ for (const [what, input] of [
   const [all, own] = [await sizeOf(input, [/^effect/]), await sizeOf(input, [/^effect/, /^ts-pattern/])]
   console.log(`${what}: ${all} bytes with ts-pattern, ${own} without`)
 }
+console.log(`the smallest program, with Effect: ${await sizeOf("bench/smallest.ts", [])} bytes`)
