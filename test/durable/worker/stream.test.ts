@@ -1,6 +1,6 @@
 /** Which events of a run are kept, and which are discarded. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Exit, Fiber, Latch, Layer, Schema, Stream } from "effect"
+import { Cause, Effect, Exit, Fiber, Latch, Layer, Logger, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Rejected, StateTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -359,5 +359,78 @@ describe("batches", () => {
         expect(textsOf(entries)).toEqual(items.map((item) => `Kept ${item}`))
         expect(JSON.stringify(batches).length).toBeLessThan(150 * items.length)
       })
+  )
+})
+
+describe("an event that reaches no reader", () => {
+  const logged = <A, E>(effect: Effect.Effect<A, E>) => {
+    const logs: Array<string> = []
+    const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && logs.push(String(message)))
+    return Effect.map(Effect.provide(effect, Logger.layer([logger])), (result) => ({ logs, result }))
+  }
+  const model = (onToken: (token: string) => unknown) =>
+    Effect.promise(async () => {
+      for (const token of "ab") onToken(await Promise.resolve(token))
+      return ""
+    })
+  const unsent = [expect.stringContaining("state 'Think' in workflow 'Chat' has not run an Effect of `emit`")]
+  const losing = {
+    "a generator": Chat.task("Think", function* ({ emit, to }) {
+      yield* model(emit.Token)
+      yield* emit.Token(".")
+      return to.Done("")
+    }),
+    "an Effect": Chat.task("Think", (context) =>
+      model(context.emit.Token).pipe(Effect.tap(context.emit.Token(".")), Effect.map(context.to.Done))
+    )
+  }
+
+  for (const [form, Think] of Object.entries(losing))
+    it.effect(`warns once if a callback of ${form} does not run it`, () =>
+      Effect.gen(function* () {
+        const worker = Durable.layer(Chat.implement({ Think }))
+        expect(yield* logged(texts(worker))).toEqual({ logs: unsent, result: ["Kept ."] })
+        expect((yield* logged(texts(worker))).logs).toEqual([])
+        const inMemory = Effect.flatMap(Chat.implement({ Think }).fork(undefined), ({ events }) =>
+          Stream.runDrain(events)
+        )
+        expect((yield* logged(Effect.scoped(inMemory))).logs).toEqual(unsent)
+      })
+    )
+
+  it.effect("does not warn if it runs later, twice or in a callback, or if its function fails first", () =>
+    Effect.gen(function* () {
+      const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
+        const dot = emit.Token(".")
+        if (attempt === 1) return yield* down
+        yield* model((token) => Effect.runSync(emit.Token(token)))
+        yield* Effect.all([dot, dot])
+        return to.Done("")
+      }).retry({ times: 1 })
+      expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
+        logs: [],
+        result: ["Kept ab.."]
+      })
+    })
+  )
+
+  it.effect("warns once of a child in memory, and only under a durable parent", () =>
+    Effect.gen(function* () {
+      class Child extends Workflow.define("Child")
+        .event("Token", Schema.String, { keep: "all" })
+        .state("Say", Schema.Void, ["Said"])
+        .exit("Said")
+        .start("Say") {}
+      const child = Workflow.layer(
+        Child.implement({ Say: ({ emit, to }) => Effect.as(Effect.forEach("ab", emit.Token), to.Said()) })
+      )
+      const chat = Chat.implement({ Think: Workflow.call(Child, () => undefined, { Said: ({ to }) => to.Done("") }) })
+      expect((yield* logged(Effect.provide(chat.run(undefined), child))).logs).toEqual([])
+      expect((yield* logged(texts(Layer.provide(Durable.layer(chat), child)))).logs).toEqual([
+        expect.stringContaining(
+          "calls 'Child' in state 'Think'. That child lives in memory, so no stream has its event 'Token'"
+        )
+      ])
+    })
   )
 })

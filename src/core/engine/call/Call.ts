@@ -7,6 +7,7 @@ import { type Maker, Operation, operation } from "../../graph/Operation.ts"
 import { isExit } from "../effectInternals.ts"
 import type { Emit, Run, Visit } from "../model.ts"
 import { type EffectGenerator, isEffect, isGenerator } from "../result.ts"
+import { warnOnce } from "../warnOnce.ts"
 import { type Abortable, Awaiting, isPromise } from "./Awaiting.ts"
 import type { Gate } from "./callStore.ts"
 
@@ -15,9 +16,6 @@ export const noEvents: Emit = Object.freeze({})
 
 /** Removes the observer by which a fiber aborts the last signal that it has read. */
 const observed = new WeakMap<object, () => void>()
-
-/** States that have warned of a late operation, by workflow. */
-const warned = new WeakMap<object, Set<string>>()
 
 export class Call implements Abortable, Gate, Maker {
   private readonly run: Pick<Run, "machine" | "workflow">
@@ -136,14 +134,8 @@ export class Call implements Abortable, Gate, Maker {
   /** A function that was interrupted has made no mistake, and has no `services`. */
   private warnOfLateWrite(): void {
     const { run, services, state } = this
-    const states = warned.get(run.machine) ?? new Set()
-    if (services === undefined || states.has(state)) return
-    warned.set(run.machine, states.add(state))
-    Effect.runForkWith(services)(
-      Effect.logWarning(
-        `A function of state '${state}' in workflow '${run.workflow}' calls \`store\` or \`emit\` after it has returned, which does nothing: await that work in the function, such as by \`Promise.all\` in place of \`forEach\``
-      )
-    )
+    const text = `A function of state '${state}' in workflow '${run.workflow}' calls \`store\` or \`emit\` after it has returned, which does nothing: await that work in the function, such as by \`Promise.all\` in place of \`forEach\``
+    warnOnce(run.machine, services, text)
   }
 
   /** Returns an operation that is a value. Reading it must do nothing, so it acts when it is awaited. */

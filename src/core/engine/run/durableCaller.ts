@@ -3,6 +3,7 @@ import { Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { warnOfChild } from "../discouragedForms.ts"
 import type { Run as AnyRun } from "../model.ts"
+import { warnOnce } from "../warnOnce.ts"
 import type { Run } from "./Run.ts"
 
 /** Returns the run that can repeat the steps of a run: the nearest one with a journal, or else the outermost caller. */
@@ -38,4 +39,12 @@ export const warnOfEffectsInMemory = (run: Run): AnyEffect | undefined => {
       if (warning !== undefined) Effect.runForkWith(services)(warning)
     }
   })
+}
+
+/** Warns of such a run when it emits an event with `keep: "all"`. */
+export const warnOfNoStream = (run: AnyRun, event: string): void => {
+  const caller = durableCallerOf(run)
+  if (caller === undefined) return
+  const text = `Durable workflow '${caller.workflow}' calls '${run.workflow}' in state '${caller.state}'. That child lives in memory, so no stream has its event '${event}': emit it in the parent, or make the child durable and read its own stream`
+  warnOnce(caller.machine, caller.services, text)
 }

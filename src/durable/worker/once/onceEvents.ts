@@ -5,7 +5,6 @@
 import { Effect, Exit, Record } from "effect"
 import type { Emit } from "../../../core/engine/model.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
-import { operation } from "../../../core/graph/Operation.ts"
 import { codecsOf } from "../../encoding/codecs.ts"
 import type { Changes, StoredResult } from "../../encoding/onceResult.ts"
 import { onceEvents } from "../../journal/names.ts"
@@ -25,14 +24,16 @@ export class OnceEvents {
     this.emit = emit
   }
 
-  /** Returns `emit` for the next call of the function. */
+  /** Returns `emit` for the next call of the function. Its `Operation`s stay those of the engine, which warns of unused ones. */
   record(): Emit {
     const recorded: Recorded = []
     this.recorded = recorded
     return Record.map(this.emit, (emit, event) =>
       this.isStreamed(event)
         ? (payload: unknown) =>
-            operation(() => Exit.succeed(void recorded.push([event, this.stream.encode(event, payload)])))
+            Object.assign(emit(payload), {
+              execute: () => Exit.succeed(void recorded.push([event, this.stream.encode(event, payload)]))
+            })
         : emit
     )
   }

@@ -1,0 +1,38 @@
+/** Warns of an Effect or a generator that succeeds without running an Effect of `emit`, as in `Effect.promise(() => model(emit.Token))`. */
+import { Fiber } from "effect"
+import type { Operation } from "../../graph/Operation.ts"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import { isExit } from "../effectInternals.ts"
+import type { Visit } from "../model.ts"
+import { type EffectGenerator, isEffect, isGenerator } from "../result.ts"
+import { warnOnce } from "../warnOnce.ts"
+
+/** Events that the present call of a function has made. */
+const madeIn = new WeakMap<Visit, Array<Operation>>()
+
+export const noteEvent = <A extends Operation>(visit: Visit, event: A): A => {
+  const made = madeIn.get(visit)
+  while (made?.at(-1)?.isUsed) made.pop()
+  made?.push(event)
+  return event
+}
+
+/** Calls a function that can see `emit`. */
+export const watchEvents = <A>(visit: Visit, f: (given: A) => unknown, given: A): unknown => {
+  if (visit.runtime.machine.graph.events.length === 0) return f(given)
+  const made: Array<Operation> = []
+  madeIn.set(visit, made)
+  const result = f(given)
+  if (isGenerator(result) || (isEffect(result) && !isExit(result))) return thenWarn(visit, result, made)
+  madeIn.delete(visit)
+  return result
+}
+
+function* thenWarn(visit: Visit, result: AnyEffect | EffectGenerator, made: ReadonlyArray<Operation>): EffectGenerator {
+  const value = isGenerator(result) ? yield* result : yield result
+  const { machine, workflow } = visit.runtime
+  if (made.every(({ isUsed }) => isUsed)) return value
+  const text = `A function of state '${visit.node.name}' in workflow '${workflow}' has not run an Effect of \`emit\`, so that event is not sent: use \`yield*\`, or in a callback \`Effect.runSync(emit.Name(value))\`. If the event is optional, call \`emit\` only when it is due`
+  warnOnce(machine, Fiber.getCurrent()?.context, text)
+  return value
+}
