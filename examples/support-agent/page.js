@@ -20,17 +20,25 @@ let source
 
 const connect = async () => {
   const response = await ask("")
-  if (!response.ok) return
-  const { seq, store } = await response.json()
-  lines.replaceChildren(...store.lines.map(draw))
+  if (response.status >= 400) return status.replaceChildren()
+  const run = await response.json().catch(() => undefined)
+  if (run === undefined) return void setTimeout(connect, 1000)
+  source?.close()
+  lines.replaceChildren(...run.store.lines.map(draw))
+  draft.replaceChildren()
+  form.stop.disabled = true
+  if (["done", "undone", "failed", "cancelled"].includes(run.status)) return status.replaceChildren()
 
   // The events of one call of a handler are a group. They count only when it is `Kept`.
   let pending = []
-  source?.close()
   // After a crash, the browser reconnects by itself, and continues behind the last entry.
-  source = new EventSource(`${chat}/stream?from=${seq}`)
+  source = new EventSource(`${chat}/stream?from=${run.seq}`)
   source.onopen = () => status.replaceChildren()
-  source.onerror = () => status.replaceChildren(source.readyState === EventSource.CLOSED ? "" : "Reconnecting…")
+  source.onerror = () => {
+    status.replaceChildren("Reconnecting…")
+    // The browser gives up at the end of the run, and at the 502 of a proxy whose server restarts.
+    if (source.readyState === EventSource.CLOSED) setTimeout(connect, 1000)
+  }
   source.onmessage = ({ data }) => {
     const entry = JSON.parse(data)
     if (entry._tag === "Kept")

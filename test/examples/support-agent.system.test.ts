@@ -1,6 +1,6 @@
 import { fork } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, rmSync } from "node:fs"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it } from "@effect/vitest"
@@ -14,6 +14,7 @@ import { advice } from "../../examples/support-agent/mocks.ts"
 import { makeRefund } from "../../examples/support-agent/refund.ts"
 import { kill, whileAlive } from "../support/children.ts"
 import { Chrome, open } from "../support/chrome.ts"
+import { nginx } from "../support/nginx.ts"
 import { freePort } from "../support/ports.ts"
 
 const startServer = async (...args: ReadonlyArray<string>) => {
@@ -70,6 +71,53 @@ it("in Chromium, the chat has its exact text after interruptions, a kill and a r
   }
   await open(`http://127.0.0.1:${args[0]}`).pipe(
     Effect.flatMap((page) => Effect.promise(() => talk(page))),
+    Effect.scoped,
+    Effect.provide(Chrome.layer),
+    Effect.runPromise
+  )
+})
+
+it("behind nginx, the page and the code of the guide show the whole answer after a 502", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "sluice-agent-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const port = await freePort()
+  const args = [String(port), join(folder, "agent.db")]
+  const server = await startServer(...args, "isSlow")
+  const patience = { timeout: 120_000 }
+  // The lines of the example are objects, and are events, too.
+  const code = /```js\n(.*?)```/s
+    .exec(readFileSync("docs/guide/agents.md", "utf8"))![1]!
+    .replace("...store.lines", "...store.lines.map(({ content }) => content)")
+    .replace("+ payload", '+ (payload.content ? "" : payload)')
+
+  const talk = async (page: Page, guide: Page) => {
+    const show = async (answer: string) => {
+      for (const text of [page.locator("main"), guide.locator("body")])
+        await expect
+          .poll(async () => (await text.allInnerTexts()).join().trim().split(/\n+/), patience)
+          .toEqual(["Answer slowly", answer])
+    }
+    await page.goto("/#c-1")
+    await page.getByLabel("Message").fill("Answer slowly")
+    await page.getByRole("button", { name: "Send" }).click()
+    await page.getByText("Thank you").waitFor(patience)
+    await guide.route("**/guide", (route) =>
+      route.fulfill({ contentType: "text/html", body: `<script type="module">${code}</script>` })
+    )
+    await guide.goto("/guide")
+    await show("Thank you for your message.")
+
+    const refused = [page, guide].map((tab) =>
+      tab.waitForResponse((response) => response.status() === 502 && response.url().endsWith("/c-1"), patience)
+    )
+    await kill(server)
+    await Promise.all(refused)
+    await startServer(...args)
+    await show(advice)
+  }
+  await nginx(port).pipe(
+    Effect.flatMap((proxy) => Effect.replicateEffect(open(`http://127.0.0.1:${proxy}`), 2)),
+    Effect.flatMap(([page, guide]) => Effect.promise(() => talk(page!, guide!))),
     Effect.scoped,
     Effect.provide(Chrome.layer),
     Effect.runPromise

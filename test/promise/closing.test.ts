@@ -50,3 +50,41 @@ it("lets the last step close other runs", async () => {
   await sales.close()
   expect(await sales.outcome).toEqual({ _tag: "Told", payload: "closed" })
 })
+
+it("close ends the server-sent events of `handler` without an error, after the tokens of the last step", async () => {
+  class Chat extends Workflow.define("Chat")
+    .event("Token", z.string(), { keep: "all" })
+    .failure(Rejected)
+    .state("Say", z.void(), ["Rest"])
+    .state("Rest", z.void(), ["Done"])
+    .exit("Done")
+    .start("Say") {}
+  const [begun, closed, seen] = [Latch.makeUnsafe(), Latch.makeUnsafe(), Latch.makeUnsafe()]
+  const chat = Chat.implement({
+    async Say({ emit, to }) {
+      begun.openUnsafe()
+      await Effect.runPromise(closed.await)
+      await emit.Token("bye")
+      await Effect.runPromise(seen.await)
+      return to.Rest()
+    },
+    Rest: ({ to }) => to.Done()
+  })
+  const chats = await open(chat, { journal, shutdownTimeout: "1 minute" })
+  const handler = chats.handler({ api: "/chats", endpoints: ["stream", "events"], page: "/runs" })
+  await chats.start(undefined, { id: "c" })
+  await Effect.runPromise(begun.await)
+  const headers = { accept: "text/event-stream", host: "localhost" }
+  const paths = ["chats/c/stream", "chats/c/events", "runs/Chat"]
+  const responses = await Promise.all(
+    paths.map((path) => handler(new Request(`http://localhost/${path}`, { headers })))
+  )
+  expect(responses.map(({ headers }) => headers.get("content-type"))).toEqual(paths.map(() => headers.accept))
+  const reading = responses.map(async ({ body }) => {
+    for await (const text of body!.pipeThrough(new TextDecoderStream())) if (text.includes("bye")) seen.openUnsafe()
+  })
+  const closing = chats.close()
+  closed.openUnsafe()
+  await Promise.all([closing, ...reading])
+  expect(seen.isOpen()).toBe(true)
+})

@@ -1,7 +1,8 @@
 /** Responses with server-sent events. They reach the client at once, even through a proxy with default settings. */
-import { Schedule, Stream } from "effect"
+import { Effect, Schedule, Stream } from "effect"
 import { HttpServerResponse } from "effect/http"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { StreamsEnd } from "./StreamsEnd.ts"
 
 const headers = {
   // A proxy that compresses a response would collect it first.
@@ -13,7 +14,9 @@ const headers = {
 }
 
 /** Comments that clients ignore. They keep the connection open, because proxies close a connection that is silent for a minute. */
-const heartbeats = Stream.map(Stream.tick("15 seconds"), () => ":\n\n")
+const heartbeats = Stream.map(Stream.tick("15 seconds"), () => ":\n\n").pipe(
+  Stream.interruptWhen(Effect.flatten(StreamsEnd))
+)
 
 /** Schedule for a stream that outlasts an outage of its journal. */
 export const whileUnavailable = Schedule.spaced("1 second").pipe(
@@ -22,7 +25,7 @@ export const whileUnavailable = Schedule.spaced("1 second").pipe(
 
 /** Returns a response with server-sent events, given their texts. */
 export const eventStream = <E>(texts: Stream.Stream<string, E>): HttpServerResponse.HttpServerResponse =>
-  HttpServerResponse.stream(Stream.encodeText(Stream.merge(texts, heartbeats, { haltStrategy: "left" })), {
+  HttpServerResponse.stream(Stream.encodeText(Stream.merge(texts, heartbeats, { haltStrategy: "either" })), {
     contentType: "text/event-stream",
     headers
   })
