@@ -7,6 +7,7 @@ import type { ComputedStrategy, KnownStrategy } from "../types/KnownStrategy.ts"
 import type { AnyFunction } from "../types/Result.ts"
 import type { Graph, GraphPolicy, GraphWork } from "./Graph.ts"
 import { withDeadline } from "./heardSignals.ts"
+import { rateOf } from "./rateGuards.ts"
 import type { BranchWork, PerRun, Policy, SharedPolicy, Spec } from "./Spec.ts"
 import { isKnown } from "./validate.ts"
 
@@ -107,7 +108,7 @@ export const toGraphPolicy = (policy: Policy): GraphPolicy =>
   match(policy)
     .with({ _tag: "timeout" }, ({ duration }) => ({ kind: "timeout" as const, duration: orComputed(duration) }))
     .with({ _tag: "retry" }, () => ({ kind: "retry" as const }))
-    .with({ _tag: "guard" }, () => ({ kind: "guard" as const }))
+    .with({ _tag: "guard" }, ({ guard }) => ({ kind: "guard" as const, ...rateOf(guard) }))
     .with({ _tag: "on" }, ({ cases }) => ({ kind: "on" as const, signals: Object.keys(cases) }))
     .with({ _tag: "after" }, ({ since, until }) => ({
       kind: "after" as const,

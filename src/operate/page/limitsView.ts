@@ -92,7 +92,9 @@ const describeWork = ({
 ]
 
 const guardsIn = (policies: ReadonlyArray<GraphPolicy>): ReadonlyArray<string> =>
-  policies.flatMap(({ kind }) => (kind === "guard" ? ["a guard"] : []))
+  policies
+    .filter((policy) => policy.kind === "guard")
+    .map(({ service }) => (service === undefined ? "a guard" : `the shared rate of '${service}'`))
 
 const readBacklog = (
   { graph, journal, views }: Client,

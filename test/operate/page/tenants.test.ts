@@ -173,12 +173,16 @@ it("the page of a workflow says which work has a guard", async () => {
     async () => {}
   )
     .policy((item) =>
-      item.guard(Guard.sharedRate("model", () => ({ limits: { calls: { limit: 40, window: "1 second" } } })))
+      item
+        .guard(Guard.sharedRate("model", () => ({ limits: { calls: { limit: 40, window: "1 second" } } })))
+        .guard((work) => work)
     )
     .join(Join.all, ({ to }) => to.Read())
   await using pages = await open(Page.implement({ Ask }), { journal: MemoryJournal.layer, logger: false })
   const response = await pages.handler({ page: "/runs" })(new Request("http://localhost/runs/Page"))
-  expect(wordsOf(await response.text())).toMatch(/Limits State Ask .*a guard for each item/)
+  expect(wordsOf(await response.text())).toMatch(
+    /Limits State Ask .*the shared rate of \S+model\S+ for each item; a guard for each item/
+  )
 })
 
 it("the list shows a parent of an older page by its id, and its children by workflow and item", async () => {

@@ -10,6 +10,8 @@ import type { Branch } from "./items.ts"
 export class Fallbacks {
   private readonly parts: PartJournal
   private readonly waits: JournalWaits
+  /** Whether a catch has done work whose value is not stored, so that a restart would repeat it. */
+  hasUnstored = false
 
   constructor(parts: PartJournal, waits: JournalWaits) {
     this.parts = parts
@@ -30,12 +32,16 @@ export class Fallbacks {
     }
   }
 
+  private readonly noteUnstored = (): void => {
+    this.hasUnstored = true
+  }
+
   /** Executes the work of a branch within its policies. If they end with the value of a catch, it is written before it counts. */
   storing(branch: Branch, visit: Visit, work: Around): AnyEffect {
     const { kind, named, original: label = branch.label } = branch
     const { frame, node, payload, runtime: run } = visit
-    if (!kind.isStored || !kind.policies.some(({ _tag }) => _tag.startsWith("catch")))
-      return withinPolicies(branch, visit, work)
+    if (!kind.policies.some(({ _tag }) => _tag.startsWith("catch"))) return withinPolicies(branch, visit, work)
+    if (!kind.isStored) return withinPolicies(branch, visit, work, kind.calls ? this.noteUnstored : undefined)
     // A policy around the catch may discard its value, and start the work again.
     const caught = new Set<unknown>()
     const own: Around = (visit) => tapEffect(work(visit), (value) => void caught.delete(value))

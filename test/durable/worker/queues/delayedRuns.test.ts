@@ -286,6 +286,54 @@ describe("a parent whose branches wait for durable children", () => {
     ).toBe(0)
   })
 
+  play("ends its step before a stop that would take it through the guard of its state again", function* (world) {
+    const Read = children
+      .join(Join.all, ({ to }) => to.Done())
+      .guard(Guard.rateLimiter({ key: "documents", limit: 1, window: "1 day" }))
+    yield* start("a", 2)
+    yield* upFor(
+      1000,
+      Layer.provide(Durable.layer(Document.implement({ Read })), [yield* withPages(world), Guard.layer()])
+    )
+    expect((yield* get("a")).status).toBe("done")
+  })
+
+  play("passes its own guard once for each child, despite a stop", function* (world) {
+    const Read = children
+      .policy((child) =>
+        child.guard((work, { item }) =>
+          Effect.andThen(
+            Effect.sync(() => world.calls.push(item)),
+            work
+          )
+        )
+      )
+      .join(Join.all, ({ to }) => to.Done())
+    const parents = Layer.provide(Layer.fresh(Durable.layer(Document.implement({ Read }))), yield* withPages(world))
+    yield* start("a", 2)
+    for (const millis of [1000, 30_000]) yield* upFor(millis, parents)
+    expect([(yield* get("a")).status, world.calls]).toEqual(["done", [1, 2]])
+  })
+
+  for (const [when, millis] of [
+    ["before", 100],
+    ["after", 1000]
+  ] as const)
+    play(`executes the catch of a child once, with a stop ${when} it`, function* (world) {
+      const Read = children
+        .policy((child) =>
+          child
+            .timeout(({ item }) => (item === 1 ? 500 : 60_000))
+            .catch(({ item }) => Effect.sync(() => world.calls.push(item)))
+        )
+        .join(Join.all, ({ to }) => to.Done())
+      const parents = Layer.provide(Layer.fresh(Durable.layer(Document.implement({ Read }))), yield* withPages(world))
+      yield* start("a", 2)
+      expect((yield* upFor(millis, parents)) === 0).toBe(when === "before")
+      yield* upFor(30_000, parents)
+      expect([(yield* get("a")).status, world.calls]).toEqual(["done", [1]])
+    })
+
   play("ends its step before a stop that would lose the value of another branch", function* (world) {
     const Read = Document.split("Read", { front: () => Effect.void, back: Workflow.call(Page, () => 20_000) }).join(
       Join.all,

@@ -1,0 +1,11 @@
+/** The guards that limit a rate. Of any other guard, Sluice knows only that it is a function. */
+
+/** Key of the description of such a guard. */
+export const Rate: unique symbol = Symbol.for("sluice/Rate")
+
+interface RateInfo {
+  /** Name of the service, if the rate is shared. */
+  readonly service?: string
+}
+
+export const rateOf = (guard: object & { readonly [Rate]?: RateInfo }): RateInfo | undefined => guard[Rate]
