@@ -57,3 +57,13 @@ export const noSemaphore = Guard.bulkhead(Payment) // expect: 'Semaphore'
 export const aPlainSemaphore = Guard.bulkhead(Semaphore.makeUnsafe(1)) // expect: 'Semaphore', 'Key'
 export const onARoute = Payment.route("Ask", ({ to }) => to.Declined("")).guard(breaker) // expect: "'guard'"
 export const onASplit = Purchase.split("Reserve", { one: () => 1 }).guard(perDepot) // expect: "'guard'"
+
+const calls = { limit: 40, window: "1 second" } as const
+export const noFunction = Guard.sharedRate("bank", { limits: { calls } }) // expect: "'limits'", '=> SharedRateOptions'
+export const noLimits = Guard.sharedRate("bank", () => ({ tenant: "north" })) // expect: "'limits'"
+export const noPeriod = Guard.sharedRate("bank", () => ({ limits: { calls: { limit: 40 } } })) // expect: "'window'"
+export const badPeriod = Guard.sharedRate("bank", () => ({ limits: { calls: { limit: 40, window: "1 sec" } } })) // expect: '"1 sec"'
+export const awaited = Guard.sharedRate("bank", async () => ({ limits: { calls } })) // expect: 'Promise'
+export const noTenant = Ask.guard(
+  Guard.sharedRate("bank", ({ payload }) => ({ tenant: payload.customer, limits: { calls } })) // expect: "'customer'", 'sum'
+)
