@@ -107,6 +107,20 @@ describe("a run that Guard.sharedRate delays", () => {
     expect((yield* get("c")).queuedFor).toBe("its calls of 'model', which a shared rate has delayed")
   })
 
+  play("is taken from a backlog in small batches, so that calls continue between them", function* (world) {
+    for (let n = 0; n < 40; n++) yield* start(`big-${n}`, 1)
+    const journal = make(world.memory)
+    const sizes: Array<number> = []
+    const take: typeof journal.take = (...given) =>
+      Effect.tap(journal.take(...given), ({ length }) => Effect.sync(() => length > 0 && sizes.push(length)))
+    const Read = world.stored(oneEach(1000)).join(Join.all, ({ to }) => to.Done())
+    yield* upFor(
+      500,
+      Layer.provide(Durable.layer(Document.implement({ Read })), Layer.succeed(Journal, { ...journal, take }))
+    )
+    expect(sizes).toEqual([16, 16, 8])
+  })
+
   play("stays in the journal beyond five times `concurrency`", function* (world) {
     yield* Layer.build(workerOf(world, "1 minute", { concurrency: 1 }))
     for (const id of "abcdef") yield* start(id, 20)
