@@ -7,6 +7,7 @@ import * as Durable from "sluice/durable"
 import type { StandardSchema } from "sluice/types"
 import * as v from "valibot"
 import { z } from "zod"
+import { z as z3 } from "zod/v3"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { fingerprint } from "../../../src/durable/versions/fingerprint.ts"
@@ -123,6 +124,28 @@ describe("a stored value", () => {
     expect(() => codecOf(schema).encode(value)).toThrow(cause)
   })
 
+  const down = () => Promise.reject(new Error("down"))
+  const refined = z3.string().refine(down)
+  const throwing = z3.string().refine((text) => JSON.parse(text))
+
+  it("is refused by an async `preprocess` of Zod 3", () => {
+    expect(() => codecOf(z3.preprocess(down, z3.string())).admit('"a"')).toThrow("received promise")
+  })
+
+  it("is checked by Zod 3 as before, after another value has met a Promise", () => {
+    const { admit } = codecOf(
+      z3.object({ a: z3.string().refine((a) => (a === "ask" ? down() : a === "ok"), "not ok") })
+    )
+    expect(() => admit('{"a":"ask"}')).toThrow("The schema is asynchronous")
+    expect(() => admit('{"a":"no"}')).toThrow("not ok")
+    expect(admit('{"a":"ok"}')).toEqual({ a: "ok" })
+  })
+
+  it("is checked by the `validate` of a wrapper around Zod 3", () => {
+    const wrapper = { ...refined, "~standard": z3.string()["~standard"] }
+    expect(codecOf(wrapper).admit('"a"')).toBe("a")
+  })
+
   // Vitest fails if a rejection is not handled.
   it.each<Row>([
     ["Zod", z.object({ a: z.string().refine(() => Promise.reject(new Error("down"))) }), { a: "a" }],
@@ -134,6 +157,11 @@ describe("a stored value", () => {
       ),
       "a"
     ],
+    ["refinements of Zod 3", z3.object({ a: refined, b: refined.array() }), { a: "a", b: ["b"] }],
+    ["a transform of Zod 3", z3.record(z3.string().transform(down)), { a: "a" }],
+    ["a lazy union of Zod 3", z3.lazy(() => z3.number().or(z3.string().superRefine(down))), "a"],
+    ["`custom` of Zod 3", z3.string().pipe(z3.custom(down)), "a"],
+    ["two throws in Zod 3", z3.object({ a: throwing, b: throwing }), { a: "a", b: "b" }],
     ["a throw", type("string").narrow((text) => JSON.parse(text)), "a"]
   ])("is refused by a schema that does not answer at once: %s", (_, schema, value) => {
     const { admit, encode } = codecOf(schema)

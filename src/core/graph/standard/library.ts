@@ -1,6 +1,8 @@
 /** Calls into the library of a Standard Schema. None of them throws, or leaves a rejection unhandled. */
 
-import { Function, Predicate, Result, Schema, SchemaIssue, type StandardSchema } from "effect"
+import { Function, Predicate, Record, Result, Schema, SchemaIssue, type StandardSchema } from "effect"
+import { reaches } from "../../base/reaches.ts"
+import * as Zod3 from "./zod3Nodes.ts"
 import { zodMayHave, zodRewriter } from "./zodRewriter.ts"
 
 /** A Standard Schema, with the members that only some libraries have. */
@@ -24,7 +26,7 @@ const unanswered = (): Checked<never> =>
 /** Returns the output of a schema for an input. */
 export const validate = (schema: Foreign, input: unknown): Checked => {
   if (zodAwaits(schema, input)) return unanswered()
-  const result = Result.getOrUndefined(Result.try(() => schema["~standard"].validate(input)))
+  const result = Result.getOrUndefined(Result.try(() => answerOf(schema, input)))
   if (result === undefined || isAbandoned(result)) return unanswered()
   if (!result.issues) return Result.succeed(result.value)
   const [first = refusal("Invalid value"), ...rest] = Array.from(result.issues, ({ message, path = [] }) =>
@@ -34,6 +36,35 @@ export const validate = (schema: Foreign, input: unknown): Checked => {
     )
   )
   return Result.fail(rest.length === 0 ? first : new SchemaIssue.Composite(Schema.Unknown.ast, [first, ...rest]))
+}
+
+/** After a throw, `validate` of Zod 3 parses again, asynchronously, and drops all rejections but the first. `safeParse` only throws. */
+const answerOf = (schema: Foreign, input: unknown): ReturnType<Foreign["~standard"]["validate"]> => {
+  const guarded = schema._zod === undefined && Zod3.isNode(schema) ? withGuardedEffects(schema) : undefined
+  if (guarded === undefined || guarded === schema) return schema["~standard"].validate(input)
+  const parsed = guarded.safeParse(input)
+  return parsed.success ? { value: parsed.data } : parsed.error
+}
+
+/** Zod 3 drops the Promise of a refinement or a transform. In this copy of a schema, its rejection is ignored. */
+const withGuardedEffects: (node: Zod3.Node) => Zod3.Node = Function.memoize((node: Zod3.Node): Zod3.Node => {
+  const { effect } = node._def
+  const copy = Result.try(() =>
+    reaches(node, Zod3.partsOf, ({ _def }) => (_def.effect ?? _def.getter) !== undefined)
+      ? Zod3.copyOf(node, withGuardedEffects, effect ? { effect: { ...effect, ...Record.map(effect, guard) } } : {})
+      : node
+  )
+  // A subclass or a wrapper may have another constructor.
+  return Result.isSuccess(copy) && Zod3.isNode(copy.success) ? copy.success : node
+})
+
+const guard = (member: unknown): unknown => {
+  if (!Predicate.isFunction(member)) return member
+  return (value: unknown, context: unknown): unknown => {
+    const result: unknown = member(value, context)
+    if (result instanceof Promise) result.catch(Function.constVoid)
+    return result
+  }
 }
 
 /** Returns the input for an output, if the library can compute it. Zod can, unless the schema has a one-way transform. */
