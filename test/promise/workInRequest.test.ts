@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks"
-import { expect, it } from "vitest"
+import { Effect, Logger } from "effect"
+import { expect, it, onTestFinished, vi } from "vitest"
 import { z } from "zod"
 
 it("`work` gives no handler the storage of its request, or of the request that has loaded Sluice", async () => {
@@ -53,4 +54,35 @@ it("`work` gives it to no job and no migration either", async () => {
   }
   await expect.poll(() => tenant.run("acme", request), { timeout: 30_000 }).toBeGreaterThan(1)
   expect(seen).toEqual(new Set(["job undefined", "migration undefined"]))
+})
+
+const outside = AsyncLocalStorage.snapshot()
+const renamed = Symbol("renamed")
+
+class WithOtherSymbol {
+  readonly [renamed]?: { readonly enter: typeof outside } = { enter: AsyncLocalStorage.snapshot() }
+  runInAsyncScope<A>(f: () => A): A {
+    return (this[renamed]?.enter ?? outside)(f)
+  }
+}
+
+class WithoutSymbol {
+  readonly runInAsyncScope = AsyncLocalStorage.snapshot()
+}
+
+it.each([
+  ["is empty if Node renames its symbol", WithOtherSymbol, undefined, []],
+  ["warns once if Node hides its stores", WithoutSymbol, "first", [expect.stringContaining("outside of any request")]]
+])("the context of `work` %s", async (_, AsyncResource, store, warnings) => {
+  const hooks = vi.spyOn(process, "getBuiltinModule").mockReturnValue({ AsyncLocalStorage, AsyncResource })
+  onTestFinished(() => hooks.mockRestore())
+  const load = (): Promise<typeof import("../../src/durable/worker/asyncContext.ts")> =>
+    import(`../../src/durable/worker/asyncContext.ts?${AsyncResource.name}`)
+  const tenant = new AsyncLocalStorage<string>()
+  const { inEmptyContext } = await tenant.run("first", load)
+  const lines: Array<string> = []
+  const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+  const read = Effect.provide(inEmptyContext(Effect.sync(() => tenant.getStore())), logger)
+  expect(await tenant.run("acme", () => Effect.runPromise(Effect.all([read, read])))).toEqual([store, store])
+  expect(lines).toEqual(warnings)
 })

@@ -15,6 +15,7 @@ interface Mark {
 interface Marks {
   run<A>(mark: Mark, f: () => A): A
   getStore(): Mark | undefined
+  disable(): void
 }
 
 interface Resource {
@@ -38,19 +39,51 @@ const processOf = (): Process | undefined => (globalThis as { readonly process?:
 const hooksOf = (): AsyncHooks | undefined =>
   processOf()?.getBuiltinModule?.("node:async_hooks") as AsyncHooks | undefined
 
-/**
- * No runtime has a function that leaves every `AsyncLocalStorage`. So this is the context in which the module is loaded. A framework may
- * load it within a request. Node then has the stores of that request under symbols of the resource, where they are removed.
- */
+/** No runtime has a function that leaves every `AsyncLocalStorage`. So this is the context in which the module is loaded. */
 const empty: Resource | undefined = /* @__PURE__ */ (() => {
   const AsyncResource = hooksOf()?.AsyncResource
-  if (AsyncResource === undefined) return undefined
-  const resource = new AsyncResource("sluice/Work")
-  for (const key of Object.getOwnPropertySymbols(resource))
-    if (key.description === "context_frame" || key.description === "kResourceStore")
-      Reflect.set(resource, key, undefined)
-  return resource
+  return AsyncResource && new AsyncResource("sluice/Work")
 })()
+
+/**
+ * A framework may load the module within a request. Node then has the stores of that request under symbols of the resource. Their name is
+ * private, so a trial finds it: without that symbol, `getStore` returns nothing. Returns whether the stores were removed.
+ */
+const removeStores = (resource: Resource): boolean => {
+  const { AsyncLocalStorage, AsyncResource } = hooksOf()!
+  const storage = new AsyncLocalStorage()
+  const trial = storage.run({ workflow: undefined }, () => new AsyncResource("sluice/Trial"))
+  const found = Object.getOwnPropertySymbols(trial).find((key) => {
+    const value: unknown = Reflect.get(trial, key)
+    // The ids of a resource are numbers, and Node needs them.
+    if (typeof value !== "object") return false
+    Reflect.set(trial, key, undefined)
+    const isGone = trial.runInAsyncScope(() => storage.getStore()) === undefined
+    Reflect.set(trial, key, value)
+    return isGone
+  })
+  storage.disable()
+  return (
+    found !== undefined &&
+    Object.getOwnPropertySymbols(resource)
+      .filter((key) => key.description === found.description)
+      .every((key) => Reflect.set(resource, key, undefined))
+  )
+}
+
+let wasCleared = false
+
+/** Removes the stores at the first call. Only on Node do programs rely on that. */
+const clearOnce = (resource: Resource): Effect.Effect<void> => {
+  if (wasCleared) return Effect.void
+  wasCleared = true
+  const isNode = globalThis.navigator?.userAgent?.startsWith("Node.js") ?? true
+  return Result.getOrUndefined(Result.try(() => removeStores(resource))) || !isNode
+    ? Effect.void
+    : Effect.logWarning(
+        "In this version of Node, handlers within `work` see the `AsyncLocalStorage` in which Sluice was imported: import it outside of any request"
+      )
+}
 
 /** workerd refuses to enter a context that another request has captured. */
 const emptyIfUsable = (): Resource | undefined =>
@@ -62,7 +95,7 @@ export const inEmptyContext = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.
     const base = emptyIfUsable()
     if (base === undefined) return effect
     const fork = () => within(base)(() => Effect.runForkWith(services)(effect))
-    return Effect.acquireUseRelease(Effect.sync(fork), Fiber.join, Fiber.interrupt)
+    return Effect.andThen(clearOnce(base), Effect.acquireUseRelease(Effect.sync(fork), Fiber.join, Fiber.interrupt))
   })
 
 /** Before Node 24, `enterWith` changes the resource. With one for each fork, a fiber cannot change the context of later ones. */
