@@ -1,10 +1,16 @@
-/** From the start of a process to the result of its first durable run, in a new file. `npm run bench:start` prints it. */
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { executeSync } from "../test/support/children.ts"
+/** From the start of a process to the result of its first durable run, also bundled and beside DBOS. `npm run bench:start` prints it. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { isAbsolute, join } from "node:path"
+import { build } from "rolldown"
+import { startServer } from "../test/durable/server.ts"
+import { execute } from "../test/support/children.ts"
 
 const rounds = 7
+
+const fiveSteps = (engine: string): string => `
+  import { start } from "../../bench/promises/${engine}.ts"
+  const { five } = await start(process.argv[3], async (count) => ({ count: count + 1, receipt: "r" }))
+  if ((await five(crypto.randomUUID())) !== 5) throw new Error("The run has a wrong result")`
 
 const programs = {
   "Node alone": "",
@@ -15,26 +21,60 @@ const programs = {
     import { open } from "sluice/promise"
     import { z } from "zod"
     class Pay extends Workflow.define("Pay").state("Pay", z.int(), ["Paid"]).exit("Paid").failure(Rejected).start("Pay") {}
-    const journal = layer({ filename: process.argv[1] })
+    const journal = layer({ filename: process.argv[2] })
     const runs = await open(Pay.implement({ Pay: async ({ to }) => to.Paid() }), { journal, logger: false })
     await runs.wait(await runs.start(1))`
 }
 
 const report = `
   const { system, user } = process.cpuUsage()
-  console.log((system + user) / 1e3, process.memoryUsage.rss() / 1e6)
+  console.log((system + user) / 1e3, process.memoryUsage.rss() / 1e6, performance.now())
   process.exit()`
 
-const folder = mkdtempSync(join(tmpdir(), "sluice-start-"))
+// Within the package, programs find `sluice` and its dependencies.
+const cache = join(import.meta.dirname, "../.cache")
+mkdirSync(cache, { recursive: true })
+const folder = mkdtempSync(join(cache, "start-"))
+
+const cases: Array<{ readonly name: string; readonly file: string; readonly rows: Array<Array<number>> }> = []
+
+/** Compiles a program to JavaScript. Its packages stay outside, unless it `isBundled`. */
+const add = async (name: string, program: string, isBundled = false): Promise<void> => {
+  const [input, file] = [join(folder, "input.js"), join(folder, `${cases.length}.js`)]
+  writeFileSync(input, program + report)
+  await build({
+    ...{ input, platform: "node", tsconfig: false, logLevel: "silent" },
+    external: (id) => !isBundled && !id.startsWith(".") && !isAbsolute(id),
+    output: { file, minify: isBundled, codeSplitting: false }
+  })
+  cases.push({ name, file, rows: [] })
+}
+
+const median = (values: ReadonlyArray<number>): number => values.toSorted((a, b) => a - b)[values.length >> 1]!
+
+const server = await startServer()
 try {
-  for (const [name, program] of Object.entries(programs)) {
-    const all = Array.from({ length: rounds }, (_, round) =>
-      executeSync(process.execPath, ["--input-type=module", "-e", program + report, join(folder, `${round}.db`)])
+  await add("DBOS in PostgreSQL", fiveSteps("dbos"))
+  await add("DBOS in PostgreSQL, bundled", fiveSteps("dbos"), true)
+  await add("Sluice in PostgreSQL", fiveSteps("sluice"))
+  await add("Sluice in PostgreSQL, bundled", fiveSteps("sluice"), true)
+  for (const [name, program] of Object.entries(programs)) await add(name, program)
+  const env = { ...process.env, NODE_DISABLE_COMPILE_CACHE: "1" }
+  // Round 0 creates the tables in the server, and does not count.
+  for (let round = 0; round <= rounds; round++)
+    for (const { file, rows } of cases) {
+      const line = await execute(process.execPath, [file, join(folder, `${round}.db`), server.url], { env })
+      if (round > 0) rows.push(line.trim().split("\n").at(-1)!.split(" ").map(Number))
+    }
+  for (const { name, rows } of cases) {
+    const figure = (column: number) => Math.round(median(rows.map((row) => row[column]!)))
+    const ratio = (column: number) =>
+      median(rows.map((row, i) => row[column]! / cases[0]!.rows[i]![column]!)).toFixed(2)
+    console.log(
+      `${name}: ${figure(0)} ms of processor time (${ratio(0)} of DBOS), ${figure(2)} ms elapsed (${ratio(2)}), ${figure(1)} MB`
     )
-    const median = (column: number) =>
-      all.map((line) => Math.round(Number(line.split(" ")[column]))).sort((a, b) => a - b)[rounds >> 1]
-    console.log(`${name}: ${median(0)} ms of processor time, ${median(1)} MB`)
   }
 } finally {
+  await server.end()
   rmSync(folder, { recursive: true })
 }
