@@ -61,24 +61,27 @@ const file = (name: string): Place => {
   return { name, open, openToStart, upgrade }
 }
 
-/** Reads the URL of a server, and the schema from the parameter at its end. */
-export const readUrl = (text: string): { readonly url: URL; readonly schema: string } => {
-  const url = parseUrl(text) ?? new URL(text)
-  const schema = url.searchParams.get("schema") ?? "sluice"
-  // The server does not know this parameter.
-  url.searchParams.delete("schema")
-  return { url, schema }
-}
+/** Reads the URL of a server. Throws for any other text. */
+export const readUrl = (text: string): URL => parseUrl(text) ?? new URL(text)
+
+/** Loads the client of PostgreSQL, and finds the schema of the journal. */
+export const reach = Effect.fnUntraced(function* (url: URL) {
+  const { open, schemaOf, upgrade } = yield* Effect.tryPromise({
+    try: () => import("./postgres.ts"),
+    catch: refusal.clientMissing
+  })
+  return { open, upgrade, schema: yield* refusing(schemaOf(url)) }
+})
 
 const server = (text: string): Place => {
-  const { schema, url } = readUrl(text)
+  const url = readUrl(text)
   // Other people may read the messages, so the name must not contain the password.
   const name = `${url.protocol}//${url.host}${url.pathname}`
-  const client = Effect.tryPromise({ try: () => import("./postgres.ts"), catch: refusal.clientMissing })
+  const client = reach(url)
   const open = (toStart: boolean) =>
-    refusing(Effect.flatMap(client, ({ open }) => open(name, url.href, schema, toStart)))
+    refusing(Effect.flatMap(client, ({ open, schema }) => open(name, url.href, schema, toStart)))
   const upgrade = (isDry: boolean) =>
-    refusing(Effect.flatMap(client, ({ upgrade }) => upgrade(url.href, schema, isDry)))
+    refusing(Effect.flatMap(client, ({ schema, upgrade }) => upgrade(url.href, schema, isDry)))
   return { name, open: open(false), openToStart: open(true), upgrade }
 }
 

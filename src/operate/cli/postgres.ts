@@ -9,6 +9,7 @@ import * as PostgresJournal from "../../durable/backends/postgres/PostgresJourna
 import { formatOf, newest, prepare, statementsFrom } from "../../durable/backends/postgres/tables.ts"
 import { connectBy } from "../../durable/backends/postgres/url.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
+import { schemaFor } from "./schemaOfUrl.ts"
 import { refusal } from "./userErrors.ts"
 
 /** Connects without prepared statements, which would stay in the sessions of a pooler. */
@@ -19,6 +20,14 @@ export const connect = (url: string) =>
       Effect.catch(failure)
     )
   )
+
+/** Returns the schema of the journal that a URL means. */
+export const schemaOf = Effect.fnUntraced(function* ({ href, searchParams }: URL) {
+  const own = searchParams.get("sluice_schema")
+  const named = searchParams.get("schema") ?? "sluice"
+  if (own !== null || named === "sluice") return own ?? named
+  return yield* Effect.catch(schemaFor(Context.get(yield* connect(href), PgClient.PgClient), named), failure)
+}, Effect.scoped)
 
 /** Upgrades the tables of a schema to the format of this release. A dry run only returns the statements. */
 export const upgrade = (url: string, schema: string, isDry: boolean) =>

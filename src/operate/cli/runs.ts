@@ -34,7 +34,7 @@ import {
   visitLine,
   visitReader
 } from "./describeRun.ts"
-import { type Located, locate, place, readUrl, workflow } from "./journal.ts"
+import { type Located, locate, place, reach, readUrl, workflow } from "./journal.ts"
 import { source } from "./loadModule.ts"
 import { choose, findIn } from "./moduleExports.ts"
 import { by } from "./operatorName.ts"
@@ -388,7 +388,8 @@ const move = Command.make(
       Flag.mapTryCatch(readUrl, () => "Expected a URL such as postgres://user:password@host/database")
     )
   },
-  Effect.fnUntraced(function* ({ file, target: { schema, url } }) {
+  Effect.fnUntraced(function* ({ file, target: url }) {
+    const { schema } = yield* reach(url)
     const { moveRuns } = yield* Effect.tryPromise({
       try: () => import("./runsMove.ts"),
       catch: refusal.clientMissing

@@ -8,9 +8,10 @@ import { Context, Effect, Layer, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { open, work } from "sluice/promise"
+import { afterEach, onTestFinished, vi } from "vitest"
 import { Connections } from "../../../src/durable/backends/postgres/Connections.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
-import { upgrade } from "../../../src/operate/cli/postgres.ts"
+import { schemaOf, upgrade } from "../../../src/operate/cli/postgres.ts"
 import { execute } from "../../support/children.ts"
 import { connect, newSchema, serverOfTests, until } from "../postgres.ts"
 import { findUser, type Server, startServer } from "../server.ts"
@@ -41,6 +42,8 @@ const rowsOf = (url: string, sql: string) =>
 
 const plain = serverOfTests()
 
+afterEach(() => void vi.unstubAllEnvs())
+
 describe("a server that wants TLS, and has its own authority", () => {
   let cwd: string
   let server: Server
@@ -59,7 +62,10 @@ describe("a server that wants TLS, and has its own authority", () => {
       await openssl(`x509 -req -in request -CA ca.crt -CAkey ca.key -CAcreateserial -extfile names -out ${name}.crt`)
     }
     await openssl("pkey -in postgres.key -aes256 -passout pass:secret4711 -out locked.key")
-    writeFileSync(join(cwd, "hba"), "hostssl template1 all all cert\nhostssl postgres all all trust\n")
+    writeFileSync(
+      join(cwd, "hba"),
+      "hostssl template1 all all cert\nhostssl postgres all all trust\nhost either all all trust\n"
+    )
     chmodSync(join(cwd, "localhost.key"), 0o600)
     const user = findUser()
     if (user) for (const name of [".", ...readdirSync(cwd)]) chownSync(join(cwd, name), user.uid, user.gid)
@@ -144,6 +150,79 @@ describe("a server that wants TLS, and has its own authority", () => {
     const { from } = await Effect.runPromise(upgrade(urlOf(`localhost/postgres${query}`), newSchema(), true))
     expect(from).toBe(0)
   })
+
+  describe("with a database that also takes clear text", () => {
+    const psql = async (url: string, sql: string) => {
+      // psql looks for certificates there.
+      vi.stubEnv("HOME", cwd)
+      return (await server.tool("psql", "-XAtw", "-c", sql, url)).trim()
+    }
+    beforeAll(() => psql(server.url, "create database either"))
+    let cases = 0
+
+    it.each([
+      ["", "PGSSLMODE=require", "TLS", "TLS"],
+      ["", "PGSSLMODE=prefer", "TLS", "TLS"],
+      ["", "PGREQUIRESSL=1", "TLS", "TLS"],
+      ["", "PGSSLMODE=required", "refused", "refused"],
+      ["", "PGSSLMODE=verify-full", "refused", "refused"],
+      ["", "PGSSLMODE=verify-full&PGSSLROOTCERT=~/ca.crt", "TLS", "TLS"],
+      ["", "PGSSLMODE=require&PGSSLROOTCERT=~/other.crt", "refused", "refused"],
+      ["", "PGSSLMODE=require&PGSSLROOTCERT=~/missing", "TLS", "TLS"],
+      ["", "PGCHANNELBINDING=require", "refused", "TLS"],
+      ["&sslmode=verify-ca", "PGSSLROOTCERT=~/ca.crt", "TLS", "TLS"],
+      ["&sslmode=disable", "PGSSLMODE=require", "clear", "clear"],
+      ["&sslmode=disable&channel_binding=require", "", "refused", "refused"],
+      ["&channel_binding=require", "", "refused", "TLS"],
+      ["&requiressl=1", "", "TLS", "TLS"],
+      ["&sslMode=require", "", "refused", "TLS"],
+      ["&slmode=require", "", "refused", "TLS"],
+      ["&tls=true", "", "refused", "TLS"],
+      ["&schema=public?sslmode=require", "", "refused", "TLS"],
+      ["&ssl_mode=verify-full", "", "refused", "refused"],
+      ["&ssl-mode=VERIFY_CA&sslRootCert=~/ca.crt", "", "refused", "TLS"]
+    ])("'%s' with '%s' is %s in psql, and %s in a journal", async (query, variables, byPsql, byJournal) => {
+      const name = `case${cases++}`
+      const url = urlOf(`localhost/either?application_name=${name}${query}`)
+      const how = `select distinct case when ssl then 'TLS' else 'clear' end
+        from pg_stat_ssl join pg_stat_activity using (pid) where application_name = '${name}'`
+      for (const [name, value] of new URLSearchParams(variables)) vi.stubEnv(name, value.replace("~", cwd))
+      expect(await psql(url, how).catch(() => "refused")).toBe(byPsql)
+      await using runs = await open(job, { journal: PostgresJournal.layer({ url }) }).catch(() => undefined)
+      vi.unstubAllEnvs()
+      expect(runs === undefined ? "refused" : await psql(server.url, how)).toBe(byJournal)
+    })
+
+    it("`ssl: true` checks the certificate, whatever else asks for TLS", async () => {
+      vi.stubEnv("PGSSLMODE", "require")
+      const url = urlOf("localhost/either?channel_binding=require")
+      expect(await outcome(PostgresJournal.layer({ url, ssl: true }))).toMatch(unknown)
+    })
+
+    it("`ssl_min_protocol_version` refuses a server with an older TLS", async () => {
+      await psql(server.url, "alter system set ssl_max_protocol_version = 'TLSv1.2'")
+      await server.stop()
+      await server.start()
+      const url = urlOf("localhost/either?sslmode=no-verify&ssl_min_protocol_version=TLSv1.3")
+      expect(await outcome(PostgresJournal.layer({ url }))).toContain("protocol version")
+    })
+
+    it("a journal connects again when the server insists on TLS, and when it has a new authority", async () => {
+      const copy = (from: string, to: string) => writeFileSync(join(cwd, to), readFileSync(join(cwd, from)))
+      const journalOf = (query: string) =>
+        PostgresJournal.layer({ url: urlOf(`localhost/either${query}`), schema: newSchema() })
+      copy("ca.crt", "trusted.crt")
+      await using inClear = await open(job, { journal: journalOf("") })
+      await using checking = await open(job, { journal: journalOf("?sslmode=verify-ca&sslrootcert=~/trusted.crt") })
+      await server.stop()
+      writeFileSync(join(cwd, "hba"), "hostssl all all all trust\n")
+      copy("other.key", "localhost.key")
+      for (const name of ["localhost.crt", "trusted.crt"]) copy("other.crt", name)
+      await server.start()
+      for (const runs of [inClear, checking])
+        await expect.poll(async () => (await runs.wait(await runs.start("a"))).payload, { timeout: 30_000 }).toBe("a")
+    })
+  })
 })
 
 it("a server without TLS is used only if the URL and `ssl` allow that", async () => {
@@ -152,6 +231,65 @@ it("a server without TLS is used only if the URL and `ssl` allow that", async ()
   expect([await by("prefer"), await by("require", false)]).toEqual(["works", "works"])
   for (const found of [await by("require"), await by("no-verify"), await by("prefer", true)])
     expect(found).toContain("does not support TLS")
+})
+
+it("a server without TLS is refused by `PGSSLMODE=require`, except on its socket, and by nothing that leaves TLS open", async () => {
+  const by = (query: string) => outcome(PostgresJournal.layer({ url: `${plain().url}?${query}` }))
+  const [row] = await rowsOf(plain().url, "show unix_socket_directories")
+  vi.stubEnv("PGSSLROOTCERT", "missing")
+  expect(await by("sslMode=disable&sslsni=1&channel_binding=prefer&application_name=required&connection_limit=1")).toBe(
+    "works"
+  )
+  vi.stubEnv("PGSSLMODE", "require")
+  expect(await by("")).toContain("does not support TLS")
+  expect(await by(`host=${row!.unix_socket_directories}`)).toBe("works")
+})
+
+describe("the CLI and a service with one URL", () => {
+  const newDatabase = async () => {
+    const name = crypto.randomUUID()
+    await rowsOf(plain().url, `create database "${name}"`)
+    return plain().url.replace(/postgres$/, name)
+  }
+  const byCli = (url: string) =>
+    Effect.runPromise(Effect.tap(schemaOf(new URL(url)), (schema) => upgrade(url, schema, false)))
+  const byService = async (url: string, schema?: string) =>
+    expect(await outcome(PostgresJournal.layer({ url, schema }))).toBe("works")
+
+  it.each([
+    ["schema=public", "sluice"],
+    ["schema=app", "sluice"],
+    ["schema=app&sluice_schema=public", "public"]
+  ])("make one journal for %s, whichever is first", async (query, schemaname) => {
+    for (const order of [
+      [byCli, byService],
+      [byService, byCli]
+    ]) {
+      const url = `${await newDatabase()}?${query}`
+      for (const sql of ["create schema app", "create table app._prisma_migrations ()"]) await rowsOf(url, sql)
+      for (const use of order) await use(url)
+      expect(await rowsOf(url, "select schemaname::text from pg_tables where tablename = 'sluice_run'")).toEqual([
+        { schemaname }
+      ])
+    }
+  })
+
+  it("pass over a second journal that was never used, and the CLI still reaches any other, with a warning", async () => {
+    const warned = vi.spyOn(console, "error").mockReturnValue()
+    onTestFinished(() => warned.mockRestore())
+    const database = await newDatabase()
+    const url = `${database}?schema=public`
+    await byCli(`${database}?sluice_schema=public`)
+    await byService(url)
+    expect(await byCli(url)).toBe("sluice")
+    const idle = await open(job, { journal: PostgresJournal.layer({ url, schema: "public" }) })
+    await expect.poll(() => rowsOf(url, "select n from public.sluice_process"), { timeout: 30_000 }).toHaveLength(1)
+    await idle.close()
+    for (const schema of ["public", "tenant"]) {
+      expect(await byCli(`${database}?schema=${schema}`)).toBe(schema)
+      expect(warned).toHaveBeenLastCalledWith(expect.stringContaining(`Using schema '${schema}', but a service`))
+    }
+  })
 })
 
 it("a URL may name a socket in place of a host", async () => {

@@ -3,7 +3,7 @@
  * before. All times are those of the machine.
  */
 import type { PgClient } from "@effect/sql-pg/PgClient"
-import * as PgConnection from "@effect/sql-pg/PgConnection"
+import type * as PgConnection from "@effect/sql-pg/PgConnection"
 import { Clock, Effect, Fiber, Function, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
@@ -72,7 +72,7 @@ const inMachineTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValu
 export class Server implements Executor, Greeting, Pool {
   /** Client of the program, for statements within its transactions. */
   readonly program: PgClient
-  private readonly pools: Pools
+  readonly pools: Pools
   readonly options: ServerOptions
   private readonly scope: Scope.Scope
   connections: Connections
@@ -189,7 +189,7 @@ export class Server implements Executor, Greeting, Pool {
     return Effect.suspend(() => {
       this.lookedAt = performance.now()
       if (!this.isOwn) return Effect.void
-      const greeted = Effect.flatMap(PgConnection.make(this.program.config), (connection) => this.greet(connection))
+      const greeted = Effect.flatMap(this.pools.connect, (connection) => this.greet(connection))
       return Effect.ignore(inMachineTime(Effect.scoped(greeted)))
     })
   }
@@ -238,7 +238,10 @@ export class Server implements Executor, Greeting, Pool {
           const code = codeOf(error)
           const isStale = used === undefined ? connections.isGivenUp : code === readOnly && !used.isNew
           const isPassing = isUnset || passing.has(code)
-          return left > 1 && (isStale || isPassing) ? attempt(left - 1, isPassing) : Effect.fail(error)
+          if (left <= 1) return Effect.fail(error)
+          const again = attempt(left - 1, isPassing)
+          if (isStale || isPassing) return again
+          return used === undefined ? Effect.andThen(this.pools.renegotiate(error), again) : Effect.fail(error)
         })
       })
     return inMachineTime(

@@ -1,6 +1,6 @@
 /** Connections beside those of the pool. They hold locks or receive notifications, and each of their statements has a time limit. */
 
-import * as PgConnection from "@effect/sql-pg/PgConnection"
+import type * as PgConnection from "@effect/sql-pg/PgConnection"
 import { Clock, Deferred, Effect, Exit, Fiber, type Queue, Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
@@ -34,7 +34,7 @@ export class Session {
         // The client takes 5 seconds to give up a statement without an answer. The next session must start before the lease ends.
         return Exit.hasFails(exit) ? Effect.forkDetach(close, { startImmediately: true }) : close
       })
-      const { pin } = yield* Scope.provide(PgConnection.make(server.program.config), scope)
+      const { pin } = yield* Scope.provide(server.pools.connect, scope)
       const pinned = yield* endingWithConnection(pin)
       session = new Session(pinned)
       yield* session.execute(server.greet(pinned), longestAnswer)

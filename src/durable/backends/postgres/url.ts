@@ -4,6 +4,7 @@ import { type ConnectionOptions, createSecureContext } from "node:tls"
 import type { PgClientConfig } from "@effect/sql-pg/PgClient"
 import { Effect, Exit, Function, Logger, Predicate, Record, Redacted, Scope } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { tlsParameters, type UrlParameters } from "./tlsParameters.ts"
 
 type Tls = false | ConnectionOptions
 
@@ -23,7 +24,7 @@ export const connectBy = <A>(
     const url = parseUrl(text)
     if (url === undefined)
       return yield* refuse("The URL is not valid. It takes one host, and its password needs `encodeURIComponent`")
-    const parameters = Object.fromEntries(url.searchParams)
+    const parameters = yield* Effect.catch(Effect.fromResult(tlsParameters(url, ssl !== undefined)), refuse)
     const [first, second] = yield* waysOf(parameters, ssl)
     // The client does not know all modes.
     url.searchParams.delete("sslmode")
@@ -46,6 +47,9 @@ const refusesTls = /does not support TLS|pg_hba/
 const wantsTls = /pg_hba|ssl|tls|encrypt|insecure/i
 const beforeTls = /does not support TLS|ECONNREFUSED|ENOTFOUND/
 
+/** Whether a connection has failed for a reason that another way, or a renewed certificate, may remove. */
+export const concernsTls = (reason: string): boolean => wantsTls.test(reason) || /certificate/.test(reason)
+
 /** Servers that have had their warning. Each call of `work` connects again. */
 const unchecked = new Set<string>()
 
@@ -57,21 +61,13 @@ const warnIfUnchecked = ({ host }: URL, tls: Tls): Effect.Effect<void> => {
   return Effect.provideService(Effect.logWarning(warning), Logger.LogToStderr, true)
 }
 
-const modes = ["disable", "allow", "prefer", "no-verify", "require", "verify-ca", "verify-full"]
-
-/** Modes by the values of the parameter `ssl`, which other drivers have. */
-const shortModes: Readonly<Record<string, string>> = { true: "require", 1: "require", false: "disable", 0: "disable" }
-
 /** Returns the ways to connect, in their order. */
 const waysOf = Effect.fnUntraced(function* (
-  parameters: Readonly<Record<string, string>>,
+  parameters: UrlParameters,
   option: PgClientConfig["ssl"]
 ): Effect.fn.Return<readonly [Tls, Tls?], JournalUnavailable> {
-  const { ssl, sslcert, sslcrl, sslkey, sslmode, sslpassword, sslrootcert, uselibpqcompat } = parameters
-  const named = sslmode ?? (ssl ? (shortModes[ssl] ?? ssl) : undefined)
-  const mode = named ?? (sslrootcert || sslkey ? "verify-full" : "allow")
-  if (!modes.includes(mode))
-    return yield* refuse(`The URL has the \`sslmode\` '${mode}': write one of ${modes.join(", ")}`)
+  const { sslcert, sslcrl, sslkey, sslmode, sslpassword, sslrootcert, uselibpqcompat } = parameters
+  const mode = sslmode ?? "allow"
   if (option === false || (mode === "disable" && !option)) return [false]
   const own: ConnectionOptions = Predicate.isObject(option) ? Record.filter(option, Predicate.isNotUndefined) : {}
   const given: ConnectionOptions = {
@@ -81,6 +77,7 @@ const waysOf = Effect.fnUntraced(function* (
     key: own.key ?? (yield* read("sslkey", sslkey)),
     crl: own.crl ?? (yield* read("sslcrl", sslcrl)),
     passphrase: sslpassword,
+    ...(parameters.ssl_min_protocol_version?.toLowerCase() === "tlsv1.3" && { minVersion: "TLSv1.3" }),
     ...own
   }
   // The client would throw this error in a listener of its socket, which ends the process.
@@ -101,7 +98,7 @@ const waysOf = Effect.fnUntraced(function* (
     ...given
   }
   if (!isOptional) return [tls]
-  return named ? [tls, false] : [false, tls]
+  return sslmode ? [tls, false] : [false, tls]
 })
 
 const read = (parameter: string, path: string | undefined): Effect.Effect<string | undefined, JournalUnavailable> =>
@@ -110,7 +107,7 @@ const read = (parameter: string, path: string | undefined): Effect.Effect<string
     // The message of the error has the path, which may be a key itself by mistake.
     catch: (error) =>
       new JournalUnavailable({
-        reason: `The file in \`${parameter}\` of the URL cannot be read (${Predicate.hasProperty(error, "code") ? error.code : "no code"}): give its absolute path`
+        reason: `The file in \`${parameter}\` of the URL cannot be read (${Predicate.hasProperty(error, "code") ? error.code : "no code"}): give its absolute path, there or in \`PG${parameter.toUpperCase()}\``
       })
   })
 
