@@ -10,9 +10,15 @@ import { DurableObject } from "cloudflare:workers"
 import { Context, Layer, References } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import type { Problem } from "../../core/types/Problem.ts"
-import type { ObjectAnswer, ObjectCall } from "../../durable/backends/cloudflare/protocol.ts"
-import { remoteJournal, type Stub } from "../../durable/backends/cloudflare/remoteJournal.ts"
+import {
+  type ObjectAnswer,
+  type ObjectCall,
+  type Stub,
+  takesSubscriptions
+} from "../../durable/backends/cloudflare/protocol.ts"
+import { remoteJournal } from "../../durable/backends/cloudflare/remoteJournal.ts"
 import type { ObjectStorage } from "../../durable/backends/cloudflare/storage.ts"
+import { type ObjectSocket, type SocketHost, Subscribers } from "../../durable/backends/cloudflare/Subscribers.ts"
 import type { Codecs } from "../../durable/journal/encodedJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
 import { type LoggerOption, loggingTo } from "../../promise/logger.ts"
@@ -64,13 +70,20 @@ export const make = <Env, const L extends Layer.Any | AnyLayers>(
 ) => JournalObject<Env>) => {
   const logging = loggingTo("ObjectJournal.make", logger)
   // The class of the platform sets `ctx` and `env`, and this one adds the methods.
-  return class extends (DurableObject as unknown as new (ctx: unknown, env: Env) => JournalObject<Env>) {
+  return class Base extends (DurableObject as unknown as new (ctx: unknown, env: Env) => JournalObject<Env>) {
     readonly #options: TenantOptions
     #tenant: Tenant
 
     constructor(ctx: { readonly storage: unknown }, env: Env) {
       super(ctx, env)
+      // The `ctx` of the platform has these methods.
+      const subscribers = new Subscribers(ctx as unknown as SocketHost)
+      // The platform has no event for a deletion. Readers have to notice it before another run gets the key of theirs.
+      const { storage } = this.ctx
+      const deleteAll = storage.deleteAll.bind(storage)
+      storage.deleteAll = (...given) => deleteAll(...given).then(() => subscribers.notify())
       this.#options = {
+        subscribers,
         // The tenant checks it before its first use.
         storage: ctx.storage as ObjectStorage,
         logging: Context.add(logging, References.CurrentLogAnnotations, {
@@ -83,8 +96,23 @@ export const make = <Env, const L extends Layer.Any | AnyLayers>(
     }
 
     override journal(call: ObjectCall): Promise<ObjectAnswer> {
+      // A subclass with its own sockets would take those of subscribers for its clients.
+      if (
+        call.method === takesSubscriptions.method &&
+        this.fetch === Base.prototype.fetch &&
+        this.webSocketClose === Base.prototype.webSocketClose
+      )
+        return Promise.resolve({ value: true })
       if (this.#tenant.isDeleted()) this.#tenant = new Tenant(this.#options)
       return this.#tenant.answer(call)
+    }
+
+    fetch(request: Request): Response {
+      return this.#options.subscribers.accept(request)
+    }
+
+    webSocketClose(socket: ObjectSocket): void {
+      this.#options.subscribers.close(socket)
     }
 
     override alarm(info?: { readonly isRetry: boolean }): Promise<void> {

@@ -5,6 +5,7 @@ import { answer } from "../../durable/backends/cloudflare/answer.ts"
 import { givingWay } from "../../durable/backends/cloudflare/givingWay.ts"
 import type { ObjectAnswer, ObjectCall } from "../../durable/backends/cloudflare/protocol.ts"
 import { type ObjectStorage, type OpenStorage, openStorage } from "../../durable/backends/cloudflare/storage.ts"
+import type { Subscribers } from "../../durable/backends/cloudflare/Subscribers.ts"
 import { type Codecs, codecProblems } from "../../durable/journal/encodedJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
 import { workInContext } from "../../durable/worker/work.ts"
@@ -16,6 +17,7 @@ const afterFailure = 60_000
 
 export interface TenantOptions {
   readonly storage: ObjectStorage
+  readonly subscribers: Subscribers
   readonly logging: Context.Context<never>
   readonly layers: () => AnyLayers
   readonly codecs: () => Codecs | undefined
@@ -28,10 +30,14 @@ export class Tenant {
 
   constructor(options: TenantOptions) {
     this.options = options
-    const { layers, logging, storage } = options
+    const { layers, logging, storage, subscribers } = options
     const working = Effect.suspend(() => {
       const { journal, whenDeleted } = this.open()
-      const due = Effect.provideService(workInContext(inOrder(layers())), Journal, givingWay(journal, storage))
+      const due = Effect.provideService(
+        workInContext(inOrder(layers())),
+        Journal,
+        givingWay(subscribers.notifying(journal), storage)
+      )
       return Effect.raceFirst(due, Effect.as(whenDeleted, undefined))
     })
     const next = Effect.matchCauseEffect(working, {
@@ -63,11 +69,11 @@ export class Tenant {
   /** The constructor does not open the storage, as callers would take its errors for those of the platform. */
   private open(): OpenStorage {
     if (this.opened !== undefined) return this.opened
-    const { storage } = this.options
+    const { storage, subscribers } = this.options
     const codecs = this.options.codecs()
     const problems = [...codecProblems(codecs), ...storageProblems(storage)]
     if (problems.length > 0) throw new InvalidOptions({ of: "ObjectJournal.make", problems })
-    this.opened = openStorage(storage, codecs)
+    this.opened = openStorage(storage, codecs, subscribers)
     // The jobs of a scheduler begin with the first work.
     if (this.opened.isNew) this.alarm.wake()
     return this.opened

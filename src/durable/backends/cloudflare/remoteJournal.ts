@@ -7,11 +7,16 @@ import { remoteObjects } from "../../journal/remoteObjects.ts"
 import { backoff } from "../../journal/whenAvailable.ts"
 import { withTexts } from "./longTexts.ts"
 import { restOf } from "./pages.ts"
-import { type Method, methods, type ObjectAnswer, type ObjectCall, protocolOf, type Remote } from "./protocol.ts"
-
-export interface Stub {
-  journal(call: ObjectCall): Promise<ObjectAnswer>
-}
+import {
+  type Method,
+  methods,
+  type ObjectAnswer,
+  type ObjectCall,
+  protocolOf,
+  type Remote,
+  type Stub
+} from "./protocol.ts"
+import { subscribe } from "./subscribe.ts"
 
 /** A deploy restarts each object, and breaks the calls that it has not answered. */
 const repetitions = Schedule.max([backoff, Schedule.recurs(12)])
@@ -88,7 +93,10 @@ export const remoteJournal = (stub: () => Stub): Journal => {
       Effect.asVoid(Effect.repeat(call("hasEnded", [run]), { until: (hasEnded) => hasEnded === true })),
     hasWorkers: Effect.succeed(true)
   }
-  remoteObjects.set(journal, { revision: Effect.map(call("revision", []), String) })
+  remoteObjects.set(journal, {
+    revision: Effect.map(call("revision", []), String),
+    subscribe: (run, changed) => subscribe(stub, run, changed)
+  })
   return journal
 }
 

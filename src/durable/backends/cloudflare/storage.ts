@@ -10,6 +10,7 @@ import { makeRules } from "../sqlite/rules/index.ts"
 import { methodsOf, type SqliteHost } from "../sqlite/rules/methods.ts"
 import type { Sql } from "../sqlite/rules/Sql.ts"
 import { longParts } from "./longParts.ts"
+import type { Subscribers } from "./Subscribers.ts"
 
 /** What Sluice uses of `ctx.storage`. */
 export interface ObjectStorage {
@@ -36,7 +37,7 @@ export interface OpenStorage {
   readonly whenDeleted: Effect.Effect<void>
 }
 
-export const openStorage = (storage: ObjectStorage, codec?: Codecs): OpenStorage => {
+export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?: Subscribers): OpenStorage => {
   const db = sqlOf(storage)
   const format = formatOf(db)
   checkFormat(db, format)
@@ -55,12 +56,15 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs): OpenStorage
     }
     return deleted.isOpen()
   }
-  const database = databaseOf(storage, (use) =>
-    Effect.suspend(() =>
-      deleted.isOpen()
-        ? Effect.interrupt
-        : Effect.catchDefect(attempt(use), (defect) => (isDeleted() ? Effect.interrupt : Effect.die(defect)))
-    )
+  const database = databaseOf(
+    storage,
+    () => subscribers?.afterWrite(journal),
+    (use) =>
+      Effect.suspend(() =>
+        deleted.isOpen()
+          ? Effect.interrupt
+          : Effect.catchDefect(attempt(use), (defect) => (isDeleted() ? Effect.interrupt : Effect.die(defect)))
+      )
   )
   const opening = crypto.randomUUID()
   const revision = (): string => `${opening}/${db.prepare("select total_changes() as n").get()!.n}`
@@ -156,7 +160,11 @@ const sqlOf = ({ sql }: ObjectStorage): Sql => {
 }
 
 /** No write waits for the disk here. The platform holds back all that the object sends until the writes before it are safe. */
-const databaseOf = (storage: ObjectStorage, read: SqliteHost["database"]["read"]): SqliteHost["database"] => {
+const databaseOf = (
+  storage: ObjectStorage,
+  written: () => void,
+  read: SqliteHost["database"]["read"]
+): SqliteHost["database"] => {
   let followUps: Array<() => void> = []
   return {
     read,
@@ -165,6 +173,7 @@ const databaseOf = (storage: ObjectStorage, read: SqliteHost["database"]["read"]
         followUps = []
         const result = storage.transactionSync(write)
         for (const followUp of followUps.splice(0)) followUp()
+        written()
         return result
       }),
     afterCommit: (followUp) => void followUps.push(followUp)
