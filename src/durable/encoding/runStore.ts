@@ -20,7 +20,8 @@ import { BranchAuthors } from "./BranchAuthors.ts"
 import { noteFunction, noteWork } from "./changedBySignals.ts"
 import type { Codecs } from "./codecs.ts"
 import { readValue } from "./lists/ListCache.ts"
-import { Author, DraftBesideWork, type Edit, UnwrittenKey } from "./unwrittenChanges.ts"
+import { Metadata } from "./metadata.ts"
+import { Author, DraftBesideWork, UnwrittenKey } from "./unwrittenChanges.ts"
 
 /** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
 export interface SeparateStore {
@@ -76,8 +77,8 @@ export class StoreBuffer extends Map<string, unknown> {
   private draft: DraftBesideWork | undefined
   /** Changed keys that only the function for a signal has changed. */
   private ofSignal: ReadonlySet<string> | undefined
-  private storedMetadata: string
-  private ownMetadata: Map<string, number> | undefined
+  private readonly storedMetadata: string
+  private ownMetadata: Metadata | undefined
   /** Actions of operators on the run, as the store keeps them, until they are written. */
   private actions: Readonly<Record<string, string | null>> | undefined
   /** The last event of each key, until it is written. */
@@ -100,7 +101,7 @@ export class StoreBuffer extends Map<string, unknown> {
 
   /** Metadata of the run: numbers that last from visit to visit, beside its store. */
   get metadata(): Map<string, number> {
-    this.ownMetadata ??= new Map(Object.entries(JSON.parse(this.storedMetadata)))
+    this.ownMetadata ??= new Metadata(this.storedMetadata)
     return this.ownMetadata
   }
 
@@ -151,7 +152,7 @@ export class StoreBuffer extends Map<string, unknown> {
   takeFailed(branches: ReadonlyArray<Named>): TakenChanges {
     return this.take(
       branches.flatMap((branch) => this.branches?.failed.get(branch) ?? []),
-      ({ isRetried }) => isRetried === true
+      true
     )
   }
 
@@ -170,22 +171,23 @@ export class StoreBuffer extends Map<string, unknown> {
     return this.take(authors)
   }
 
-  /** Takes the changes of some authors, and `also` others. */
-  private take(authors: ReadonlyArray<Author>, also?: (edit: Edit) => boolean): TakenChanges {
+  /** Takes the changes of some authors, and perhaps those of the earlier attempts of the state. */
+  private take(authors: ReadonlyArray<Author>, withRetried = false): TakenChanges {
     const values = new Map<string, Value>()
     const mixed: Array<string> = []
-    const write = (name: string, isTaken: (edit: Edit) => boolean) => {
+    const write = (name: string, of: Author | "retried") => {
       const record = this.changed.get(name)
       if (record === undefined) return
-      const { edits, isMixed } = record.write(isTaken, valueIn(this, name))
+      const { edits, isMixed } = record.write(of, valueIn(this, name))
       values.set(name, record.written)
       this.draft?.miss(name, edits, record.written)
       if (isMixed) mixed.push(name)
     }
-    if (also !== undefined)
-      for (const [name, { unwritten }] of this.changed) if (unwritten.some(also)) write(name, also)
+    if (withRetried)
+      for (const [name, { unwritten }] of this.changed)
+        if (unwritten.some(({ isRetried }) => isRetried)) write(name, "retried")
     for (const author of authors) {
-      for (const name of author.changed) write(name, ({ by }) => by === author)
+      for (const name of author.changed) write(name, author)
       author.changed.clear()
     }
     return { values, mixed }
@@ -206,7 +208,7 @@ export class StoreBuffer extends Map<string, unknown> {
       const record = this.changing(name)
       record.written = value
       if (this.initial !== undefined) this.initial = Record.remove(this.initial, name)
-      if (hasAll || record.unwritten.length === 0) this.changed.delete(name)
+      if (hasAll || record.isWritten) this.changed.delete(name)
     }
   }
 
@@ -223,10 +225,8 @@ export class StoreBuffer extends Map<string, unknown> {
 
   /** Returns the entry with the metadata, if they have changed since the last call. */
   takeMetadata(): Readonly<Record<string, string>> {
-    const text = this.metadata.size === 0 ? "{}" : JSON.stringify(Object.fromEntries(this.metadata))
-    if (text === this.storedMetadata) return {}
-    this.storedMetadata = text
-    return { [metadataCell]: text }
+    const text = this.ownMetadata?.takeText()
+    return text === undefined ? {} : { [metadataCell]: text }
   }
 
   /** Forgets all changes: the journal has the values, or must not get them. */

@@ -16,7 +16,7 @@ import {
 
 /** One change of a key. `by` is `undefined` once the journal has it. */
 export interface Edit {
-  by: Author | undefined
+  readonly by: Author | undefined
   readonly kind: "update" | "blind" | "derived"
   readonly apply: Update
   /** Present if the state has been retried since. A run that parks does not make the change again. */
@@ -27,49 +27,92 @@ export interface Edit {
 export class UnwrittenKey {
   /** Value in the journal. */
   written: Value
-  /** The changes in their order. A written one stays behind an unwritten replacement, which would wipe it out. */
-  private edits: Array<Edit> = []
+  /** The changes by their positions, in that order. A written one stays behind an unwritten replacement, which would wipe it out. */
+  private readonly edits = new Map<number, Edit>()
+  /** Positions of the changes of each author, so that the write of one branch does not look at those of the others. */
+  private readonly positions = new Map<Author | undefined, Set<number>>()
+  /** All positions are from `start` to before `end`. Those of the present attempt begin at `attemptStart`. */
+  private start = 0
+  private attemptStart = 0
+  private end = 0
+  /** Number of unwritten changes that are no updates. */
+  private replacements = 0
 
   constructor(written: Value) {
     this.written = written
   }
 
   add(edit: Edit): void {
-    const isReplaced = ({ by, isRetried }: Edit) => by === edit.by && isRetried === edit.isRetried
-    if (edit.kind !== "update") while (this.edits.length > 0 && isReplaced(this.edits.at(-1)!)) this.edits.pop()
-    this.edits.push(edit)
+    const isReplaced = (last: Edit | undefined) => last && last.by === edit.by && last.isRetried === edit.isRetried
+    if (edit.kind !== "update") while (isReplaced(this.edits.get(this.end - 1))) this.put(--this.end, undefined)
+    this.start = Math.min(this.start, this.end)
+    this.put(this.end++, edit)
   }
 
   /** Marks the changes so far. They are added again, so that replaced values do not pile up over many attempts. */
   retryState(): void {
-    const first = this.edits.findLastIndex(({ isRetried }) => isRetried) + 1
-    for (const edit of this.edits.splice(first)) this.add({ ...edit, isRetried: true })
+    const edits: Array<Edit | undefined> = []
+    while (this.end > this.attemptStart) edits.push(this.put(--this.end, undefined))
+    for (const edit of edits.reverse()) if (edit !== undefined) this.add({ ...edit, isRetried: true })
+    this.attemptStart = this.end
   }
 
   get unwritten(): ReadonlyArray<Edit> {
-    return this.edits.filter(({ by }) => by !== undefined)
+    return [...this.edits.values()].filter(({ by }) => by !== undefined)
+  }
+
+  get isWritten(): boolean {
+    return this.edits.size === (this.positions.get(undefined)?.size ?? 0)
   }
 
   /**
-   * Counts some changes as written, and returns them. `present` is the value with all changes. `isMixed` says that one of them
-   * has derived a value from changes of others, which the journal then has, too.
+   * Counts the changes of an author or of the earlier attempts as written, and returns them. `present` is the value with all changes.
+   * `isMixed` says that one of them has derived a value from changes of others, which the journal then has, too.
    */
-  write(
-    isTaken: (edit: Edit) => boolean,
-    present: Value
-  ): { readonly edits: ReadonlyArray<Edit>; readonly isMixed: boolean } {
-    const isOwn = (edit: Edit) => edit.by !== undefined && isTaken(edit)
-    const last = this.edits.findLastIndex((edit) => isOwn(edit) && edit.kind !== "update")
-    const replaced = this.edits.splice(0, Math.max(0, last))
-    const isMixed = this.edits[0]?.kind === "derived" && replaced.some((edit) => edit.by !== undefined && !isOwn(edit))
-    const own = this.edits.filter(isOwn)
-    for (const edit of own) edit.by = undefined
-    const counted = last < 0 ? own : this.edits.filter(({ by }) => by === undefined)
-    this.written = this.unwritten.length === 0 ? present : repeat(updatesOf(counted), this.written)
-    if (!this.edits.some(({ by, kind }) => by !== undefined && kind !== "update")) this.edits = [...this.unwritten]
-    return { edits: own, isMixed }
+  write(of: Author | "retried", present: Value): { readonly edits: ReadonlyArray<Edit>; readonly isMixed: boolean } {
+    const editAt = (at: number) => this.edits.get(at)!
+    const isOwn = ({ by, isRetried }: Edit) => (of === "retried" ? by !== undefined && isRetried : by === of)
+    const taken = of === "retried" ? [...this.edits.keys()].filter((at) => isOwn(editAt(at))) : this.positionsOf(of)
+    const last = taken.findLast((at) => editAt(at).kind !== "update") ?? -1
+    let isMixed = false
+    while (this.start < last) {
+      const replaced = this.put(this.start++, undefined)
+      isMixed ||= editAt(last).kind === "derived" && replaced?.by !== undefined && !isOwn(replaced)
+    }
+    const own = taken.filter((at) => at >= last)
+    this.markWritten(own)
+    const edits = own.map(editAt)
+    const counted = last < 0 ? edits : this.positionsOf(undefined).map(editAt)
+    this.written = this.isWritten ? present : repeat(updatesOf(counted), this.written)
+    if (this.replacements === 0) for (const at of this.positionsOf(undefined)) this.put(at, undefined)
+    return { edits, isMixed }
+  }
+
+  markWritten(positions: Iterable<number> = this.edits.keys()): void {
+    for (const at of positions) this.put(at, { ...this.edits.get(at)!, by: undefined })
+  }
+
+  private positionsOf(author: Author | undefined): ReadonlyArray<number> {
+    return [...(this.positions.get(author) ?? [])].sort((one, other) => one - other)
+  }
+
+  /** Sets or removes the change at a position, and returns the former one. */
+  private put(at: number, edit: Edit | undefined): Edit | undefined {
+    const { edits, positions } = this
+    const former = edits.get(at)
+    this.replacements += Number(isUnwrittenReplacement(edit)) - Number(isUnwrittenReplacement(former))
+    if (former !== undefined) positions.get(former.by)!.delete(at)
+    if (former?.by !== undefined && positions.get(former.by)!.size === 0) positions.delete(former.by)
+    if (edit === undefined) edits.delete(at)
+    else {
+      edits.set(at, edit)
+      positions.set(edit.by, (positions.get(edit.by) ?? new Set<number>()).add(at))
+    }
+    return former
   }
 }
+
+const isUnwrittenReplacement = (edit: Edit | undefined): boolean => edit?.by !== undefined && edit.kind !== "update"
 
 /** The store of a run, as far as its changes need it. */
 interface Buffer extends Values {
@@ -167,7 +210,7 @@ export class DraftBesideWork extends Draft {
     const both = merged(mine, value, unwritten, valueIn(buffer, key))
     if (Array.isArray(mine)) for (const apply of mine) record.add({ by: undefined, kind: "update", apply })
     // The work must not bring back what the function has replaced.
-    if (mine === "blind") for (const edit of unwritten) edit.by = undefined
+    if (mine === "blind") record.markWritten()
     putValue(buffer, key, both ?? value)
     return both !== undefined
   }
