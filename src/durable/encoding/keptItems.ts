@@ -40,6 +40,8 @@ export interface KeptItem {
   /** Properties that the work has added. Releases up to fd202bc2 neither write nor read them. */
   readonly added?: StoredData | undefined
   readonly value?: string
+  /** Number of the signal that the item has taken, if `movingCell` lacks it. Releases up to fd202bc2 neither write nor read it. */
+  readonly signal?: number
 }
 
 /** Largest item that is stored only in case it leaves its list, in bytes. */

@@ -9,8 +9,9 @@ import { pieceOf } from "../../core/engine/keys/keyUses.ts"
 import type { Turn } from "../../core/engine/signals/SignalQueue.ts"
 import { callOfSignal } from "../../core/engine/storedNames.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
-import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import type { Journal, LoadedRun, Part } from "../journal/Journal.ts"
 import { behindCell, handlersName, movingCell, pieces, unusedVisit } from "../journal/names.ts"
+import { type KeptItem, readItem } from "./keptItems.ts"
 import { metadataIn } from "./metadata.ts"
 import { overOf } from "./overPart.ts"
 
@@ -43,10 +44,33 @@ export const movingEntry = (
   return signals.length + branches.length === 0 ? undefined : { [movingCell]: JSON.stringify(moving) }
 }
 
+/** Number of signals of branches for which the entry is written anew. Later items have their own signal, until the visit ends. */
+export const mostListed = 32
+
+/** Returns what the journal gets for the part of a branch that has taken the last of these signals. */
+export const withSignal = (
+  part: Part,
+  signals: ReadonlyArray<number>
+): { readonly part: Part; readonly cells?: Entries | undefined } =>
+  part.kind === "item" && signals.length > mostListed
+    ? {
+        part: {
+          ...part,
+          value: JSON.stringify({ ...readItem(part.value), signal: signals.at(-1)! } satisfies KeptItem)
+        }
+      }
+    : { part, cells: movingEntry(part.seq, [], signals) }
+
 /** Returns the numbers of the signals that the branches of the present visit have taken. */
-export const signalsOfBranches = ({ cells, visit }: Pick<LoadedRun, "cells" | "visit">): ReadonlyArray<number> => {
+export const signalsOfBranches = ({
+  cells,
+  parts,
+  visit
+}: Pick<LoadedRun, "cells" | "parts" | "visit">): Array<number> => {
   const moving: Moving | null = JSON.parse(cells[movingCell] ?? "null")
-  return (moving?.seq === visit.seq && moving.branches) || []
+  const listed = (moving?.seq === visit.seq && moving.branches) || []
+  const items = listed.length < mostListed ? [] : parts.filter(({ kind }) => kind === "item")
+  return [...new Set([...listed, ...items.flatMap(({ value }) => readItem(value).signal ?? [])])]
 }
 
 export const readBehind = ({ cells }: Pick<LoadedRun, "cells">): Behind => JSON.parse(cells[behindCell] ?? "{}")
@@ -72,7 +96,7 @@ export const movedBySignals = Effect.fnUntraced(function* (
     const moving: Moving = JSON.parse(cells[movingCell])
     // A fork begins with the entry of another run.
     if (moving.seq < from || moving.seq >= (all.at(-1)?.seq ?? run.visit.seq + 1)) break
-    all.push(moving)
+    all.push(moving.seq === run.visit.seq ? { ...moving, branches: signalsOfBranches(run) } : moving)
     cells = yield* journal.cellsAt(run.key, moving.seq)
   }
   return all
@@ -98,9 +122,11 @@ export const behindEntry = Effect.fnUntraced(function* (
     // The join comes after the signal of a branch, in the same visit.
     for (const n of branches) behind[n] = !isFinal && kept < seq
   }
+  const present = signalsOfBranches(run)
+  const completed = present.length > mostListed ? movingEntry(run.visit.seq, [], present) : undefined
   return Object.keys(behind).length === 0
-    ? undefined
-    : { [behindCell]: JSON.stringify({ ...readBehind(run), ...behind }) }
+    ? completed
+    : { ...completed, [behindCell]: JSON.stringify({ ...readBehind(run), ...behind }) }
 })
 
 /** Returns the number of the last visit that may have had an effect, and is not undone as a whole. */

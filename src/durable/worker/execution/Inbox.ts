@@ -15,7 +15,7 @@ import { cellOfMessage } from "../../encoding/actions.ts"
 import { textCodec } from "../../encoding/codecs.ts"
 import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
-import { movingEntry } from "../../encoding/signalsBehind.ts"
+import { mostListed, movingEntry } from "../../encoding/signalsBehind.ts"
 import type { Change, LoadedRun, Message, Part } from "../../journal/Journal.ts"
 import type { Host } from "../Host.ts"
 import { OnceResults } from "../once/OnceResults.ts"
@@ -309,7 +309,7 @@ export class Inbox implements JournalInbox {
   /** Returns the changes for the turns that become final with a transition: their signals and their replies. */
   withTurns(parts: ReadonlyArray<Part> | undefined, commands: ReadonlyArray<number>): Pick<Change, "taken" | "parts"> {
     const { turns } = this.owner.run
-    if (turns.length === 0) return { taken: commands, parts }
+    if (turns.length === 0 && this.owner.parts.signals.length <= mostListed) return { taken: commands, parts }
     const replies = turns.flatMap(({ reply, signal }) => (signal === undefined ? [] : this.writeReply(signal, reply)))
     const { cells, visit } = this.owner
     const moving = movingEntry(visit.seq, turns, this.owner.parts.signals)
