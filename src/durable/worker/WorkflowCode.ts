@@ -5,7 +5,6 @@ import type { Machine } from "../../core/engine/model.ts"
 import { withWork } from "../../core/graph/fromHandlers.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
-import { type GrowingPayloads, growingPayloadsOf } from "../encoding/GrowingPayloads.ts"
 import { type EndingOf, Parts } from "../versions/completedParts.ts"
 import type { AnyMigration } from "../versions/Migration.ts"
 import { Migrations } from "../versions/Migrations.ts"
@@ -18,7 +17,6 @@ export interface WorkflowCode {
   /** Whether a run may have steps to undo: the present code has compensations, or there are older versions. */
   readonly compensates: boolean
   readonly codecs: Codecs
-  readonly payloads: GrowingPayloads
   readonly migrations: Migrations
   readonly reader: Reader
   readonly parts: Parts
@@ -39,7 +37,6 @@ export const compileCode = (
     machine: { ...machine, compensates: true },
     compensates: machine.compensates || given.length > 0,
     codecs,
-    payloads: growingPayloadsOf(codecs),
     migrations,
     reader: new Reader(graph, codecs, migrations),
     parts: new Parts(specs, codecs, migrations, endingOf)

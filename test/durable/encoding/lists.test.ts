@@ -375,3 +375,33 @@ describe.each([
     )
   })
 })
+
+describe.each<
+  [string, (lines: ReadonlyArray<z.infer<typeof Line>>, n: number) => ReadonlyArray<z.infer<typeof Line>>, number]
+>([
+  ["keeps its last lines", (lines, n) => [...lines, line(n)].slice(-60), 1],
+  ["is shortened at times", (lines, n) => [...lines, line(n)].slice(n % 2 === 0 ? -60 : 0), 0],
+  ["is worked off", (lines) => lines.slice(1), 0],
+  ["has a line replaced", (lines, n) => lines.with(0, line(n)), 0]
+])("a long list that %s", (_, next, expected) => {
+  test(`gets ${expected} warnings in a run that parks`, () => {
+    class Talk extends Workflow.define("Talk")
+      .store({ lines: Lines }, { lines: Array.makeBy(60, line) })
+      .state("Say", z.int(), ["Say", "Done"])
+      .exit("Done")
+      .start("Say") {}
+    const talk = Talk.implement({
+      *Say({ payload, store, to }) {
+        yield* store.update("lines", (lines) => [...next(lines, payload)])
+        return payload < 125 ? to.Say.after("1 minute", payload + 1) : to.Done()
+      }
+    })
+    const logs: Array<string> = []
+    const warning = expect.stringMatching(/list 'lines' .* workflow 'Talk' drops old items .* `store.append`/)
+    return Talk.run(100).pipe(
+      over(Durable.layer(talk)),
+      Effect.provide(Logger.layer([Logger.make(({ message }) => logs.push(String(message)))])),
+      Effect.map(() => expect(logs).toEqual(expected === 0 ? [] : [warning]))
+    )
+  })
+})
