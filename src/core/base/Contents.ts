@@ -1,51 +1,71 @@
+type Fields = Record<string, unknown>
+
 /** Contents of data at one time, so that changes within it can be taken back. Unlike a copy, this leaves each object the same one. */
 export class Contents {
-  private readonly restorers = new Map<object, () => void>()
+  /** Noted objects, in groups such as the rows of a list, with their shallow copies. */
+  private groups: Array<{ readonly parts: ReadonlyArray<unknown>; readonly before: ReadonlyArray<unknown> }> = []
+  /** Noted objects that have others within them. To note a flat row twice costs less than to look it up. */
+  private readonly nested = new Set<object>()
 
   /** Notes the objects of a value that are not noted yet. `isData` chooses instances of classes that count as plain objects. */
   note(value: unknown, isData?: (instance: object) => boolean): void {
-    const open = [value]
-    for (const part of open) {
-      if (typeof part !== "object" || part === null || this.restorers.has(part)) continue
-      if (!(plain.includes(Object.getPrototypeOf(part)) || part instanceof Date || isData?.(part))) continue
-      const noted = contentsOf(part)
-      this.restorers.set(part, noted.restore)
-      for (const inner of noted.inner) if (typeof inner === "object") open.push(inner)
+    const open: Array<ReadonlyArray<unknown>> = [[value]]
+    for (const parts of open) {
+      const before = new Array<unknown>(parts.length)
+      for (let at = 0; at < parts.length; at++) {
+        const part = parts[at]
+        if (!isObject(part)) continue
+        if (part !== value && isFlatRow(part)) before[at] = { ...part }
+        else if (part instanceof Date) before[at] = part.getTime()
+        else if (!this.nested.has(part) && (plain.includes(Object.getPrototypeOf(part)) || isData?.(part))) {
+          this.nested.add(part)
+          const copy = shallowCopyOf(part)
+          before[at] = copy
+          open.push(Array.isArray(copy) ? copy : copy instanceof Map ? [...copy.values()] : Object.values(copy))
+        }
+      }
+      this.groups.push({ parts, before })
     }
   }
 
   restore(): void {
-    for (const restore of this.restorers.values()) restore()
+    // The first note of an object counts.
+    for (const { before, parts } of this.groups.reverse())
+      for (const [at, part] of parts.entries()) if (isObject(part)) refill(part, before[at])
     this.forget()
   }
 
   forget(): void {
-    this.restorers.clear()
+    this.groups = []
+    this.nested.clear()
   }
 }
 
 const plain = [Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]
 
-const contentsOf = (value: object): { readonly inner: Iterable<unknown>; restore(): void } => {
-  if (value instanceof Date) {
-    const time = value.getTime()
-    return { inner: [], restore: () => value.setTime(time) }
-  }
-  if (value instanceof Map || value instanceof Set) {
-    const entries = [...value.entries()]
-    const restore = () => {
-      if (Object.isFrozen(value)) return
-      value.clear()
-      for (const [key, inner] of entries) value instanceof Map ? value.set(key, inner) : value.add(inner)
-    }
-    return { inner: value.values(), restore }
-  }
-  const before = Array.isArray(value) ? value.slice() : { ...value }
-  // `Reflect` does not throw for a frozen object.
-  const restore = () => {
+const isObject = (value: unknown): value is Fields => typeof value === "object" && value !== null
+
+const isFlatRow = (value: Fields): boolean => {
+  if (value.constructor !== Object || Object.getPrototypeOf(value) !== Object.prototype) return false
+  for (const key in value) if (isObject(value[key])) return false
+  return true
+}
+
+const shallowCopyOf = (value: object): object => {
+  if (value instanceof Map || value instanceof Set) return new Map(value.entries())
+  return Array.isArray(value) ? value.slice() : { ...value }
+}
+
+const refill = (value: object, before: unknown): void => {
+  if (value instanceof Date && typeof before === "number") value.setTime(before)
+  else if ((value instanceof Map || value instanceof Set) && before instanceof Map) {
+    if (Object.isFrozen(value)) return
+    value.clear()
+    for (const [key, inner] of before) value instanceof Map ? value.set(key, inner) : value.add(inner)
+  } else if (isObject(before)) {
+    // `Reflect` does not throw for a frozen object.
     for (const key of Object.keys(value)) if (!Object.hasOwn(before, key)) Reflect.deleteProperty(value, key)
     for (const [key, inner] of Object.entries(before)) Reflect.set(value, key, inner)
     if (Array.isArray(before)) Reflect.set(value, "length", before.length)
   }
-  return { inner: Array.isArray(before) ? before : Object.values(before), restore }
 }

@@ -1,5 +1,5 @@
 /** Operation of a store, or an emitted event: an Effect that needs no service and never waits, and that `await` can run, too. */
-import { Cause, Effectable, Exit } from "effect"
+import { Cause, Effectable, Exit, Function } from "effect"
 
 type AnyExit = Exit.Exit<unknown, unknown>
 
@@ -29,7 +29,8 @@ export class Operation extends Effectable.Class<unknown, unknown> {
   /** Executes the operation now. Whatever asks for its result later receives this one. */
   settle(): AnyExit {
     const exit = this.attempt()
-    this.execute = () => exit
+    // V8 takes a function that is assigned as a literal for long-lived, and would keep its result until a full collection.
+    this.execute = Function.constant(exit)
     return exit
   }
 

@@ -9,7 +9,7 @@ import type { CompletedBranch, Run, Undo } from "../model.ts"
 type Data = Readonly<Record<string, unknown>>
 
 /** Fields of a payload, and of the objects within it, as they were when its step was completed. */
-export type Fields = ReadonlyArray<{ readonly of: Data; readonly key: string; readonly value: unknown }>
+export type Fields = Array<{ readonly of: Data; readonly key: string; readonly value: unknown }>
 
 /** Largest number of fields that are noted, the outer ones first. */
 const mostFields = 32
@@ -25,28 +25,27 @@ export const fieldsFor = (undo: Undo, produced: unknown): Fields | undefined => 
   const { undo: f } = undo.compensation
   if (!readers.has(undo)) readers.set(undo, { payload: fieldsRead(f, "payload"), value: fieldsRead(f, "value") })
   const read = readers.get(undo)!
-  const fields = unlessThrown(() => {
-    if (undo.kind === "target") return fieldsOf(produced, read.payload)
-    // The step of a branch has this form.
-    const { payload, value } = produced as CompletedBranch
+  // The step of a branch has this form.
+  const branch = undo.kind === "branch" ? (produced as CompletedBranch) : undefined
+  const fields: Fields = []
+  try {
+    addFields(fields, branch ? branch.value : produced, branch ? read.value : read.payload, mostFields)
+    for (const { value } of fields) addFields(fields, value, undefined, mostFields)
     // Branches share their payload, and each may change its own part. So only the fields count that the compensation names.
-    return [...fieldsOf(value, read.value), ...fieldsOf(payload, read.payload ?? []).filter(({ of }) => of === payload)]
-  })
-  return fields?.length ? fields : undefined
+    if (branch && read.payload) addFields(fields, branch.payload, read.payload, fields.length + mostFields)
+    return fields.length > 0 ? fields : undefined
+  } catch {
+    return undefined
+  }
 }
 
-const fieldsOf = (whole: unknown, read: Read): Fields => {
-  const fields: Array<Fields[number]> = []
-  const open = [whole].filter(isData)
-  for (const of of open)
-    for (const key of (of === whole ? read : undefined) ?? keysOf(of)) {
-      const value = valueAt(of, key)
-      // An empty field that is filled later has lost nothing.
-      if (value === undefined || value === null) continue
-      if (fields.push({ of, key, value }) === mostFields) return fields
-      if (isData(value)) open.push(value)
-    }
-  return fields
+const addFields = (fields: Fields, of: unknown, read: Read, most: number): void => {
+  if (fields.length === most || read?.length === 0 || !isData(of)) return
+  for (const key of read ?? keysOf(of)) {
+    const value = valueAt(of, key)
+    // An empty field that is filled later has lost nothing.
+    if (value !== undefined && value !== null && fields.push({ of, key, value }) === most) return
+  }
 }
 
 /** Warns if a field has changed; `undefined` if none has. */

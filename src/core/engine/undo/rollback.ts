@@ -82,7 +82,7 @@ class Completed implements CompletedStep {
 
 /** Step of a run in memory whose payload later states can change. */
 class Shared extends Completed {
-  fields: Fields = []
+  fields: Fields | undefined = undefined
 }
 
 /** Started work that is undone unless it finishes. */
@@ -152,8 +152,9 @@ export class Rollback implements Steps {
   complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: WorkId, storedAs?: StepKey): void {
     const at = storedAs ?? this.origin.seq
     const fields = this.origin.stored === undefined ? fieldsFor(undo, produced) : undefined
-    if (fields === undefined) this.add(new Completed(at, undo, produced, frame, generation))
-    else this.add(Object.assign(new Shared(at, undo, produced, frame, generation), { fields }))
+    const step = new (fields ? Shared : Completed)(at, undo, produced, frame, generation)
+    if (step instanceof Shared) step.fields = fields
+    this.add(step)
   }
 
   private add(step: Completed): void {
@@ -490,7 +491,7 @@ export class Rollback implements Steps {
       )
     const undone = compensating(undo, step, contextOf, origin, origin.undoLog?.retrying(key, generation?.branch))
     const observed = origin.hooks?.compensation(step, undone) ?? undone
-    const warning = completed instanceof Shared ? warnOfChange(origin, undo, completed.fields) : undefined
+    const warning = completed instanceof Shared ? warnOfChange(origin, undo, completed.fields!) : undefined
     return warning === undefined ? observed : Effect.andThen(warning, observed)
   }
 
