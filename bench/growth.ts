@@ -5,6 +5,7 @@
  * `npm run bench:growth` prints both processor times and their ratio, each the median of the rounds. `--rows 100000` uses fewer runs.
  * `--postgres` measures in PostgreSQL. It prints the times that have passed, because the server does most of the work.
  * It begins with the size and the turns of a long conversation. `--conversation` measures only that.
+ * Then it times a unit of each kind of work in a run of 300 and of 3,000 units. `--units` measures only that, and `--size` replaces the 300.
  */
 import assert from "node:assert/strict"
 import { mkdtempSync, rmSync, statSync } from "node:fs"
@@ -20,6 +21,7 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { startServer } from "../test/durable/server.ts"
 import { copyRows } from "../test/support/copies.ts"
+import { growingWork } from "../test/support/growingWork.ts"
 import { converse, turns } from "./conversation.ts"
 import { all, type Cost, costOf } from "./cost.ts"
 import { median } from "./harness.ts"
@@ -30,6 +32,8 @@ const { values } = parseArgs({
   options: {
     rows: { type: "string", default: "1000000" },
     postgres: { type: "boolean" },
+    units: { type: "boolean" },
+    size: { type: "string", default: "300" },
     conversation: { type: "boolean" }
   }
 })
@@ -200,10 +204,35 @@ const conversation = Effect.gen(function* () {
   ])
 })
 
+const units = Effect.gen(function* () {
+  const size = Number(values.size)
+  const table: Array<object> = []
+  for (const [name, { layer, run }] of Object.entries(growingWork)) {
+    const micros = (size: number) => Effect.map(costOf(run(size)), (cost) => (1000 * time(cost)) / size)
+    const few = Effect.replicateEffect(micros(size), 3)
+    // The first runs warm up the optimiser. Small runs on both sides of the large one even out a drift of the machine.
+    const [, before, large, after] = yield* Effect.all([few, few, micros(10 * size), few]).pipe(
+      Effect.provide(Layer.provide(layer, storage(`units_${table.length}`).journal)),
+      Effect.provideService(References.MinimumLogLevel, "Error")
+    )
+    const small = median([...before, ...after])
+    table.push({
+      name,
+      "µs small": small.toFixed(),
+      "µs large": large.toFixed(),
+      ratio: (large / small).toFixed(2),
+      "at most": 2
+    })
+  }
+  console.log(`One unit in a run of ${size} and of ${10 * size} units`)
+  console.table(table)
+})
+
 try {
   await Effect.gen(function* () {
-    yield* conversation
-    if (values.conversation) return
+    if (!values.units) yield* conversation
+    if (!values.conversation) yield* units
+    if (values.conversation || values.units) return
     const [full, empty] = [storage("full"), storage("empty")]
     yield* fill(full, rows)
     // So a list has the same number of runs in both journals.

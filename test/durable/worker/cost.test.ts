@@ -1,10 +1,14 @@
-/** Number of calls that durable runs make to their journal: none while they wait, and the same for each step. */
+/** Number of calls that durable runs make to their journal: none while they wait, and the same for each step. Their work for a unit does not grow. */
 import { assert, describe, it } from "@effect/vitest"
-import { Array, Effect, Exit, Layer, Schema, Scope, Stream } from "effect"
+import { Array, Effect, Exit, Layer, Logger, Option, Schema, Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { vi } from "vitest"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { Author, UnwrittenKey } from "../../../src/durable/encoding/unwrittenChanges.ts"
+import { growingWork } from "../../support/growingWork.ts"
+import { passing } from "../../support/processes.ts"
 
 class Count extends Workflow.define("Count")
   .signal("Go", Schema.Void)
@@ -214,3 +218,90 @@ describe("with many workflows in one process", () => {
     }).pipe(Effect.provide(journal))
   })
 })
+
+describe("at ten times the size", () => {
+  it.effect.each(Object.entries(growingWork).map(([name, work]) => ({ name, ...work })))(
+    "$name need no more JSON and load no more parts for each unit",
+    ({ layer, run }) =>
+      Effect.gen(function* () {
+        const costOf = Effect.fnUntraced(function* (size: number) {
+          const real = make(new Memory())
+          let parts = 0
+          const take: Durable.Journal["take"] = (...given) =>
+            Effect.tap(real.take(...given), (runs) =>
+              Effect.sync(() => (parts += runs.flatMap((one) => one.parts).length))
+            )
+          const [stringify, parse] = [vi.spyOn(JSON, "stringify"), vi.spyOn(JSON, "parse")]
+          yield* Effect.addFinalizer(() => Effect.sync(() => vi.restoreAllMocks()))
+          yield* Effect.provide(run(size), Layer.provide(layer, Layer.succeed(Durable.Journal, { ...real, take })))
+          const texts = [...stringify.mock.results.map(({ value }) => value), ...parse.mock.calls.map(([text]) => text)]
+          return { characters: texts.join("").length / size, parts: parts / size }
+        }, passing)
+        // The first run also describes the definition.
+        yield* costOf(1)
+        const [small, large] = [yield* costOf(30), yield* costOf(300)]
+        assert.isBelow(large.characters, 1.5 * small.characters)
+        assert.isAtMost(large.parts, small.parts + 1)
+      }).pipe(Effect.provide(Logger.layer([])))
+  )
+
+  it.each(["update", "blind"] as const)("the write of a branch looks at no more changes of the kind %s", (kind) => {
+    const looksOf = (size: number) => {
+      const key = new UnwrittenKey(Option.some(0))
+      const authors = Array.makeBy(size, () => new Author(Object.assign(new Map(), { changing: () => key })))
+      let looks = 0
+      const counted = (author: Author) => ({
+        kind,
+        apply: Option.map(Number),
+        get by() {
+          looks++
+          return author
+        }
+      })
+      for (const author of authors) key.add(counted(author))
+      for (const author of authors) key.write(author, Option.some(0))
+      assert.isTrue(key.isWritten)
+      return looks / size
+    }
+    assert.isBelow(looksOf(300), 1.5 * looksOf(30))
+  })
+})
+
+it.effect.each(["its join", "a later state"])(
+  "a retry behind 40 signals of branches frees all ids, after a restart and a failure in %s",
+  (where) => {
+    class Collect extends Workflow.define("Collect")
+      .failure(Schema.Unknown)
+      .signal("Receipt", Schema.Int, { early: "keep" })
+      .state("Begin", Schema.Void, ["Wait"])
+      .state("Wait", Schema.Void, ["Book"])
+      .state("Book", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Begin") {}
+    let failing = where
+    const collect = Collect.implement({
+      Begin: Collect.task("Begin", ({ to }) => to.Wait()).compensate({ Wait: () => Effect.void }),
+      Wait: Collect.forEach(
+        "Wait",
+        () => Array.range(1, 40),
+        Workflow.signal("Receipt", ({ item, signal }) => item === signal)
+      ).join(Join.all, ({ to }) => (failing === "its join" ? Effect.fail("down") : Effect.succeed(to.Book()))),
+      Book: ({ to }) => (failing === "a later state" ? Effect.fail("down") : Effect.succeed(to.Done()))
+    })
+    const inProcess = Effect.provide(
+      Layer.provide(Durable.layer(collect), Layer.succeed(Durable.Journal, make(new Memory())))
+    )
+    const send = (from: number, to: number) =>
+      Effect.gen(function* () {
+        for (const n of Array.range(from, to)) yield* Collect.signal("c", "Receipt", n, { id: `r-${n}` })
+        return (yield* Effect.delay(Durable.get(Collect, "c"), "1 minute")).status
+      }).pipe(inProcess)
+    return Effect.gen(function* () {
+      yield* inProcess(Durable.start(Collect, undefined, { id: "c" }))
+      assert.deepStrictEqual([yield* send(1, 36), yield* send(37, 40)], ["waiting", "failed"])
+      failing = "nothing"
+      yield* inProcess(Durable.retry(Collect, "c"))
+      assert.deepStrictEqual([yield* send(1, 39), yield* send(40, 40)], ["waiting", "done"])
+    }).pipe(passing, Effect.provide(Logger.layer([])))
+  }
+)
