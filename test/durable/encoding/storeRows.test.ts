@@ -100,6 +100,17 @@ describe.each(Object.entries(forms))("a row of %s", (_, form) => {
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
+    it.effect("stays the same object through many readings", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        for (const row of rows(yield* store.get("due"))) {
+          for (let n = 0; n < 12; n++) expect(rows(yield* store.get("due"))[0]).toBe(row)
+          yield* store.update("due", without(row))
+        }
+        return to.Report()
+      })
+      return leaves("", Payroll.implement({ Pay, Report }))
+    })
+
     it.effect("is found as the item of a branch, also in what a signal handler reads meanwhile", () => {
       const Pay = Payroll.forEach(
         "Pay",
@@ -168,6 +179,21 @@ describe.each(Object.entries(forms))("a row of %s", (_, form) => {
         { concurrency: 2 }
       ).join(Join.all, ({ to }) => to.Report())
       return leaves("a,b,a", Payroll.implement({ Pay, Report }))
+    })
+
+    it.effect("reaches none of many attempts, the last of which finds its row in an update", () => {
+      const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
+        const due = yield* store.get("due")
+        expect(names(due)).toBe("a,b,a")
+        const [third, , first] = rows(due).reverse()
+        expect(rows(yield* store.get("due"))).toContain(first)
+        first!.to = "x"
+        expect(names(yield* store.get("due"))).toBe("a,b,a")
+        if (attempt < 20) return yield* Effect.fail("busy")
+        yield* store.update("due", (due) => form.of(rows(due).filter((row) => row !== third)))
+        return to.Report()
+      }).retry({ times: 20 })
+      return leaves("a,b", Payroll.implement({ Pay, Report }))
     })
 
     it.effect("within an update that takes it out keeps the change", () => {

@@ -11,11 +11,11 @@ import { generationOfCallee, type Named } from "../../../core/engine/keys/idempo
 import {
   fingerprintOfItem,
   isNamed,
+  type NamedItem,
   type Naming,
   namingOf,
   namingOfStored,
-  type StoredItem,
-  type NamedItem
+  type StoredItem
 } from "../../../core/engine/keys/itemNames.ts"
 import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import { describeMissing, type EarlierItem, MissingItems } from "../../../core/engine/keys/MissingItems.ts"

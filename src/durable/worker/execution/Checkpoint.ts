@@ -22,8 +22,8 @@ import {
   type VisitNotes,
   work
 } from "../../../core/engine/waits/notes.ts"
-import { withConditions } from "../../../core/graph/withConditions.ts"
 import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
+import { withConditions } from "../../../core/graph/withConditions.ts"
 import { continued } from "./schedules.ts"
 
 /**

@@ -8,8 +8,9 @@ import { copyOf, copyOrElse, type Reuse } from "../../../core/base/copyOf.ts"
 import { copyWithInstances, isCopiedInstance, type Modify, type ValueCopies } from "../../../core/graph/storeChanges.ts"
 import type { ValueCodec } from "../../encoding/codecs.ts"
 import { readBack } from "../../encoding/lists/itemCodec.ts"
+import { Copy, templateOf } from "../../encoding/Template.ts"
+import { isAlike, isCollection, pair, partsIn } from "../../encoding/valueParts.ts"
 import { ancestorOf, descend } from "./ancestors.ts"
-import { isAlike, isCollection, pair, partsIn } from "./valueParts.ts"
 
 const areRelated = (row: object, kept: object): boolean => ancestorOf(row) === ancestorOf(kept)
 
@@ -21,7 +22,7 @@ export class LentRows implements ValueCopies {
   /** The object that the program has, by its ancestor. */
   private given: WeakMap<object, object> | undefined
   /** Copies of the last reading, by the kept objects. They are not in `given` yet, as most functions read only once. */
-  private last: ReadonlyMap<object, object> | undefined
+  private last: Copy | ReadonlyMap<object, object> | undefined
   /** Objects within the item of a branch, and rows that its updates have taken out. An update may be repeated after the branch has ended. */
   private readonly pinned: Set<object> | undefined
   private hasInstances: boolean
@@ -34,6 +35,12 @@ export class LentRows implements ValueCopies {
   }
 
   read(kept: unknown): unknown {
+    const last = this.last instanceof Copy && this.last.isOf(kept) ? this.last : undefined
+    if (last === undefined) this.noteLast()
+    const earlier = last ?? (this.given && ((part: object) => this.given?.get(ancestorOf(part))))
+    const made = this.pinned?.size ? undefined : templateOf(kept)?.(earlier)
+    this.last = made ?? last
+    if (made !== undefined) return made.value
     return this.copy(kept, (part, isMember) => {
       const row = this.given?.get(ancestorOf(part))
       return row !== undefined && (isMember || this.pinned?.has(row)) && isUnchanged(row, part) ? row : undefined

@@ -7,6 +7,7 @@ import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { StoredValues } from "../../../core/engine/model.ts"
 import type { Copies } from "../../../core/graph/storeChanges.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
+import { templateOf } from "../../encoding/Template.ts"
 import type { Visit } from "../../journal/Journal.ts"
 import { LentRows } from "./LentRows.ts"
 
@@ -18,7 +19,7 @@ export const inputReader = (codecs: Codecs, start: string, text: string): (() =>
   let first: { readonly input: unknown } | undefined
   return () => {
     first ??= { input: decode() }
-    return copyOrElse(first.input, decode)
+    return templateOf(first.input)?.()?.value ?? copyOrElse(first.input, decode)
   }
 }
 

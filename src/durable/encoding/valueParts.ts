@@ -1,7 +1,7 @@
 /** Walks the objects within a value, alone or beside those of its copy. */
 import { Predicate, Result } from "effect"
-import { itemDepth, type Reuse } from "../../../core/base/copyOf.ts"
-import { identityOf } from "../../../core/base/sameValue.ts"
+import { itemDepth, type Reuse } from "../../core/base/copyOf.ts"
+import { identityOf } from "../../core/base/sameValue.ts"
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null
 

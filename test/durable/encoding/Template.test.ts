@@ -1,0 +1,57 @@
+/** A value that is copied often is searched only once, and its copies share nothing. */
+import { Array } from "effect"
+import { expect, it } from "vitest"
+import { templateOf } from "../../../src/durable/encoding/Template.ts"
+import { partsIn } from "../../../src/durable/encoding/valueParts.ts"
+
+const prepared = (value: unknown) => Array.makeBy(10, () => templateOf(value)).at(-1)
+const row = { n: 1 }
+const table = (size: number) => Object.fromEntries(Array.makeBy(size, (n) => [n === 0 ? "__proto__" : `k${n}`, { n }]))
+
+it.each(
+  Object.entries({
+    rows: [{ n: 1 }, null, 2, { tags: [{ at: new Date(5) }], bytes: Uint8Array.of(1) }],
+    collections: new Map([["a", new Set([{ n: 1 }])]]),
+    "a small table": table(3),
+    "a large table": table(200)
+  })
+)("a template of %s makes equal copies with objects of their own, and pairs them", (_, value) => {
+  const [template, paired] = [prepared(value)!, new Map<object, object>()]
+  const pairs = template()!
+  const [one, other] = [pairs.value, template()!.value]
+  expect(one).toStrictEqual(value)
+  const parts = partsIn(value, 9)
+  expect(new Set([...parts, ...partsIn(one, 9), ...partsIn(other, 9)]).size).toBe(3 * parts.length)
+  pairs.forEach((copy, part) => void paired.set(copy, part))
+  for (const [at, copy] of partsIn(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
+})
+
+it.each(
+  Object.entries({
+    "an object twice": [row, row],
+    "an instance": [new Error("no data")],
+    "a method": [{ f: () => 1 }],
+    "an object as a key": new Map([[row, 1]])
+  })
+)("a value with %s gets no template", (_, value) => {
+  expect(prepared(value)).toBeUndefined()
+})
+
+it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]>([
+  ["a field", (row) => row.n++],
+  ["a list", (row) => row.tags.pop()],
+  ["a Date", (row) => row.at.setTime(1)],
+  ["an inner object", (row) => Object.assign(row.tags[0]!, { more: 1 })],
+  ["an object for an equal one", (row) => row.tags.fill({})]
+])("a template makes another list of the same rows, until the program changes %s", (_, change) => {
+  const value = [{ n: 1, tags: [{}], at: new Date(0) }]
+  const template = prepared(value)!
+  const first = template()!
+  const second = template(first)!
+  // A copy has the form of its value.
+  const [one, other] = [first.value as typeof value, second.value as typeof value]
+  expect(one.pop()).toBe(other[0])
+  expect(template(() => undefined)).toBeUndefined()
+  change(other[0]!)
+  expect(template(second)).toBeUndefined()
+})
