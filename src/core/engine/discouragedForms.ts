@@ -2,31 +2,20 @@
 import { type Context, Effect, Predicate } from "effect"
 import { betterForms } from "../graph/betterForms.ts"
 import type { Named } from "./keys/idempotencyKeys.ts"
-import type { Label, Machine, Run, Visit } from "./model.ts"
-
-/** Forms and states that have warned, by the handlers of their workflow. Each worker, and each call of `work`, has its own `Machine`. */
-const warned = new WeakMap<Machine["specs"], Set<string>>()
-
-type Form = keyof typeof betterForms
-
-const hasWarned = (form: Form, { machine, state }: Run): boolean =>
-  warned.get(machine.specs)?.has(`${form} ${state}`) === true
+import type { Label, Run, Visit } from "./model.ts"
+import { logWith, warnOnce } from "./warnOnce.ts"
 
 /** Returns the warning of a form in the present state of a run; `undefined` if that state has logged it. */
-const warningOf = (form: Form, run: Run, what: string): Effect.Effect<void> | undefined => {
-  if (hasWarned(form, run)) return undefined
-  const { machine, state } = run
-  warned.set(machine.specs, (warned.get(machine.specs) ?? new Set<string>()).add(`${form} ${state}`))
-  return Effect.logWarning(`${what}. ${betterForms[form]}`)
-}
+const warningOf = (form: keyof typeof betterForms, run: Run, what: string): Effect.Effect<void> | undefined =>
+  warnOnce(run.machine.specs, `${form} ${run.state}`, `${what}. ${betterForms[form]}`)
 
 /** Warns if an item of a durable run is an object without a name, or with the name of an earlier item. */
 export const checkItem = (run: Run, { item, name }: Label, named: Named, services: Context.Context<never>): void => {
-  if (!Predicate.isObjectKeyword(item) || hasWarned("items", run)) return
+  if (!Predicate.isObjectKeyword(item)) return
   const isRepeated = name !== undefined && named.name !== name && /~\d+$/.test(named.name)
   if (name !== undefined && !isRepeated) return
   const what = `The forEach of state '${run.state}' in durable workflow '${run.workflow}' has objects ${isRepeated ? "with the same `name`" : "without a `name`"}`
-  Effect.runForkWith(services)(warningOf("items", run, what)!)
+  logWith(services, warningOf("items", run, what))
 }
 
 /** Warns that a durable run has a child in memory with effects; `undefined` if its state has logged that. */

@@ -1,8 +1,7 @@
 /** Transactions of which a journal cannot be part. */
 import { Context, Effect, Option } from "effect"
 import { SqlClient } from "effect/sql/SqlClient"
-
-const warned = /* @__PURE__ */ new WeakSet<object>()
+import { warnOnce } from "../../core/engine/warnOnce.ts"
 
 /** Returns the `SqlClient` of the caller, if the caller is in one of its transactions. */
 export const clientInTransaction = (context: Context.Context<never>): SqlClient | undefined => {
@@ -16,9 +15,7 @@ export const warnOfOtherClient = (
   database: object,
   remedy: string
 ): Effect.Effect<void> => {
-  if (clientInTransaction(context) === undefined || warned.has(database)) return Effect.void
-  warned.add(database)
-  return Effect.logWarning(
-    `A start, signal or cancellation is not part of the transaction around it, because the journal does not use that \`SqlClient\`. It takes effect at once, even if the transaction rolls back. Use ${remedy}, or call it after the commit`
-  )
+  if (clientInTransaction(context) === undefined) return Effect.void
+  const text = `A start, signal or cancellation is not part of the transaction around it, because the journal does not use that \`SqlClient\`. It takes effect at once, even if the transaction rolls back. Use ${remedy}, or call it after the commit`
+  return warnOnce(database, "other client", text) ?? Effect.void
 }

@@ -9,12 +9,6 @@ interface Emitting {
 export class EventWriter {
   private readonly runs = new Set<Emitting>()
   private readonly emitted = Latch.makeUnsafe()
-  private readonly refused = new Set<string>()
-
-  /** Notes that an event could not be written. Returns whether it is the first one of its name, as later ones may fail, too. */
-  isFirstRefusal(event: string): boolean {
-    return this.refused.size < this.refused.add(event).size
-  }
 
   /** Schedules the writing of a run's events, within a second. */
   add(run: Emitting): void {

@@ -1,11 +1,9 @@
 /** The warning about a group that offers everything to everybody. */
 import { Effect, Schema } from "effect"
 import { HttpApiMiddleware } from "effect/http-api"
+import { warnOnce } from "../../core/engine/warnOnce.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Exposure } from "./exposure.ts"
-
-/** Names of the groups that have had their warning, by definition. A Worker builds its Layer again for each request. */
-const warned = new WeakMap<Graph, Set<string>>()
 
 /** Logs once what clients can do, if the program has neither chosen the endpoints of a group nor put all of them behind a login. */
 export const warnIfOpen = (
@@ -15,13 +13,11 @@ export const warnIfOpen = (
   routes: ReadonlyArray<{ readonly middlewares: ReadonlySet<object> }>
 ): Effect.Effect<void> =>
   Effect.suspend(() => {
-    const names = warned.get(graph) ?? new Set()
-    if (endpoints !== undefined || names.has(name)) return Effect.void
+    if (endpoints !== undefined) return Effect.void
     if (routes.every(({ middlewares }) => [...middlewares].some(isLogin))) return Effect.void
-    warned.set(graph, names.add(name))
-    return Effect.logWarning(
-      `The HTTP group '${name}' serves all endpoints. Any client that reaches it can list, read, signal and cancel every run, and retry a run in any state with any payload, past an approval. Give \`Http.group\` or \`handler\` the option \`endpoints\`, such as ["start", "get"]`
-    )
+    const text = `The HTTP group '${name}' serves all endpoints. Any client that reaches it can list, read, signal and cancel every run, and retry a run in any state with any payload, past an approval. Give \`Http.group\` or \`handler\` the option \`endpoints\`, such as ["start", "get"]`
+    // A Worker builds its Layer again for each request.
+    return warnOnce(graph, text) ?? Effect.void
   })
 
 /** Whether a middleware declares a security scheme, or an error with the status 401 or 403. */

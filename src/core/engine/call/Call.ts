@@ -7,7 +7,7 @@ import { type Maker, Operation, operation } from "../../graph/Operation.ts"
 import { isExit } from "../effectInternals.ts"
 import type { Emit, Run, Visit } from "../model.ts"
 import { type EffectGenerator, isEffect, isGenerator } from "../result.ts"
-import { warnOnce } from "../warnOnce.ts"
+import { logWith, warnOnce } from "../warnOnce.ts"
 import { type Abortable, Awaiting, isPromise } from "./Awaiting.ts"
 import type { Gate } from "./callStore.ts"
 
@@ -135,7 +135,7 @@ export class Call implements Abortable, Gate, Maker {
   private warnOfLateWrite(): void {
     const { run, services, state } = this
     const text = `A function of state '${state}' in workflow '${run.workflow}' calls \`store\` or \`emit\` after it has returned, which does nothing: await that work in the function, such as by \`Promise.all\` in place of \`forEach\``
-    warnOnce(run.machine, services, text)
+    if (services !== undefined) logWith(services, warnOnce(run.machine.specs, text))
   }
 
   /** Returns an operation that is a value. Reading it must do nothing, so it acts when it is awaited. */

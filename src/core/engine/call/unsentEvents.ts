@@ -5,7 +5,7 @@ import type { AnyEffect } from "../../graph/Spec.ts"
 import { isExit } from "../effectInternals.ts"
 import type { Visit } from "../model.ts"
 import { type EffectGenerator, isEffect, isGenerator } from "../result.ts"
-import { warnOnce } from "../warnOnce.ts"
+import { logWith, warnOnce } from "../warnOnce.ts"
 
 /** Events that the present call of a function has made. */
 const madeIn = new WeakMap<Visit, Array<Operation>>()
@@ -33,6 +33,6 @@ function* thenWarn(visit: Visit, result: AnyEffect | EffectGenerator, made: Read
   const { machine, workflow } = visit.runtime
   if (made.every(({ isUsed }) => isUsed)) return value
   const text = `A function of state '${visit.node.name}' in workflow '${workflow}' has not run an Effect of \`emit\`, so that event is not sent: use \`yield*\`, or in a callback \`Effect.runSync(emit.Name(value))\`. If the event is optional, call \`emit\` only when it is due`
-  warnOnce(machine, Fiber.getCurrent()?.context, text)
+  logWith(Fiber.getCurrent()!.context, warnOnce(machine.specs, text))
   return value
 }

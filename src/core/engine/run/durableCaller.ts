@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { warnOfChild } from "../discouragedForms.ts"
 import type { Run as AnyRun } from "../model.ts"
-import { warnOnce } from "../warnOnce.ts"
+import { logWith, warnOnce } from "../warnOnce.ts"
 import type { Run } from "./Run.ts"
 
 /** Returns the run that can repeat the steps of a run: the nearest one with a journal, or else the outermost caller. */
@@ -34,10 +34,7 @@ export const warnOfEffectsInMemory = (run: Run): AnyEffect | undefined => {
   if (keys === undefined || caller === undefined) return undefined
   // An async function reads its key outside of any fiber.
   return Effect.map(Effect.context<never>(), (services) => {
-    keys.onRead = () => {
-      const warning = warnOfChild(caller, run.workflow, "uses an idempotency key")
-      if (warning !== undefined) Effect.runForkWith(services)(warning)
-    }
+    keys.onRead = () => logWith(services, warnOfChild(caller, run.workflow, "uses an idempotency key"))
   })
 }
 
@@ -46,5 +43,5 @@ export const warnOfNoStream = (run: AnyRun, event: string): void => {
   const caller = durableCallerOf(run)
   if (caller === undefined) return
   const text = `Durable workflow '${caller.workflow}' calls '${run.workflow}' in state '${caller.state}'. That child lives in memory, so no stream has its event '${event}': emit it in the parent, or make the child durable and read its own stream`
-  warnOnce(caller.machine, caller.services, text)
+  if (caller.services !== undefined) logWith(caller.services, warnOnce(caller.machine.specs, text))
 }

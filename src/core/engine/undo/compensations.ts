@@ -14,6 +14,7 @@ import { tagOf, tapEffect, toEffect } from "../result.ts"
 import { runOf } from "../run/Run.ts"
 import { resumedFailure } from "../waits/failuresBefore.ts"
 import { Parked } from "../waits/notes.ts"
+import { warnOnce } from "../warnOnce.ts"
 import { afterFailure } from "./afterFailure.ts"
 import { takeCommitted } from "./committed.ts"
 import type { UnfinishedWork } from "./frame.ts"
@@ -225,22 +226,16 @@ export const undoneUnless = (
  * Makes a catch before `unfinished` warn, once, if it chooses a target without a compensation. Nothing ever undoes the failed work then.
  * Only the program knows whether that is right: the catch may have found that a payment has arrived after all.
  */
-export const warningOfUnfinished = (
-  undos: Undos,
-  recover: (visit: Visit, error: unknown) => unknown
-): typeof recover => {
-  let hasWarned = false
-  return (visit, error) =>
+export const warningOfUnfinished =
+  (undos: Undos, recover: (visit: Visit, error: unknown) => unknown): typeof recover =>
+  (visit, error) =>
     Effect.onExitPrimitive(toEffect(recover(visit, error)), (exit) => {
       const { node, runtime: run } = visit
       const target = Exit.isSuccess(exit) ? tagOf(exit.value) : ""
-      if (hasWarned || !node.edges!.has(target) || undos.has(target)) return undefined
-      hasWarned = true
-      return Effect.logWarning(
-        `A catch of state '${node.name}' in workflow '${run.workflow}' has chosen '${target}' for run '${run.id}', so \`unfinished\` does not undo the work that has failed. To undo it, put the catch after \`.compensate\``
-      )
+      if (!node.edges!.has(target) || undos.has(target)) return undefined
+      const text = `A catch of state '${node.name}' in workflow '${run.workflow}' has chosen '${target}' for run '${run.id}', so \`unfinished\` does not undo the work that has failed. To undo it, put the catch after \`.compensate\``
+      return warnOnce(recover, "unfinished", text)
     })
-}
 
 /**
  * Executes work that may fail after parts of it are completed. If it fails, these parts are undone. After an interruption, the code that

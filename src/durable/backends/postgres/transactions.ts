@@ -2,6 +2,7 @@
 import { Context, Effect, Function, Option } from "effect"
 import type { Connection } from "effect/sql/SqlConnection"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { warnOnce } from "../../../core/engine/warnOnce.ts"
 import type { DriverTransaction } from "../../journal/DriverTransaction.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { warnOfOtherClient } from "../../journal/otherClient.ts"
@@ -66,9 +67,6 @@ const enter = (server: Server, transaction: DriverTransaction): Effect.Effect<En
 const prepares =
   "The `PgClient` prepares the statements of its transactions, and a pooler in between may lose them. Such a transaction fails with 'current transaction is aborted': give the client `prepare: false`"
 
-/** Journals that have logged this warning. */
-const warned = new WeakSet<Server>()
-
 /**
  * Returns the connection of the caller's transaction; `undefined` if the caller is in no transaction of the program's client. If that
  * connection leads to a server that was replaced, this ends it, so that the pool of the program opens a new one.
@@ -78,10 +76,7 @@ const transactionOf = (server: Server): Effect.Effect<Connection | undefined, Jo
     const transaction = yield* Effect.serviceOption(server.program.transactionService)
     if (Option.isNone(transaction)) return undefined
     const [connection] = transaction.value
-    if (!server.hasSessions && server.program.config.prepare !== false && !warned.has(server)) {
-      warned.add(server)
-      yield* Effect.logWarning(prepares)
-    }
+    if (!server.hasSessions && server.program.config.prepare !== false) yield* warnOnce(server, prepares) ?? Effect.void
     yield* server.lookIfDue ?? Effect.void
     if (!server.wasReplaced) return connection
     const query = (sql: string, ...parameters: ReadonlyArray<unknown>) =>

@@ -2,6 +2,7 @@
 import { Effect, Record } from "effect"
 import { errorLine } from "../../../core/base/errorLine.ts"
 import type { Run } from "../../../core/engine/model.ts"
+import { warnOnce } from "../../../core/engine/warnOnce.ts"
 import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import { type StoreBuffer, writeEvents } from "../../encoding/runStore.ts"
 import { eventCell } from "../../journal/names.ts"
@@ -41,7 +42,8 @@ export class KeptEvents {
     } catch (error) {
       const { id, workflow } = owner.run
       const problem = `Event '${event}' of run '${id}' (workflow '${workflow}') was not stored, and the run continues`
-      if (host.eventWriter.isFirstRefusal(event)) host.fork(Effect.logWarning(`${problem}: ${errorLine(error)}`))
+      const warning = warnOnce(host.eventWriter, event, `${problem}: ${errorLine(error)}`)
+      if (warning !== undefined) host.fork(warning)
       return undefined
     }
   }
