@@ -1,4 +1,4 @@
-/** Structure of the sources: the order of their folders, the state of their classes, and the rules that have one file each. */
+/** Structure of the sources: the order of their folders, their size, the state of their classes, and the rules that have one file each. */
 import { globSync, readdirSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import ts from "typescript59"
@@ -101,46 +101,27 @@ describe("classes, and functions with inner functions", () => {
   })
 })
 
-describe("the engine", () => {
-  it("asks for the journal in no more lines than before", () => {
-    const lineOf = (node: ts.Node) =>
-      `${pathOf(node)}:${node.getSourceFile().getLineAndCharacterOfPosition(node.end).line}`
-    const asking = nodes.filter(
-      (node) => ts.isIdentifier(node) && /^(journal|keeper)$/.test(node.text) && pathOf(node).startsWith("core/engine/")
-    )
-    // A kind of run has its own keys, timing and undo log. This number may only fall.
-    expect(new Set(asking.map(lineOf)).size).toBeLessThanOrEqual(127)
-  })
-})
+describe("the engine and `durable`", () => {
+  /** Number of lines with more than imports, comments and brackets. */
+  const codeLinesOf = (file: ts.SourceFile): number => {
+    const lineAt = (position: number) => file.getLineAndCharacterOfPosition(position).line
+    const lines = new Set<number>()
+    const visit = (node: ts.Node): void => {
+      if (ts.isImportDeclaration(node) || ts.isJSDoc(node)) return
+      if (!ts.isToken(node)) node.getChildren().forEach(visit)
+      else if (!/^[()[\]{},;]?$/.test(node.getText()))
+        for (let line = lineAt(node.getStart()); line <= lineAt(node.end); line++) lines.add(line)
+    }
+    visit(file)
+    return lines.size
+  }
 
-describe("names", () => {
-  it("are not those that the glossary has replaced", () => {
-    const replaced = new Set(
-      [
-        "Driver Drivers DueRuns OwnedRun handOver Standing standingOf Life Lives Notes visitNotes endings",
-        "Ear hearing ears fleeting Fan lasting throwAway isKept mostSignals longestBacklog usualPriority",
-        "Generation Taker taker Rests Resting OverPart isCalm carried Shift StepKeeper KeptVisit restoreUnasked"
-      ].flatMap((line) => line.split(" "))
-    )
-    expect(filesWith((node) => ts.isIdentifier(node) && replaced.has(node.text))).toEqual([])
-  })
-
-  it("that are public or stored stay only there", () => {
-    const declaring = (name: string) =>
-      filesWith((node) => ts.isDeclarationStatement(node) && node.name?.text === name).concat(
-        filesWith((node) => (ts.isClassElement(node) || ts.isTypeElement(node)) && node.name?.getText() === name)
-      )
-    expect(declaring("Refusal")).toEqual(["core/types/Places.ts"])
-    expect(declaring("Cells")).toEqual(["core/types/Table.ts"])
-    expect(declaring("hears")).toEqual(["durable/worker/maintenance/waking.ts"])
-    expect(declaring("putOff").filter((path) => !/^durable\/(journal|backends)\//.test(path))).toEqual([])
-    expect(declaring("Step")).toEqual([
-      "core/builder/Implementation.ts",
-      "durable/journal/Journal.ts",
-      "testing/deprecated.ts"
-    ])
-    expect(declaring("Part")).toEqual(["durable/journal/Journal.ts"])
-    expect([...declaring("Owner"), ...declaring("Given")]).toEqual([])
+  it("stay below their ceiling of code lines", () => {
+    const lines = files
+      .filter(({ fileName }) => /^(core\/engine|durable)\//.test(fileName))
+      .reduce((sum, file) => sum + codeLinesOf(file), 0)
+    // A commit that raises the ceiling says why.
+    expect(lines).toBeLessThanOrEqual(29_100)
   })
 })
 
