@@ -206,7 +206,7 @@ export class BranchWork {
       })
       return logged === undefined ? work : Effect.tap(work, () => logged.write() ?? Effect.void)
     }
-    const known = parts.valueOf(run.keys.generationOf(named, visit.frame))
+    const known = parts.storedValueOf(run.keys.generationOf(named, visit.frame))
     if (Option.isSome(known)) {
       const { key, value } = known.value
       run.stream?.reuse(visit.frame, named, key)

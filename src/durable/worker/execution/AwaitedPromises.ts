@@ -3,45 +3,28 @@ import { Effect, Semaphore } from "effect"
 import type { PromiseWatch } from "../../../core/engine/call/overdue.ts"
 import type { CompensatedCall } from "../../../core/engine/model.ts"
 import { readOverdue, writeOverdue } from "../../encoding/overdueWait.ts"
-import type { LoadedRun } from "../../journal/Journal.ts"
-import type { Host } from "../Host.ts"
-import type { Stop } from "./Stop.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import { ExecutionHelper } from "./ExecutionCore.ts"
 
-/** The execution that waits. */
-interface Awaiter {
-  readonly loaded: LoadedRun
-  readonly seq: number
-  readonly stop: Stop
-  readonly parts: { writeUnsettled(calls: ReadonlyArray<CompensatedCall>): Effect.Effect<void> }
-}
-
-export class AwaitedPromises implements PromiseWatch {
-  private readonly host: Host
-  private readonly owner: Awaiter
+export class AwaitedPromises extends ExecutionHelper<{ parts: VisitParts }> implements PromiseWatch {
   readonly open: PromiseWatch["open"] = new Set()
   private readonly overdue: Array<string> = []
   /** What the journal has. */
-  private shown: string | undefined
+  private shown: string | undefined = readOverdue(this.execution.loaded)
   private writes: Semaphore.Semaphore | undefined
-
-  constructor(host: Host, owner: Awaiter) {
-    this.host = host
-    this.owner = owner
-    this.shown = readOverdue(owner.loaded)
-  }
 
   get compensated(): ReadonlyArray<CompensatedCall> {
     return [...this.open].flatMap(({ compensated }) => compensated ?? [])
   }
 
   show(what: string): Effect.Effect<void> {
-    const { overdue, owner } = this
+    const { execution, overdue } = this
     const after = (change: () => unknown) => Effect.andThen(Effect.sync(change), this.write())
     // The functions work on in this process, so they may take effect even after their `unfinished`.
-    const noted = Effect.suspend(() => owner.parts.writeUnsettled(this.compensated))
+    const noted = Effect.suspend(() => execution.parts.writeUnsettled(this.compensated))
     return Effect.acquireUseRelease(
       after(() => overdue.push(what)),
-      () => Effect.andThen(owner.stop.whenTerminated, Effect.uninterruptible(Effect.asVoid(Effect.exit(noted)))),
+      () => Effect.andThen(execution.stop.whenTerminated, Effect.uninterruptible(Effect.asVoid(Effect.exit(noted)))),
       () => after(() => overdue.splice(overdue.indexOf(what), 1))
     )
   }
@@ -53,7 +36,7 @@ export class AwaitedPromises implements PromiseWatch {
 
   private write(): Effect.Effect<void> {
     const writing = Effect.suspend(() => {
-      const { loaded, seq, stop } = this.owner
+      const { loaded, seq, stop } = this.execution
       const [what] = this.overdue
       if (what === this.shown || stop.reason === "lost") return Effect.void
       this.shown = what

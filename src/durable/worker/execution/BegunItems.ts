@@ -23,23 +23,17 @@ import type { ItemList, ItemLog, Label } from "../../../core/engine/model.ts"
 import { itemCount, readAgain, useEntry } from "../../../core/engine/storedNames.ts"
 import { hasItem, type KeptItem, nameOfBranch, readItem, storedItems } from "../../encoding/keptItems.ts"
 import { readData } from "../../encoding/withoutSchema.ts"
-import type { LoadedRun, Part } from "../../journal/Journal.ts"
-import type { Doubted, Doubts } from "./Doubts.ts"
+import type { Part } from "../../journal/Journal.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import type { Doubts } from "./Doubts.ts"
 import { EqualItems } from "./EqualItems.ts"
+import { ExecutionHelper } from "./ExecutionCore.ts"
 import { outdatedNames, sampleUse } from "./nameSamples.ts"
 
 /** Largest number of items that the metadata has. Each item of a stream needs a write of all of them. */
 const mostNoted = { list: 10_000, stream: 250 }
 
-/** The execution that has the items. */
-export interface ItemsOwner extends Doubted {
-  readonly loaded: LoadedRun
-  readonly doubts: Doubts
-  readonly writeMetadata: Effect.Effect<void>
-}
-
-export class BegunItems implements ItemLog {
-  private readonly owner: ItemsOwner
+export class BegunItems extends ExecutionHelper<{ doubts: Doubts; parts: VisitParts }> implements ItemLog {
   private readonly list: ItemList
   /** Items that the visit has had, or the one that it repeats. */
   private readonly missing = new MissingItems()
@@ -57,12 +51,12 @@ export class BegunItems implements ItemLog {
   private readonly repeatedCount: number
   private readonly equals: EqualItems
 
-  constructor(owner: ItemsOwner, list: ItemList) {
-    const { doubts, earlier, run } = owner
-    this.owner = owner
+  constructor(execution: BegunItems["execution"], list: ItemList) {
+    super(execution)
+    const { doubts, earlier, run } = execution
     this.list = list
-    this.begun = begunBefore(owner)
-    this.equals = new EqualItems(owner, list)
+    this.begun = begunBefore(execution)
+    this.equals = new EqualItems(execution, list)
     const repeated = earlier?.workOf(run.seq)
     const [before, own] = [earlier?.usesAt(run.seq) ?? [], usesIn(run.metadata, run.seq)]
     this.repeatedCount = before.findLast(([use]) => use === itemCount)?.[1] ?? 0
@@ -103,7 +97,7 @@ export class BegunItems implements ItemLog {
   }
 
   private get isMigrated(): boolean {
-    return this.owner.visit.migrated?.hasOtherPayload === true
+    return this.execution.visit.migrated?.hasOtherPayload === true
   }
 
   see(item: NamedItem): void {
@@ -113,7 +107,7 @@ export class BegunItems implements ItemLog {
   }
 
   private include(name: string): void {
-    const { metadata, node, seq } = this.owner.run
+    const { metadata, node, seq } = this.execution.run
     this.begun.delete(name)
     this.unseen.delete(name)
     const { hasUndo, mayUseKey, needsAll } = this.list
@@ -123,7 +117,7 @@ export class BegunItems implements ItemLog {
   }
 
   private get largestCount(): number {
-    const { metadata, seq } = this.owner.run
+    const { metadata, seq } = this.execution.run
     return metadata.get(useEntry(seq, itemCount)) ?? 0
   }
 
@@ -136,16 +130,16 @@ export class BegunItems implements ItemLog {
   }
 
   admit(items: ReadonlyArray<NamedItem>, source: keyof typeof mostNoted): Effect.Effect<void> {
-    this.missing.compare(items, this.owner.run.keys.itemTexts, this.isMigrated)
+    this.missing.compare(items, this.execution.run.keys.itemTexts, this.isMigrated)
     const noted = items.filter((item) => this.isCertain(item) && this.note(item, mostNoted[source]))
     const hasEquals = source === "list" && this.equals.note(items, mostNoted.list)
     if (source === "list") this.equals.doubt(items, this.begun)
-    return noted.length === 0 && !hasEquals ? Effect.void : this.owner.writeMetadata
+    return noted.length === 0 && !hasEquals ? Effect.void : this.execution.writeMetadata
   }
 
   /** Returns whether an item is certainly an earlier one, or certainly none. An item in doubt blocks the run when it uses its key. */
   private isCertain(item: NamedItem): boolean {
-    const { doubts, run, visit } = this.owner
+    const { doubts, run, visit } = this.execution
     const { named } = item
     const repeated = this.missing.repeatedBy(item, this.isMigrated)
     if (repeated !== undefined) {
@@ -163,7 +157,7 @@ export class BegunItems implements ItemLog {
 
   /** Puts an item into the metadata, and returns whether that was needed. */
   private note({ label, named }: NamedItem, most: number): boolean {
-    const { run } = this.owner
+    const { run } = this.execution
     const naming = namingOf(label)
     const wanted = naming === "content" ? most : Number(!this.list.hasUnfinished)
     if (this.noted[naming] >= wanted) return false
@@ -177,7 +171,7 @@ export class BegunItems implements ItemLog {
   }
 
   takeBegun(isAtEnd: boolean): ReadonlyArray<NamedItem> {
-    const { doubts, run, visit } = this.owner
+    const { doubts, run, visit } = this.execution
     const items = [...this.begun].flatMap(([name, part]) => {
       const label = part && this.labelOf(name, part)
       if (label !== undefined) return [{ named: { name }, label }]
@@ -211,7 +205,7 @@ const itemOf = (kept: KeptItem): Option.Option<unknown> => {
 }
 
 /** Returns the items that an earlier process has begun in the present visit, unless they were undone, or have started again. */
-const begunBefore = ({ loaded, parts, run }: ItemsOwner): Map<string, Part | undefined> => {
+const begunBefore = ({ loaded, parts, run }: BegunItems["execution"]): Map<string, Part | undefined> => {
   const begun = new Map<string, Part | undefined>(parts.recoveredBranches.map((name) => [name, undefined]))
   for (const part of loaded.visit.seq === run.seq ? loaded.parts : []) {
     // A branch of a split that a deploy has turned into a forEach is no item.

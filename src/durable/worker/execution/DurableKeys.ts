@@ -15,44 +15,42 @@ import {
 import { ItemTexts } from "../../../core/engine/keys/itemNames.ts"
 import { type KeyUse, readItemUse, type UseKind, useName, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import { formatOf, type RunFormat } from "../../../core/engine/keys/RunFormat.ts"
-import { type Keyed, RunKeys } from "../../../core/engine/keys/RunKeys.ts"
-import type { Call, ItemList, ItemLog, RunJournal } from "../../../core/engine/model.ts"
+import { RunKeys } from "../../../core/engine/keys/RunKeys.ts"
+import type { Call, ItemList, ItemLog } from "../../../core/engine/model.ts"
 import { useEntry } from "../../../core/engine/storedNames.ts"
 import { begunAround, type Frame } from "../../../core/engine/undo/frame.ts"
 import type { OtherCallee } from "../../../core/graph/Spec.ts"
 import { storedItems } from "../../encoding/keptItems.ts"
 import { unusedVisit } from "../../journal/names.ts"
 import type { Finality } from "../undo/Finality.ts"
-import { BegunItems, type ItemsOwner } from "./BegunItems.ts"
-
-/** The execution whose keys these are. */
-interface KeyOwner extends ItemsOwner, Pick<RunJournal, "resumed"> {
-  readonly finality: Finality
-}
+import type { VisitParts } from "../undo/VisitParts.ts"
+import { BegunItems } from "./BegunItems.ts"
+import type { Doubts } from "./Doubts.ts"
+import type { ExecutionCore } from "./ExecutionCore.ts"
 
 export class DurableKeys extends RunKeys {
-  private readonly owner: KeyOwner
+  private readonly execution: ExecutionCore & { doubts: Doubts; finality: Finality; parts: VisitParts }
   /** Names of the uses for which the work of the present visit has read a key. */
   private read: Set<string> | undefined = undefined
   /** Whether this process has given a key to any function of the present visit. */
   private isUsed = false
 
-  constructor(run: Keyed, owner: KeyOwner) {
-    const { id, origin = id } = owner.loaded
-    super(run, { id, origin })
-    this.owner = owner
+  constructor(execution: DurableKeys["execution"]) {
+    const { id, origin = id } = execution.loaded
+    super(execution.run, { id, origin })
+    this.execution = execution
   }
 
   override get format(): RunFormat {
-    return formatOf(this.owner.loaded.origin)
+    return formatOf(this.execution.loaded.origin)
   }
 
   override get isWatched(): boolean {
-    return this.run.node.catches || this.hasSignals || this.owner.doubts.arePossible
+    return this.run.node.catches || this.hasSignals || this.execution.doubts.arePossible
   }
 
   private get hasSignals(): boolean {
-    return this.owner.run.machine.graph.signals.length > 0
+    return this.execution.run.machine.graph.signals.length > 0
   }
 
   /** Notes whether the visit that ends the run has read no key. Only then may a retry with `from` free the ids of earlier signals. */
@@ -65,7 +63,7 @@ export class DurableKeys extends RunKeys {
 
   /** Whether an earlier process may have executed work of the present visit. */
   private get isRestarted(): boolean {
-    const { resumed, visit } = this.owner
+    const { resumed, visit } = this.execution
     return resumed !== undefined && visit.past !== undefined && visit.hasBegun
   }
 
@@ -74,15 +72,15 @@ export class DurableKeys extends RunKeys {
   }
 
   protected override get isFirst(): boolean {
-    return super.isFirst && this.owner.parts.undoProgress.value === undefined
+    return super.isFirst && this.execution.parts.undoProgress.value === undefined
   }
 
   protected override get earlierGenerations(): Generations | undefined {
-    return this.owner.parts.undoProgress.generations
+    return this.execution.parts.undoProgress.generations
   }
 
   protected override makeItemTexts(): ItemTexts {
-    const { loaded } = this.owner
+    const { loaded } = this.execution
     const { seq } = this.run
     const noted = this.uses.flatMap(([use, fingerprint]) => {
       const item = readItemUse(use)
@@ -92,7 +90,7 @@ export class DurableKeys extends RunKeys {
   }
 
   override itemLog(list: ItemList): ItemLog | undefined {
-    return this.format.storesItems ? new BegunItems(this.owner, list) : undefined
+    return this.format.storesItems ? new BegunItems(this.execution, list) : undefined
   }
 
   override enter(seq: number, state: string, payload: unknown): void {
@@ -105,7 +103,7 @@ export class DurableKeys extends RunKeys {
     const { seq } = this.run
     const generation = this.generationOfKey(named, frame)
     return () => {
-      const { doubts } = this.owner
+      const { doubts } = this.execution
       if (seq === this.run.seq && doubts.arePossible)
         doubts.beforeKey(generation ?? first, typeof use === "string" ? undefined : fingerprintOf(use.input))
       this.isUsed = true
@@ -116,7 +114,7 @@ export class DurableKeys extends RunKeys {
 
   /** Notes what a key is used for. A retry that goes back gives the key to the same use. */
   private noteUse(use: KeyUse, seq: number, generation: WorkId = first): void {
-    const { earlier } = this.owner
+    const { earlier } = this.execution
     const { metadata } = this.run
     const nameOf = (kind: UseKind) => useEntry(seq, useName(kind, generation))
     const reading = `${nameOf("catch")}/${generation.number}`
@@ -133,19 +131,19 @@ export class DurableKeys extends RunKeys {
   }
 
   override keyAt(seq: number, generation: WorkId | undefined): string {
-    return this.owner.earlier?.keyAt(seq, generation) ?? this.format.workKey(this.origin, seq, generation)
+    return this.execution.earlier?.keyAt(seq, generation) ?? this.format.workKey(this.origin, seq, generation)
   }
 
   override writeInput(input: unknown, frame: Frame | undefined): Effect.Effect<void> | undefined {
-    if (this.owner.earlier === undefined || begunAround(frame) === undefined) return undefined
+    if (this.execution.earlier === undefined || begunAround(frame) === undefined) return undefined
     this.noteUse({ input }, this.run.seq, this.generationOf(undefined, frame))
-    return this.owner.writeMetadata
+    return this.execution.writeMetadata
   }
 
   protected override originOfCallee({ input }: Call, oldest: WorkId): () => string {
     const { seq } = this.run
     const own = this.laterCalleeIdOf(oldest)
-    return () => this.owner.earlier?.originAt(seq, oldest, fingerprintOf(input)) ?? own()
+    return () => this.execution.earlier?.originAt(seq, oldest, fingerprintOf(input)) ?? own()
   }
 
   protected override beforeKeyOfCallee(call: Call): () => void {
@@ -153,14 +151,14 @@ export class DurableKeys extends RunKeys {
     const { metadata, seq } = this.run
     return () => {
       const [fingerprint, attempt] = [fingerprintOf(input), fingerprintOf([call.attempt, generation.number])]
-      if (seq === this.run.seq) this.owner.doubts.beforeCalleeInMemory(call, fingerprint, attempt)
+      if (seq === this.run.seq) this.execution.doubts.beforeCalleeInMemory(call, fingerprint, attempt)
       metadata.set(useEntry(seq, useName("attempt", generation)), attempt)
       metadata.set(useEntry(seq, useName("call", generation)), fingerprint)
     }
   }
 
   override beforeRun(call: Call): ReadonlyArray<OtherCallee> {
-    const { doubts, earlier, visit } = this.owner
+    const { doubts, earlier, visit } = this.execution
     const { generation } = call
     doubts.beforeRun(generation)
     if (!isFirstGeneration(generation)) {
@@ -177,7 +175,7 @@ export class DurableKeys extends RunKeys {
   /** Uses of the present visit, after those of the visits that it repeats. */
   private get uses(): ReadonlyArray<readonly [string, number]> {
     const { metadata, seq } = this.run
-    return [...(this.owner.earlier?.usesAt(seq) ?? []), ...usesIn(metadata, seq)]
+    return [...(this.execution.earlier?.usesAt(seq) ?? []), ...usesIn(metadata, seq)]
   }
 
   private get cancelledCalls(): CancelledCalls {
@@ -194,7 +192,7 @@ export class DurableKeys extends RunKeys {
     const [use, value] = this.cancelledCalls.set(branch?.name ?? null, id, fate)
     if (metadata.get(useEntry(seq, use)) === value) return undefined
     metadata.set(useEntry(seq, use), value)
-    return this.owner.writeMetadata
+    return this.execution.writeMetadata
   }
 
   override get calledVisits(): CalledVisits {
@@ -203,7 +201,7 @@ export class DurableKeys extends RunKeys {
       isDurable: true,
       metadata: this.uses,
       note: (name, value) => metadata.set(useEntry(seq, name), value),
-      write: this.owner.writeMetadata
+      write: this.execution.writeMetadata
     })
     return this.called
   }
@@ -212,18 +210,19 @@ export class DurableKeys extends RunKeys {
   writeCalled(): Effect.Effect<void> | undefined {
     if (!this.called?.isUnwritten) return undefined
     this.called.isUnwritten = false
-    return this.owner.writeMetadata
+    return this.execution.writeMetadata
   }
 
   override earlierCallees(named: Named | undefined, generation: WorkId = first): (() => Iterable<string>) | undefined {
-    const isOnlyCallee = isFirstGeneration(generation) && this.owner.earlier === undefined && this.format.storesItems
+    const isOnlyCallee =
+      isFirstGeneration(generation) && this.execution.earlier === undefined && this.format.storesItems
     return isOnlyCallee ? undefined : () => this.allCalleesBefore(named, generation)
   }
 
   private *allCalleesBefore(named: Named | undefined, generation: WorkId): Generator<string> {
     const isByAttempt = !this.format.storesItems && named === undefined
     const reachesFirst = yield* isByAttempt ? this.calleesByAttempt(generation) : this.calleesBefore(named, generation)
-    if (reachesFirst) yield* this.owner.earlier?.calleesAt(this.run.seq, named) ?? []
+    if (reachesFirst) yield* this.execution.earlier?.calleesAt(this.run.seq, named) ?? []
   }
 
   /** Format 1 numbers its callees by attempts, and its generations say nothing of these. */
@@ -235,23 +234,23 @@ export class DurableKeys extends RunKeys {
   }
 
   override mayClaimKey(signal: number | undefined, generation: number): boolean {
-    return generation > 1 || (this.owner.earlier?.mayClaimKey(this.run.seq, signal) ?? true)
+    return generation > 1 || (this.execution.earlier?.mayClaimKey(this.run.seq, signal) ?? true)
   }
 
   override calleeIdOf(generation: WorkId = first): string {
-    return this.owner.parts.calleeIdOf(generation)
+    return this.execution.parts.calleeIdOf(generation)
   }
 
   protected override noteFinalCall(id: string, replaced: ReadonlyArray<string>): void {
-    this.owner.finality.called(id, replaced)
+    this.execution.finality.called(id, replaced)
   }
 
   override endGeneration(generation: WorkId | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
-    return this.owner.stop.blockedFor === undefined ? super.endGeneration(generation, cause) : undefined
+    return this.execution.stop.blockedFor === undefined ? super.endGeneration(generation, cause) : undefined
   }
 
   override failGeneration(generation: WorkId | undefined): void {
-    if (this.owner.stop.blockedFor !== undefined) return
-    this.owner.parts.undoProgress.failed(generation?.branch, this.end(this.run.seq, generation, true))
+    if (this.execution.stop.blockedFor !== undefined) return
+    this.execution.parts.undoProgress.failed(generation?.branch, this.end(this.run.seq, generation, true))
   }
 }

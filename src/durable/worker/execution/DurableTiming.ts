@@ -4,35 +4,28 @@
  */
 import { Duration } from "effect"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { GuardStarts, PolicyLayer, RunJournal, Timing, Visit } from "../../../core/engine/model.ts"
+import type { GuardStarts, PolicyLayer, Timing, Visit } from "../../../core/engine/model.ts"
 import { ofBranch } from "../../../core/engine/storedNames.ts"
 import { type AnySchedule, type DescribeWait, work as ownWork, type Tries } from "../../../core/engine/waits/notes.ts"
 import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
-import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import { EndedStarts } from "./EndedStarts.ts"
-import { resumedLimit, resumedRetry, type Timed } from "./resumed.ts"
+import { ExecutionHelper } from "./ExecutionCore.ts"
+import type { Parking } from "./Parking.ts"
+import { resumedLimit, resumedRetry } from "./resumed.ts"
 
-type TimingOwner = Timed & RunJournal & { readonly parts: VisitParts; readonly cells: StoreBuffer }
-
-export class DurableTiming implements Timing {
-  private readonly owner: TimingOwner
-
-  constructor(owner: TimingOwner) {
-    this.owner = owner
-  }
-
+export class DurableTiming extends ExecutionHelper<{ parts: VisitParts; waits: Parking }> implements Timing {
   retry({ frame }: Visit, { branch, layer }: PolicyLayer, attempts: AnyEffect, options: RetryOptions): AnyEffect {
-    const { visit, waits } = this.owner
+    const { visit, waits } = this.execution
     const again = () => {
       // A catch within the retry may have changed the store since the work has failed.
       if (branch !== undefined) this.failed(branch)
-      else this.owner.cells.retryState()
+      else this.execution.cells.retryState()
       waits.retried(branch, layer)
     }
     if (branch !== undefined) {
       const retrying = resumedRetry(
-        this.owner,
+        this.execution,
         ofBranch(branch.name, "retry", layer),
         { branch, comesFirst: false },
         again
@@ -54,10 +47,10 @@ export class DurableTiming implements Timing {
     timedOut: () => AnyEffect
   ): AnyEffect {
     if (branch !== undefined)
-      return resumedLimit(this.owner, ofBranch(branch.name, "timeout", layer), duration, (left) =>
+      return resumedLimit(this.execution.waits, ofBranch(branch.name, "timeout", layer), duration, (left) =>
         Duration.isZero(left) && !Duration.isZero(duration) ? timedOut() : work(left)
       )
-    const { notes } = this.owner.visit
+    const { notes } = this.execution.visit
     return notes.limited(layer, duration, (left) => {
       if (left !== undefined) return work(left)
       // The attempt that reaches its timeout here was parked in the journal.
@@ -68,18 +61,18 @@ export class DurableTiming implements Timing {
   }
 
   failed(branch: Named): void {
-    this.owner.cells.endAttempt(branch)
+    this.execution.cells.endAttempt(branch)
   }
 
   repeat({ frame }: Visit, asking: AnyEffect, schedule: AnySchedule, describe: DescribeWait): AnyEffect {
-    return this.owner.visit.notes.repeated(schedule, describe, asking, this.owner.waits.longWaits(frame))
+    return this.execution.visit.notes.repeated(schedule, describe, asking, this.execution.waits.longWaits(frame))
   }
 
   get polled(): Tries | undefined {
-    return this.owner.visit.notes.tries.get(ownWork)
+    return this.execution.visit.notes.tries.get(ownWork)
   }
 
   startsOf(visit: Visit): GuardStarts {
-    return new EndedStarts(this.owner, visit, visit.named && this.owner.parts.stateOf(visit.named))
+    return new EndedStarts(this.execution, visit)
   }
 }

@@ -3,7 +3,7 @@
  * they end in the same way after the restart, without their work, and the guard gets as far as it was.
  */
 import { Cause, Effect, Exit } from "effect"
-import type { GuardStarts, RunJournal, Visit } from "../../../core/engine/model.ts"
+import type { GuardStarts, Visit } from "../../../core/engine/model.ts"
 import { ofBranch, ofGuard, ofStart } from "../../../core/engine/storedNames.ts"
 import { guardStartOf } from "../../../core/engine/undo/frame.ts"
 import { depthOf, failedBefore, noting } from "../../../core/engine/waits/failuresBefore.ts"
@@ -11,26 +11,24 @@ import type { Position } from "../../../core/engine/waits/RestNotes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
 import { EarlierProgress, type Progress, type Queueing, WithQueueing } from "../../../guard/durableCall.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
+import { ExecutionHelper } from "./ExecutionCore.ts"
 import type { Parking } from "./Parking.ts"
-
-type JournalWithParts = RunJournal & { readonly parts: VisitParts; readonly waits: Parking }
 
 /** Time that a guard gets beyond twice its earlier time to interrupt a start again, in milliseconds. After that, the start does its work. */
 const grace = 1000
 
-export class EndedStarts implements GuardStarts {
-  private readonly journal: JournalWithParts
+export class EndedStarts extends ExecutionHelper<{ parts: VisitParts; waits: Parking }> implements GuardStarts {
   private readonly visit: Visit
   readonly state: number | undefined
   readonly hasChosen: boolean
   private count = 0
   private readonly ended = new Map<string, readonly [cause: Cause.Cause<unknown>, times: Position]>()
 
-  constructor(journal: JournalWithParts, visit: Visit, state: number | undefined) {
-    this.journal = journal
+  constructor(execution: EndedStarts["execution"], visit: Visit) {
+    super(execution)
     this.visit = visit
-    this.state = state
-    this.hasChosen = failedBefore(journal, ofGuard(visit.named?.name)) !== undefined
+    this.state = visit.named && execution.parts.stateOf(visit.named)
+    this.hasChosen = failedBefore(execution, ofGuard(visit.named?.name)) !== undefined
   }
 
   next(start: AnyEffect, wasUndone: () => void): AnyEffect {
@@ -39,7 +37,7 @@ export class EndedStarts implements GuardStarts {
       const since = clock.currentTimeMillisUnsafe()
       this.noteUndone()
       let isUndone =
-        this.journal.visit.loaded.failures !== undefined && this.journal.waits.notes.positions.peek(name)?.isUndone
+        this.execution.visit.loaded.failures !== undefined && this.execution.waits.notes.positions.peek(name)?.isUndone
       const work = Effect.suspend(() => {
         isUndone = false
         return start
@@ -56,16 +54,16 @@ export class EndedStarts implements GuardStarts {
   }
 
   private asBefore(name: string, start: AnyEffect): AnyEffect {
-    const cause = failedBefore(this.journal, name)
+    const cause = failedBefore(this.execution, name)
     if (cause === undefined) return start
-    const { notes } = this.journal.waits
+    const { notes } = this.execution.waits
     const { since = 0, until = 0 } = notes.positions.take(name) ?? {}
     notes.forget(name)
     return Cause.hasInterrupts(cause) ? Effect.delay(start, 2 * (until - since) + grace) : Effect.failCause(cause)
   }
 
   private note(name: string): void {
-    const { failures, positions } = this.journal.waits.notes
+    const { failures, positions } = this.execution.waits.notes
     const [cause, times] = this.ended.get(name)!
     failures.all.set(name, cause)
     positions.all.set(name, times)
@@ -74,7 +72,7 @@ export class EndedStarts implements GuardStarts {
   private noteAll(): void {
     for (const name of this.ended.keys()) this.note(name)
     // A restart takes these failures from the notes, and not from the callees. So it would not end their generations again.
-    this.journal.parts.undoProgress.retried(this.visit.named)
+    this.execution.parts.undoProgress.retried(this.visit.named)
   }
 
   /** A start begins only when the ended ones are undone. The steps that a restart finds are then its own. */
@@ -87,22 +85,22 @@ export class EndedStarts implements GuardStarts {
   undoing(undo: Effect.Effect<void>): Effect.Effect<void> {
     return Effect.suspend(() => {
       this.noteAll()
-      return this.journal.waits.waitSet.pinned(undo)
+      return this.execution.waits.waitSet.pinned(undo)
     })
   }
 
   undoingLosers(undo: Effect.Effect<void>): Effect.Effect<void> {
-    return noting(this.journal, ofGuard(this.visit.named?.name), Cause.interrupt(), undo)
+    return noting(this.execution, ofGuard(this.visit.named?.name), Cause.interrupt(), undo)
   }
 
   reporting<G extends object>(guard: G & { readonly [WithQueueing]?: (queueing: Queueing) => G }): G {
     // Within another guard, a second start may be at work.
     if (guardStartOf(this.visit.frame) !== undefined) return guard
-    return guard[WithQueueing]?.(this.journal.waits.queueingOf(this.visit.named)) ?? guard
+    return guard[WithQueueing]?.(this.execution.waits.queueingOf(this.visit.named)) ?? guard
   }
 
   private get progress(): Progress | undefined {
-    const { parts, waits } = this.journal
+    const { parts, waits } = this.execution
     const { frame, named } = this.visit
     if (named === undefined) return undefined
     if (parts.hasValue(named, frame)) return "stored"
@@ -113,7 +111,7 @@ export class EndedStarts implements GuardStarts {
   around(guard: AnyEffect): AnyEffect {
     const informed = this.progress && Effect.provideService(guard, EarlierProgress, () => this.progress)
     return Effect.onExitPrimitive(informed ?? guard, () => {
-      for (const name of this.ended.keys()) this.journal.waits.notes.forget(name)
+      for (const name of this.ended.keys()) this.execution.waits.notes.forget(name)
       return undefined
     })
   }

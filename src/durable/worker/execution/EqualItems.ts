@@ -7,18 +7,19 @@ import type { NamedItem } from "../../../core/engine/keys/itemNames.ts"
 import { usesIn } from "../../../core/engine/keys/keyUses.ts"
 import type { ItemList } from "../../../core/engine/model.ts"
 import { equalPrefix, useEntry } from "../../../core/engine/storedNames.ts"
-import type { Doubted, Doubts } from "./Doubts.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import type { Doubts } from "./Doubts.ts"
+import { ExecutionHelper } from "./ExecutionCore.ts"
 
-export class EqualItems {
-  private readonly owner: Doubted
+export class EqualItems extends ExecutionHelper<{ doubts: Doubts; parts: VisitParts }> {
   /** Numbered names that earlier attempts have given, for each name of several items whose work may remain. */
   private readonly groups: ReadonlyArray<ReadonlyArray<string>>
 
-  constructor(owner: Doubted & { readonly doubts: Doubts }, list: ItemList) {
-    const { doubts, earlier, parts, run, visit } = owner
+  constructor(execution: EqualItems["execution"], list: ItemList) {
+    super(execution)
+    const { doubts, earlier, parts, run, visit } = execution
     const remains = (name: string) => doubts.remains(earlier!.workOf(run.seq)!, { ...first, branch: { name } })
     const repeated = groupsIn(earlier?.usesAt(run.seq) ?? []).filter((names) => names.some(remains))
-    this.owner = owner
     const recovered = new Set(list.hasUnfinished ? parts.recoveredBranches : [])
     // With `unfinished`, all work that was not undone has a part. The next child continues the keys of one that has failed.
     const mayRemain = (name: string) =>
@@ -30,7 +31,7 @@ export class EqualItems {
 
   /** Puts the numbers of at most `most` names of a whole list into the metadata. Returns whether that has changed. */
   note(items: ReadonlyArray<NamedItem>, most: number): boolean {
-    const { run, visit } = this.owner
+    const { run, visit } = this.execution
     const { metadata, seq } = run
     const counts = new Map<string, number>()
     for (const { label, named } of items) {
@@ -54,7 +55,7 @@ export class EqualItems {
   /** Lets items block the run if an equal one is neither in their list, nor among those that the journal has as `begun`. */
   doubt(items: ReadonlyArray<NamedItem>, begun: ReadonlyMap<string, unknown>): void {
     if (this.groups.length === 0) return
-    const { run, visit } = this.owner
+    const { run, visit } = this.execution
     const present = new Set(items.map(({ named }) => named.name))
     for (const names of this.groups) {
       if (names.every((name) => present.has(name) || begun.has(name))) continue

@@ -3,46 +3,22 @@
 import { Effect, Option, Result } from "effect"
 import { isSameGeneration } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { JournalInbox, Node } from "../../../core/engine/model.ts"
-import type { Run } from "../../../core/engine/run/Run.ts"
 import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import type { Happening } from "../../../core/engine/signals/SignalQueue.ts"
 import { usedRequest } from "../../../core/engine/storedNames.ts"
 import { readNotes, work } from "../../../core/engine/waits/notes.ts"
 import { isFleeting } from "../../../core/graph/heardSignals.ts"
-import type { AcceptedValues } from "../../encoding/AcceptedValues.ts"
 import { readSignal } from "../../encoding/acceptedSignals.ts"
 import { cellOfMessage } from "../../encoding/actions.ts"
 import { textCodec } from "../../encoding/codecs.ts"
-import type { RunEncoder } from "../../encoding/RunEncoder.ts"
-import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { mostListed, movingEntry } from "../../encoding/signalsBehind.ts"
-import type { Change, LoadedRun, Message, Part } from "../../journal/Journal.ts"
-import type { Host } from "../Host.ts"
+import type { Change, Message, Part } from "../../journal/Journal.ts"
 import { OnceResults } from "../once/OnceResults.ts"
 import type { Finality } from "../undo/Finality.ts"
 import { type OperatorsEnd, operatorsEndAfter } from "../undo/terminated.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
-import type { CurrentVisit } from "./CurrentVisit.ts"
+import { ExecutionHelper } from "./ExecutionCore.ts"
 import { joined } from "./joined.ts"
-import type { Stop } from "./Stop.ts"
-
-/** The execution that receives the messages. */
-interface Recipient {
-  readonly loaded: LoadedRun
-  readonly key: number
-  readonly seq: number
-  readonly run: Run
-  readonly cells: StoreBuffer
-  readonly parts: VisitParts
-  readonly stop: Stop
-  readonly visit: CurrentVisit
-  readonly accepted: AcceptedValues
-  readonly encoder: RunEncoder
-  /** Writes the notes from which another process would restart the visit, and what is settled. */
-  readonly writeNotes: Effect.Effect<void>
-  readonly isLeft: boolean
-  readonly finality: Finality
-}
 
 /** Signals and times that are final while the run stays in its state, until they are written. */
 export interface Settled {
@@ -54,9 +30,7 @@ export interface Settled {
   hasCall: boolean
 }
 
-export class Inbox implements JournalInbox {
-  private readonly host: Host
-  private readonly owner: Recipient
+export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitParts }> implements JournalInbox {
   /** Numbers of the messages that have arrived and are not signals. A list never changes: a write that has it may still be on its way. */
   commands: ReadonlyArray<number> = []
   /** Time at which the first cancellation was sent, in milliseconds since the epoch. */
@@ -69,8 +43,6 @@ export class Inbox implements JournalInbox {
   private received: Set<number> | undefined
   /** Whether the journal may have signals that the run has not received here. New signals are behind them, and wait in the journal. */
   hasMoreSignals = false
-  /** Number of the messages that were loaded with the run. */
-  private readonly loaded: number
   /** Number of the last kept signal that was loaded with the run. */
   private readonly lastLoaded: number
   /** Time until which the run has all signals that were sent, in milliseconds since the epoch. */
@@ -83,14 +55,13 @@ export class Inbox implements JournalInbox {
   /** Keys of the store whose changes by a function and by the work cannot be merged. */
   readonly conflicts: Array<string> = []
 
-  constructor(host: Host, owner: Recipient, messages: ReadonlyArray<Message>, hasMoreSignals: boolean) {
-    this.host = host
-    this.owner = owner
-    this.loaded = messages.length
+  constructor(execution: Inbox["execution"], hasMoreSignals: boolean) {
+    super(execution)
+    const messages = execution.loaded.inbox
     this.lastLoaded = messages.findLast(({ kind }) => kind === "signal")?.n ?? 0
-    this.readAt = owner.loaded.isBeingSent ? Number.NEGATIVE_INFINITY : host.now()
+    this.readAt = execution.loaded.isBeingSent ? Number.NEGATIVE_INFINITY : this.host.now()
     for (const message of messages) this.receive(message)
-    if (owner.loaded.recoveries > 0) {
+    if (execution.loaded.recoveries > 0) {
       this.noteUsed()
       this.noteTimedOut()
     }
@@ -103,7 +74,7 @@ export class Inbox implements JournalInbox {
    * before it, unless the end of a delay drops that one, or a guard starts the work twice.
    */
   private noteUsed(): void {
-    const { cells, run, visit } = this.owner
+    const { cells, run, visit } = this.execution
     const { graph, machine } = this.host.code
     const policies = [
       ...(machine.specs.get(run.state)?.policies ?? []).map(({ _tag }) => _tag),
@@ -117,7 +88,7 @@ export class Inbox implements JournalInbox {
 
   /** Notes the signal whose handler a process that has died may have called, if a timeout keeps this process from calling it again. */
   private noteTimedOut(): void {
-    const { loaded, run } = this.owner
+    const { loaded, run } = this.execution
     const { answered, nodes } = this.host.code.machine
     const heard = run.signalsIfAny?.mailbox.all.filter(({ name }) => nodes.get(run.state)?.acceptedSignals.has(name))
     const first = heard?.sort((one, other) => one.number - other.number)[0]
@@ -140,7 +111,7 @@ export class Inbox implements JournalInbox {
 
   /** Whether the run may have messages that were not loaded with it. */
   get hasNews(): boolean {
-    return this.hasMoreSignals || (this.received?.size ?? 0) > this.loaded
+    return this.hasMoreSignals || (this.received?.size ?? 0) > this.execution.loaded.inbox.length
   }
 
   /** Receives a message. Returns false for a signal that the present state does not answer. */
@@ -150,7 +121,7 @@ export class Inbox implements JournalInbox {
     if (this.received.has(n) || (kind === "signal" && this.hasMoreSignals)) return true
     this.received.add(n)
     if (kind === "signal" || kind === "ask") return this.receiveSignal(message)
-    const { cells, isLeft, stop } = this.owner
+    const { cells, isLeft, stop } = this.execution
     this.commands = [...this.commands, n]
     if (kind === "cancel") this.cancelledAt = Math.min(this.cancelledAt ?? message.at, message.at)
     this.operatorsEnd = operatorsEndAfter(this.operatorsEnd, message)
@@ -163,12 +134,12 @@ export class Inbox implements JournalInbox {
 
   private receiveSignal(message: Message): boolean {
     const { at, kind, n, name, payload } = message
-    const { host, owner } = this
-    const { hooks, signals } = owner.run
+    const { execution, host } = this
+    const { hooks, signals } = execution.run
     const declared = host.code.graph.signals.find((signal) => signal.name === name)
     // A signal that this code does not know stays in the inbox for newer code. The run does not wait for it, so it wakes nothing.
     if (declared === undefined && kind === "signal") return true
-    const isHeardNext = this.heardNext?.from === owner.run.state && this.heardNext.names.has(name)
+    const isHeardNext = this.heardNext?.from === execution.run.state && this.heardNext.names.has(name)
     const isWanted = declared !== undefined && (kind === "signal" || isHeardNext || signals.keeps(name))
     const read = isWanted ? Result.try(() => readSignal(textCodec(declared.payload), payload)) : undefined
     const signal = { name, payload: read && Result.getOrUndefined(read), number: n, at, isForLater: kind === "signal" }
@@ -177,15 +148,15 @@ export class Inbox implements JournalInbox {
       return false
     }
     if (Result.isSuccess(read)) {
-      owner.accepted.addSignal(n, textCodec(declared.payload), payload)
+      execution.accepted.addSignal(n, textCodec(declared.payload), payload)
       signals.mailbox.putBack(signal)
       hooks?.signalled(name, signal.payload)
     } else if (declared.reply === undefined || (signal.isForLater && isFleeting(declared)))
-      host.intake.unreadable.setAside(owner, message, declared, read.failure)
+      host.intake.unreadable.setAside(execution, message, declared, read.failure)
     else {
       // The sender of a request gets `NotWaiting`, so no later code may take it.
       this.settle(signal, Option.none(), undefined)
-      host.refuse(owner, n)
+      host.refuse(execution, n)
     }
     return true
   }
@@ -200,9 +171,10 @@ export class Inbox implements JournalInbox {
       return this.hasMoreSignals && happening.signal.number > this.lastLoaded ? this.readSignals : undefined
     // A signal that another process has sent in time may not have been delivered or committed yet.
     const { at } = happening.time
-    if (this.owner.run.node.acceptedSignals.size === 0 || (!this.hasMoreSignals && at <= this.readAt)) return undefined
+    if (this.execution.run.node.acceptedSignals.size === 0 || (!this.hasMoreSignals && at <= this.readAt))
+      return undefined
     const until = Math.max(this.readAt, at, this.host.now())
-    return Effect.map(Effect.andThen(this.host.whenSent(this.owner.key), this.readSignals), () => {
+    return Effect.map(Effect.andThen(this.host.whenSent(this.execution.key), this.readSignals), () => {
       this.readAt = until
     })
   }
@@ -217,20 +189,20 @@ export class Inbox implements JournalInbox {
   }
 
   get readInbox(): Effect.Effect<void> {
-    return Effect.map(this.host.inboxOf(this.owner.key), (inbox) => {
+    return Effect.map(this.host.inboxOf(this.execution.key), (inbox) => {
       for (const message of inbox) this.receive(message)
     })
   }
 
   calling(time: string | undefined): Effect.Effect<void> | undefined {
-    const { visit } = this.owner
+    const { visit } = this.execution
     if (visit.calling === time) return undefined
     visit.calling = time
     return this.write
   }
 
   settle(...[signal, reply, call]: Parameters<JournalInbox["settle"]>): void {
-    const { cells, encoder, parts, visit } = this.owner
+    const { cells, encoder, parts, visit } = this.execution
     const changed = call?.draft?.changed ?? new Map<string, Option.Option<unknown>>()
     // Nothing is settled if a value cannot be encoded.
     const texts = [...changed].map(([name, value]) => [
@@ -239,7 +211,7 @@ export class Inbox implements JournalInbox {
     ])
     const replies = signal === undefined ? [] : this.writeReply(signal, reply)
     const ofOnce =
-      call && OnceResults.of(this.owner).withFunction(call.draft, signal === undefined, this.host.code.codecs)
+      call && OnceResults.of(this.execution).withFunction(call.draft, signal === undefined, this.host.code.codecs)
     this.conflicts.push(...(call?.draft?.commit() ?? []))
     cells.keep(changed, call?.draft)
     if (changed.size > 0) cells.noteChanges(changed.keys(), signal !== undefined, visit.seq)
@@ -259,7 +231,7 @@ export class Inbox implements JournalInbox {
   }
 
   noteUsedKey({ name, number }: Received): void {
-    if (this.host.code.machine.answered.has(name)) this.owner.cells.metadata.set(usedRequest(number), 1)
+    if (this.host.code.machine.answered.has(name)) this.execution.cells.metadata.set(usedRequest(number), 1)
     else this.used = (this.used ?? new Set<number>()).add(number)
   }
 
@@ -286,9 +258,9 @@ export class Inbox implements JournalInbox {
   }
 
   get write(): Effect.Effect<void> {
-    return Effect.flatMap(this.owner.writeNotes, () =>
-      this.conflicts.length > 0 ? this.restart(this.conflicts) : Effect.void
-    )
+    const { conflicts, execution } = this
+    const written = Effect.suspend(() => execution.write({ standing: execution.continuing, cells: {} }))
+    return Effect.flatMap(written, () => (conflicts.length > 0 ? this.restart(conflicts) : Effect.void))
   }
 
   get hasSettled(): boolean {
@@ -296,7 +268,7 @@ export class Inbox implements JournalInbox {
   }
 
   restart(conflicts: ReadonlyArray<string>): Effect.Effect<never> {
-    const { run, stop } = this.owner
+    const { run, stop } = this.execution
     if (stop.isSuspended) return Effect.interrupt
     const keys = conflicts.map((key) => `'${key}'`)
     const warning = `State '${run.state}' of run '${run.id}' (workflow '${run.workflow}') starts its work again: the work and a function beside it have both read and set store key ${keys.join(", ")}. Use \`store.update\` in one of them`
@@ -308,11 +280,11 @@ export class Inbox implements JournalInbox {
 
   /** Returns the changes for the turns that become final with a transition: their signals and their replies. */
   withTurns(parts: ReadonlyArray<Part> | undefined, commands: ReadonlyArray<number>): Pick<Change, "taken" | "parts"> {
-    const { turns } = this.owner.run
-    if (turns.length === 0 && this.owner.parts.signals.length <= mostListed) return { taken: commands, parts }
+    const { turns } = this.execution.run
+    if (turns.length === 0 && this.execution.parts.signals.length <= mostListed) return { taken: commands, parts }
     const replies = turns.flatMap(({ reply, signal }) => (signal === undefined ? [] : this.writeReply(signal, reply)))
-    const { cells, visit } = this.owner
-    const moving = movingEntry(visit.seq, turns, this.owner.parts.signals)
+    const { cells, visit } = this.execution
+    const moving = movingEntry(visit.seq, turns, this.execution.parts.signals)
     if (moving !== undefined) cells.addEntries(moving)
     for (const { draft, signal } of turns) {
       const keys = [...(draft?.changed?.keys() ?? [])]
@@ -320,15 +292,17 @@ export class Inbox implements JournalInbox {
       draft?.commit()
     }
     const taken = [...turns.flatMap(({ signal }) => signal?.number ?? []), ...commands]
-    this.owner.accepted.takeSignals(taken)
+    this.execution.accepted.takeSignals(taken)
     return { taken, parts: joined(parts, replies) }
   }
 
   private writeReply(signal: Received, reply: Option.Option<unknown>): ReadonlyArray<Part> {
     if (Option.isNone(reply)) return []
-    this.owner.cells.metadata.delete(usedRequest(signal.number))
-    const value = this.owner.accepted.encode(this.host.code.codecs.reply(signal.name), reply.value)
+    this.execution.cells.metadata.delete(usedRequest(signal.number))
+    const value = this.execution.accepted.encode(this.host.code.codecs.reply(signal.name), reply.value)
     const name = String(signal.number)
-    return [{ ...this.owner.parts.newKey(), state: this.owner.run.state, kind: "reply", name, value, undo: false }]
+    return [
+      { ...this.execution.parts.newKey(), state: this.execution.run.state, kind: "reply", name, value, undo: false }
+    ]
   }
 }

@@ -1,34 +1,14 @@
 /** Events that a durable run keeps in its journal, while this process executes it. */
 import { Effect, Record } from "effect"
 import { errorLine } from "../../../core/base/errorLine.ts"
-import type { Run } from "../../../core/engine/model.ts"
 import { warnOnce } from "../../../core/engine/warnOnce.ts"
-import type { RunEncoder } from "../../encoding/RunEncoder.ts"
-import { type StoreBuffer, writeEvents } from "../../encoding/runStore.ts"
+import { writeEvents } from "../../encoding/runStore.ts"
 import { eventCell } from "../../journal/names.ts"
-import type { Host } from "../Host.ts"
+import { ExecutionHelper } from "./ExecutionCore.ts"
 
-/** The execution that emits the events. */
-interface Emitter {
-  readonly key: number
-  readonly seq: number
-  readonly run: Run
-  readonly cells: StoreBuffer
-  readonly encoder: RunEncoder
-  readonly isLeft: boolean
-}
-
-export class KeptEvents {
-  private readonly host: Host
-  private readonly owner: Emitter
-
-  constructor(host: Host, owner: Emitter) {
-    this.host = host
-    this.owner = owner
-  }
-
+export class KeptEvents extends ExecutionHelper {
   emitted(state: string, event: string, payload: unknown): void {
-    const { cells, isLeft, run } = this.owner
+    const { cells, isLeft, run } = this.execution
     // Work that continues after the end of its state emits no events.
     if (isLeft || state !== run.state) return
     cells.keepEvent(eventCell(event), () => this.encode(event, payload))
@@ -36,11 +16,11 @@ export class KeptEvents {
   }
 
   private encode(event: string, payload: unknown): string | undefined {
-    const { host, owner } = this
+    const { execution, host } = this
     try {
-      return owner.encoder.value(eventCell(event), payload)
+      return execution.encoder.value(eventCell(event), payload)
     } catch (error) {
-      const { id, workflow } = owner.run
+      const { id, workflow } = execution.run
       const problem = `Event '${event}' of run '${id}' (workflow '${workflow}') was not stored, and the run continues`
       const warning = warnOnce(host.eventWriter, event, `${problem}: ${errorLine(error)}`)
       if (warning !== undefined) host.fork(warning)
@@ -51,7 +31,7 @@ export class KeptEvents {
   /** Writes the last events that the run keeps, if they are not written yet. */
   get writeEvents(): Effect.Effect<void> {
     return Effect.suspend(() => {
-      const { cells, isLeft, key, seq } = this.owner
+      const { cells, isLeft, key, seq } = this.execution
       const events = cells.unwritten
       const texts = isLeft ? {} : writeEvents(events)
       if (Record.isEmptyRecord(texts)) return Effect.void

@@ -6,32 +6,18 @@ import { Effect, Option, Result, Semaphore } from "effect"
 import { errorLine } from "../../../core/base/errorLine.ts"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
-import type { RunEncoder } from "../../encoding/RunEncoder.ts"
-import type { StoreBuffer } from "../../encoding/runStore.ts"
-import type { Change } from "../../journal/Journal.ts"
+import { ExecutionHelper, type Happened } from "./ExecutionCore.ts"
 import type { Inbox } from "./Inbox.ts"
 
-type Happened = Pick<Change, "parts" | "settled" | "taken">
-
-/** The execution that writes. */
-interface Writer {
-  readonly run: Run
-  readonly seq: number
-  readonly cells: StoreBuffer
-  readonly inbox: Inbox
-  readonly encoder: RunEncoder
-}
-
-export class StoreWrites {
-  private readonly owner: Writer
-  private readonly write: (change: Happened & Pick<Change, "cells">) => Effect.Effect<void>
+export class StoreWrites extends ExecutionHelper<{ inbox: Inbox }> {
+  private readonly write: (change: Happened) => Effect.Effect<void>
   readonly oneAtATime: (write: Effect.Effect<void>) => Effect.Effect<void> = Semaphore.makeUnsafe(1).withPermits(1)
   /** Results of branches that wait for an earlier write. The next write has all of them. */
   private readonly waiting: Array<{ readonly branch: Named; readonly result: Happened }> = []
   private hasWarned = false
 
-  constructor(owner: Writer, write: StoreWrites["write"]) {
-    this.owner = owner
+  constructor(execution: StoreWrites["execution"], write: StoreWrites["write"]) {
+    super(execution)
     this.write = write
   }
 
@@ -42,7 +28,7 @@ export class StoreWrites {
   }
 
   private writeWaiting(): Effect.Effect<void> {
-    const { cells, encoder, inbox, run, seq } = this.owner
+    const { cells, encoder, inbox, run, seq } = this.execution
     // The visit is about to restart, and the branch may have derived its changes from outdated values.
     if (inbox.conflicts.length > 0) return inbox.restart(inbox.conflicts)
     const waiting = this.waiting.splice(0)
@@ -64,11 +50,10 @@ export class StoreWrites {
     }
     cells.keep(values)
     cells.noteChanges(values.keys(), false, seq)
-    const all = <Key extends keyof Happened>(key: Key) =>
-      // Each list has the elements of its own key.
-      waiting.flatMap(({ result }): ReadonlyArray<unknown> => result[key] ?? []) as Happened[Key]
     const written = this.write({
-      ...{ parts: all("parts"), settled: all("settled"), taken: all("taken") },
+      parts: waiting.flatMap(({ result }) => result.parts ?? []),
+      settled: waiting.flatMap(({ result }) => result.settled ?? []),
+      taken: waiting.flatMap(({ result }) => result.taken ?? []),
       cells: { ...texts, ...cells.takeMetadata() }
     })
     if (problems.length === 0 || this.hasWarned) return written

@@ -9,15 +9,14 @@ import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Parking } from "./Parking.ts"
 import { continued } from "./schedules.ts"
 
-/** An execution, as far as its retries and timeouts need it. */
-export interface Timed {
-  readonly visit: CurrentVisit
-  readonly waits: Parking
-}
-
 /** Returns the retry with a name in the notes. `again` is called before each wait. */
 export const resumedRetry =
-  ({ visit, waits }: Timed, name: string, resting: WaitingWork, again?: () => void): Retrying =>
+  (
+    { visit, waits }: { visit: CurrentVisit; waits: Parking },
+    name: string,
+    resting: WaitingWork,
+    again?: () => void
+  ): Retrying =>
   (attempts, options) =>
     Effect.clockWith((clock) => {
       const { positions } = waits.notes
@@ -44,7 +43,7 @@ export const resumedRetry =
 
 /** Executes work within the rest of the time limit with a name in the notes. `left` is zero if the limit has passed. */
 export const resumedLimit = <A, E, R>(
-  { waits: { notes } }: Timed,
+  { notes }: Parking,
   name: string,
   duration: Duration.Duration,
   work: (left: Duration.Duration) => Effect.Effect<A, E, R>

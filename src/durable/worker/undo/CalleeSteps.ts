@@ -7,23 +7,13 @@ import { calleeIdOf, type Named } from "../../../core/engine/keys/idempotencyKey
 import type { CompensatedCall, CompletedStep, Dropped, Run, Undo } from "../../../core/engine/model.ts"
 import { keyOfUndo } from "../../../core/engine/storedNames.ts"
 import { type CalleeStep, writeCalleeStep, writeUnsettledStep } from "../../encoding/calleeSteps.ts"
-import type { StoreBuffer } from "../../encoding/runStore.ts"
-import type { Change, Part, PartKey } from "../../journal/Journal.ts"
+import type { Part, PartKey } from "../../journal/Journal.ts"
 import { finalStep, finishedStep, inMemory, usedParts } from "../../journal/names.ts"
-import type { Stop } from "../execution/Stop.ts"
+import { ExecutionHelper } from "../execution/ExecutionCore.ts"
 import { workOf } from "./RecoveredParts.ts"
 import type { UnsettledWork } from "./UnsettledWork.ts"
 
-/** The durable run that calls. */
-interface Caller {
-  readonly run: Run
-  readonly seq: number
-  readonly cells: StoreBuffer
-  readonly stop: Stop
-  write(change: Pick<Change, "parts" | "settled" | "cells">): Effect.Effect<void>
-}
-
-/** The parts of its visit. */
+/** What this file needs of `VisitParts`, which imports it. */
 interface Parts {
   readonly unsettled: UnsettledWork
   newKey(): PartKey
@@ -40,11 +30,7 @@ interface Kept extends Pick<CalleeStep, "path" | "workKey" | "work"> {
 
 const completedKinds = ["target", "branch"] as const
 
-export class CalleeSteps {
-  private readonly caller: Caller
-  readonly parts: Parts
-  /** Largest text, in bytes. */
-  private readonly limit: number
+export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
   /** Steps that this process undoes from its memory. */
   private readonly kept = new Map<CompletedStep, Kept>()
   private readonly unwritten = new Set<CompletedStep>()
@@ -57,12 +43,6 @@ export class CalleeSteps {
   private readonly leftWork = new Map<string, string>()
   /** Steps with values that the journal could not store. */
   private readonly incomplete = new Set<CompletedStep>()
-
-  constructor(caller: Caller, parts: Parts, limit: number) {
-    this.parts = parts
-    this.caller = caller
-    this.limit = limit
-  }
 
   /** Parts whose steps this process has in its memory, or has dropped. No rollback in this visit reads them. */
   get keys(): ReadonlyArray<PartKey> {
@@ -91,7 +71,7 @@ export class CalleeSteps {
 
   /** Names the left steps among those about to be undone: a callee may have passed over their work because it has found it done. */
   warnOfUnrepeated(steps: ReadonlyArray<CompletedStep>): Effect.Effect<void> {
-    const { id, state, workflow } = this.caller.run
+    const { id, state, workflow } = this.execution.run
     const left = new Set(steps.flatMap((step) => this.leftWork.get(workOf(step)) ?? []))
     const warn = (what: string) =>
       Effect.logWarning(
@@ -101,40 +81,39 @@ export class CalleeSteps {
   }
 
   get areLeft(): boolean {
-    const { stop } = this.caller
+    const { stop } = this.execution
     return stop.reason === "terminated" || (stop.isSuspended && this.areWhole())
   }
 
   /** Returns the idempotency key of the compensation of a step. It has to be written before its use. */
   keyOfUndo(step: CompletedStep): string {
     const { n, seq } = this.store(step)
-    return keyOfUndo(this.caller.run.keys.origin, seq, n)
+    return keyOfUndo(this.execution.run.keys.origin, seq, n)
   }
 
   add(step: CompletedStep, run: Run, seq: number, path: Kept["path"], branch: Named | undefined): boolean {
-    const { caller } = this
+    const { execution } = this
     const { generation, undo } = step
     const workKey = run.keys.keyAt(seq, generation)
-    if (caller.cells.metadata.has(finalStep(caller.seq, workKey))) return false
+    if (execution.cells.metadata.has(finalStep(execution.seq, workKey))) return false
     const ofWork = undo.kind === "run" ? run.keys.calleeIdOf(generation) : workKey
     const name = this.nameOf(undo.kind, ofWork, branch)
-    const key = this.parts.takeOver(name)
+    const key = this.execution.parts.takeOver(name)
     // Work that an earlier process has completed does not become unfinished by being repeated. Its stored step undoes it.
     if (undo.kind === "unfinished" && key === undefined && this.isRepeated(ofWork, branch)) return false
     this.kept.set(step, { run, path, workKey, work: run.keys.keptWork(seq, generation), name, key })
     // A write counts as progress. Work that is only repeated must not hide a poison run.
-    if (key === undefined && !caller.cells.metadata.has(finishedStep(caller.seq, name))) this.store(step)
+    if (key === undefined && !execution.cells.metadata.has(finishedStep(execution.seq, name))) this.store(step)
     return true
   }
 
   /** Gives a part to a call whose Promise has not settled, unless an earlier process has completed its work. */
   abandon(call: CompensatedCall, path: Kept["path"], branch: Named | undefined): void {
-    const { caller, parts } = this
+    const { cells, parts, seq } = this.execution
     const { frame, named, run } = call
     parts.unsettled.add(call, (unsettled) => {
       const { workKey } = unsettled
-      if (caller.cells.metadata.has(finalStep(caller.seq, workKey)) || this.isRepeated(workKey, branch))
-        return undefined
+      if (cells.metadata.has(finalStep(seq, workKey)) || this.isRepeated(workKey, branch)) return undefined
       const work = run.keys.keptWork(run.seq, run.keys.generationOf(named, frame))
       const value = writeUnsettledStep(call, { path, workKey, work, unsettled })
       return this.part(parts.newKey(), this.nameOf("unfinished", workKey, branch), value)
@@ -143,11 +122,11 @@ export class CalleeSteps {
 
   /** The name of a part of this kind ends as the id of a callee does, which shows its branch. */
   private nameOf(kind: Undo["kind"], work: string, branch: Named | undefined): string {
-    return calleeIdOf(`${kind} ${work}`, this.caller.seq, { state: 1, number: 1, branch })
+    return calleeIdOf(`${kind} ${work}`, this.execution.seq, { state: 1, number: 1, branch })
   }
 
   private isRepeated(work: string, branch: Named | undefined): boolean {
-    return completedKinds.some((kind) => this.parts.isRecovered(this.nameOf(kind, work, branch)))
+    return completedKinds.some((kind) => this.execution.parts.isRecovered(this.nameOf(kind, work, branch)))
   }
 
   /** Returns the key of the part for a step. The next write has that part, unless the journal does. */
@@ -155,9 +134,9 @@ export class CalleeSteps {
     // A callee has only steps that `add` has accepted.
     const kept = this.kept.get(step)!
     if (kept.key !== undefined) return kept.key
-    kept.key = this.parts.newKey()
+    kept.key = this.execution.parts.newKey()
     this.unwritten.add(step)
-    this.caller.cells.metadata.set(usedParts(this.caller.seq), kept.key.n + 1)
+    this.execution.cells.metadata.set(usedParts(this.execution.seq), kept.key.n + 1)
     return kept.key
   }
 
@@ -166,7 +145,7 @@ export class CalleeSteps {
     if (kept === undefined) return
     this.kept.delete(step)
     this.incomplete.delete(step)
-    const { cells, seq } = this.caller
+    const { cells, seq } = this.execution
     if (why === "final") cells.metadata.set(finalStep(seq, kept.workKey), 1)
     if (why === "over") cells.metadata.set(finishedStep(seq, kept.name), 1)
     if (!this.unwritten.delete(step) && kept.key !== undefined) this.dropped.push(kept.key)
@@ -175,13 +154,13 @@ export class CalleeSteps {
   write(): Effect.Effect<void> | undefined {
     if (this.unwritten.size + this.dropped.length + this.writes === 0) return undefined
     const writing = Effect.suspend(() => {
-      const { caller, dropped: settled } = this
+      const { execution, dropped: settled } = this
       const parts = [...this.unwritten].map((step) => this.partOf(step))
       if (parts.length + settled.length === 0) return Effect.void
       this.unwritten.clear()
       this.dropped = []
       this.writes++
-      const written = caller.write({ parts, settled, cells: caller.cells.takeMetadata() })
+      const written = execution.write({ parts, settled, cells: execution.cells.takeMetadata() })
       return Effect.onExitPrimitive(written, () => void this.writes--)
     })
     return Effect.uninterruptible(this.oneAtATime(writing))
@@ -190,13 +169,13 @@ export class CalleeSteps {
   private partOf(step: CompletedStep): Part {
     // Unwritten steps are kept, and have a key.
     const { key, name, run, ...place } = this.kept.get(step)!
-    const { isWhole, value } = writeCalleeStep(step, run, place, this.limit)
+    const { isWhole, value } = writeCalleeStep(step, run, place, this.host.options.payloadLimit)
     if (!isWhole) this.incomplete.add(step)
     return this.part(key!, name, value)
   }
 
   private part(key: PartKey, name: string, value: string): Part {
-    return { ...key, state: this.caller.run.state, kind: "run", name, value, life: inMemory, undo: true }
+    return { ...key, state: this.execution.run.state, kind: "run", name, value, life: inMemory, undo: true }
   }
 }
 

@@ -5,21 +5,17 @@ import type { CompensatedCall, CompletedStep, Retrying, UndoLog } from "../../..
 import { sleepUntil } from "../../../core/engine/time.ts"
 import { withConditions } from "../../../core/graph/withConditions.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import type { Doubts } from "../execution/Doubts.ts"
+import { ExecutionHelper } from "../execution/ExecutionCore.ts"
 import type { Parking } from "../execution/Parking.ts"
-import type { Stop } from "../execution/Stop.ts"
 import { continued } from "../execution/schedules.ts"
 import type { CalleeSteps } from "./CalleeSteps.ts"
+import type { VisitParts } from "./VisitParts.ts"
 
-/** The durable run that calls. */
-interface Caller {
-  readonly waits: Parking
-  readonly stop: Stop
-  readonly doubts: Pick<UndoLog, "block">
-  readonly isLeft: boolean
-}
-
-export class CalleeUndoLog implements UndoLog {
-  private readonly caller: Caller
+export class CalleeUndoLog
+  extends ExecutionHelper<{ doubts: Doubts; parts: VisitParts; waits: Parking }>
+  implements UndoLog
+{
   private readonly all: CalleeSteps
   private readonly path: ReadonlyArray<string>
   private readonly branch: Named | undefined
@@ -30,8 +26,13 @@ export class CalleeUndoLog implements UndoLog {
   readonly finalAt = undefined
 
   /** `path` has the workflows from the first callee to this one. It begins in the state of the caller, or in its `branch`. */
-  constructor(caller: Caller, all: CalleeSteps, path: ReadonlyArray<string>, branch: Named | undefined) {
-    this.caller = caller
+  constructor(
+    execution: CalleeUndoLog["execution"],
+    all: CalleeSteps,
+    path: ReadonlyArray<string>,
+    branch: Named | undefined
+  ) {
+    super(execution)
     this.all = all
     this.path = path
     this.branch = branch
@@ -45,15 +46,15 @@ export class CalleeUndoLog implements UndoLog {
   }
 
   get isBlocked(): boolean {
-    return this.caller.stop.blockedFor !== undefined
+    return this.execution.stop.blockedFor !== undefined
   }
 
   block(reason: string): never {
-    return this.caller.doubts.block(reason)
+    return this.execution.doubts.block(reason)
   }
 
   ofCallee(workflow: string): UndoLog {
-    return new CalleeUndoLog(this.caller, this.all, [...this.path, workflow], this.branch)
+    return new CalleeUndoLog(this.execution, this.all, [...this.path, workflow], this.branch)
   }
 
   beforeWork(): Effect.Effect<void> | undefined {
@@ -73,7 +74,7 @@ export class CalleeUndoLog implements UndoLog {
   }
 
   get unsettled(): UndoLog["unsettled"] {
-    return this.all.parts.unsettled
+    return this.execution.parts.unsettled
   }
 
   ended(): void {}
@@ -92,7 +93,7 @@ export class CalleeUndoLog implements UndoLog {
 
   /** If the caller is left during a long wait, the next process continues. */
   retrying(): Retrying {
-    const { stop, waits } = this.caller
+    const { stop, waits } = this.execution
     const wait = (until: number, millis: number) =>
       waits.isLong(until, millis) ? stop.whileKept(sleepUntil(Duration.millis(millis))) : undefined
     return (attempts, options) =>
@@ -108,7 +109,7 @@ export class CalleeUndoLog implements UndoLog {
 
   /** A process that stops executes no other run, so it leaves the wait for one to the next process. */
   undo(_key: string, compensation: () => AnyEffect, awaitsRun: boolean): AnyEffect {
-    const { stop } = this.caller
+    const { stop } = this.execution
     const own = stop.unlessTerminated(compensation)
     const undo = awaitsRun ? stop.whileKept(own) : own
     const written = this.all.write()
@@ -121,7 +122,7 @@ export class CalleeUndoLog implements UndoLog {
   }
 
   failed(_key: string, cause: Cause.Cause<unknown>): boolean {
-    return !(this.caller.isLeft && Cause.hasInterruptsOnly(cause))
+    return !(this.execution.isLeft && Cause.hasInterruptsOnly(cause))
   }
 
   limit(duration: Duration.Duration, rollback: Effect.Effect<void>): Effect.Effect<Option.Option<void>> {

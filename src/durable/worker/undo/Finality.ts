@@ -7,59 +7,28 @@
  * The journal also stores which callees of the run have final steps.
  */
 import { Effect, Option, Result } from "effect"
-import type { Run } from "../../../core/engine/run/Run.ts"
 import { beginning } from "../../../core/engine/waits/notes.ts"
 import { readFinalCalls, writeFinalCall } from "../../encoding/finalCalls.ts"
 import { isDone } from "../../encoding/keptItems.ts"
-import type { Change, LoadedRun, Part, Step } from "../../journal/Journal.ts"
+import type { Change, LoadedRun, Part } from "../../journal/Journal.ts"
 import { finalCell } from "../../journal/names.ts"
 import { isCallee } from "../../journal/runStatus.ts"
-import type { CurrentVisit } from "../execution/CurrentVisit.ts"
-import type { Host } from "../Host.ts"
+import { ExecutionHelper, type Forgotten } from "../execution/ExecutionCore.ts"
 
-/** Steps that the journal has to forget, because the run enters a final place. */
-export interface Forgotten {
-  /** Number of the visit to the final place. */
-  readonly seq: number
-  readonly steps: ReadonlyArray<Step>
-  /** Whether the run enters the place only now, so that an earlier cancellation prevents it. */
-  readonly isEntering: boolean
-}
-
-/** The run that enters final places. */
-interface FinalRun {
-  readonly key: number
-  readonly run: Run
-  readonly visit: CurrentVisit
-  readonly loaded: LoadedRun
-  readonly inbox: { readonly cancelledAt: number | undefined }
-  write(change: { readonly forgotten: Forgotten }): Effect.Effect<void>
-}
-
-export class Finality {
-  private readonly host: Host
-  private readonly owner: FinalRun
+export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: number | undefined } }> {
   /** Whether a retry may go behind a visit of the run, or a new callee may repeat the run. */
-  readonly mayBeRepeated: boolean
+  readonly mayBeRepeated: boolean = this.host.code.compensates || isCallee(this.execution.loaded)
   /** Number of the last visit before which the journal has no step to undo. */
-  since: number
+  since: number = readSince(this.execution.loaded)
   /** Number of the visit in which the run was loaded, if its place is final. Later visits to final places need only their transitions. */
-  private readonly loadedAtFinal: number | undefined
+  private readonly loadedAtFinal = this.execution.run.node.isFinal ? this.execution.seq : undefined
   /** Changes of the entries for callees with final steps, until they are written. */
   private calls: Map<string, string | null> | undefined
 
-  constructor(host: Host, owner: FinalRun, loaded: LoadedRun) {
-    this.host = host
-    this.owner = owner
-    this.mayBeRepeated = host.code.compensates || isCallee(loaded)
-    this.since = readSince(loaded)
-    this.loadedAtFinal = owner.run.node.isFinal ? loaded.visit.seq : undefined
-  }
-
-  /** Recovers the callees with final steps. The owner calls it after it has set its `finality`. */
+  /** Recovers the callees with final steps. The execution calls it after it has set its `finality`. */
   recover(loaded: LoadedRun): void {
     for (const id of readFinalCalls(loaded)) {
-      const { keys } = this.owner.run
+      const { keys } = this.execution.run
       keys.addFinalCall(id)
       keys.finalCalls?.recovered.add(id)
     }
@@ -68,13 +37,13 @@ export class Finality {
 
   /** Whether the run or one of its callees has final steps. */
   get hasFinalSteps(): boolean {
-    return this.since > 0 || this.owner.run.keys.finalCalls !== undefined
+    return this.since > 0 || this.execution.run.keys.finalCalls !== undefined
   }
 
   /** Lets the next write store that a callee has final steps, in place of the callees of an earlier visit. */
   called(id: string, replaced: ReadonlyArray<string>): void {
     this.calls ??= new Map()
-    for (const [name, value] of writeFinalCall(this.owner.key, id, replaced)) this.calls.set(name, value)
+    for (const [name, value] of writeFinalCall(this.execution.key, id, replaced)) this.calls.set(name, value)
   }
 
   /** Returns a change that also stores the callees since the last write. */
@@ -88,18 +57,18 @@ export class Finality {
 
   /** Reads the steps to forget with the transition that ends the present visit. */
   get atTransition(): Effect.Effect<Forgotten> {
-    return this.read(this.owner.visit.seq + 1, true)
+    return this.read(this.execution.visit.seq + 1, true)
   }
 
   /** Reads the steps to forget if the run is at a final place, and the journal may still have earlier steps. */
   get overdue(): Effect.Effect<Forgotten> | undefined {
-    const { seq } = this.owner.visit
+    const { seq } = this.execution.visit
     return seq === this.loadedAtFinal && this.since < seq ? this.read(seq, !this.hasEntered) : undefined
   }
 
   /** Whether the transition to the present visit has taken effect. A cancellation or a deadline after its date does not prevent that. */
   private get hasEntered(): boolean {
-    const { inbox, loaded, visit } = this.owner
+    const { inbox, loaded, visit } = this.execution
     const passed = loaded.deadline !== undefined && loaded.deadline <= this.host.now() ? [loaded.deadline] : []
     const ends = inbox.cancelledAt === undefined ? passed : [inbox.cancelledAt, ...passed]
     const date = visit.loaded.limits[beginning]
@@ -108,8 +77,8 @@ export class Finality {
 
   /** Forgets the overdue steps before the work of a state starts. */
   get beforeWork(): Effect.Effect<void> | undefined {
-    const { overdue, owner } = this
-    return overdue && Effect.flatMap(overdue, (forgotten) => owner.write({ forgotten }))
+    const { execution, overdue } = this
+    return overdue && Effect.flatMap(overdue, (forgotten) => execution.write({ forgotten }))
   }
 
   /** Does the same before a rollback starts, unless the run is still on its way to the place. */
@@ -122,12 +91,12 @@ export class Finality {
     this.since = seq
     this.calls = undefined
     // The steps of a callee in memory are in the list of the run, too.
-    if (seq > this.owner.visit.seq) this.owner.run.rollback?.forget()
+    if (seq > this.execution.visit.seq) this.execution.run.rollback?.forget()
   }
 
   private read(seq: number, isEntering: boolean): Effect.Effect<Forgotten> {
-    const { host, owner, since } = this
-    const reading = host.journal.toUndo(owner.key, { seq, n: 0 }, Number.MAX_SAFE_INTEGER, since)
+    const { execution, host, since } = this
+    const reading = host.journal.toUndo(execution.key, { seq, n: 0 }, Number.MAX_SAFE_INTEGER, since)
     return Effect.map(host.waitFor(reading), (steps) => ({ seq, steps, isEntering }))
   }
 }

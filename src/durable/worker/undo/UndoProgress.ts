@@ -1,11 +1,8 @@
 /** The part `over` of the present visit of a run: the work that was undone, or is about to be, and the generations that have ended. */
 import { Cause } from "effect"
 import { Generations, type Named, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { Run } from "../../../core/engine/model.ts"
-import type { Change, Over, Part, PartKey } from "../../journal/Journal.ts"
-import type { Host } from "../Host.ts"
-
-type Written = Pick<Change, "parts" | "settled">
+import type { Over, Part, PartKey } from "../../journal/Journal.ts"
+import { ExecutionHelper, type Happened } from "../execution/ExecutionCore.ts"
 
 /** Shared empty list: in most visits, no callee fails. */
 const none: ReadonlyArray<never> = []
@@ -18,21 +15,11 @@ interface Failure {
   isRetried: boolean
 }
 
-export class UndoProgress {
-  private readonly host: Host
-  private readonly run: Run
-  private readonly newKey: () => PartKey
+export class UndoProgress extends ExecutionHelper<{ parts: { newKey(): PartKey } }> {
   /** The part as it is written; `undefined` while there is none. Its list of parts has only those that still have to be undone. */
-  value: (Over & { readonly key: PartKey }) | undefined
+  value: (Over & { readonly key: PartKey }) | undefined = readOver(this.execution.loaded.parts)
   /** Failures that are not written yet. */
   private failures: ReadonlyArray<Failure> = none
-
-  constructor(host: Host, run: Run, parts: ReadonlyArray<Part>, newKey: () => PartKey) {
-    this.host = host
-    this.run = run
-    this.newKey = newKey
-    this.value = readOver(parts)
-  }
 
   clear(): void {
     this.value = undefined
@@ -45,11 +32,12 @@ export class UndoProgress {
   }
 
   /** Replaces the part. Returns the change to write. */
-  replace(now: Omit<Over, "lives">, ended: ReadonlyArray<WorkId>): Written {
-    const { run, value: before } = this
+  replace(now: Omit<Over, "lives">, ended: ReadonlyArray<WorkId>): Happened {
+    const { parts, run } = this.execution
+    const before = this.value
     const generations = new Generations(before?.lives)
     for (const generation of ended) generations.end(generation)
-    const key = this.newKey()
+    const key = parts.newKey()
     const value = { ...now, lives: generations.data } satisfies Over
     this.value = { ...value, key }
     const part: Part = { ...key, state: run.state, kind: "over", name: "", value: JSON.stringify(value), undo: false }
@@ -81,13 +69,13 @@ export class UndoProgress {
   }
 
   /** Returns the changes for failures: all of them as soon as the visit waits or ends, and otherwise those that were retried. */
-  takeFailed(which: "all" | "retried"): Written {
-    const { host, run, value } = this
+  takeFailed(which: "all" | "retried"): Happened {
+    const { execution, host, value } = this
     const isTaken = ({ isRetried }: Failure) => isRetried || which === "all"
     const failures = this.failures.filter(isTaken).flatMap(({ ended }) => ended)
     if (failures.length === 0) return {}
     this.failures = this.failures.filter((failure) => !isTaken(failure))
-    const now = value ?? { parts: [], from: run.seq, cause: host.code.codecs.cause.encode(Cause.empty) }
+    const now = value ?? { parts: [], from: execution.run.seq, cause: host.code.codecs.cause.encode(Cause.empty) }
     return this.replace({ parts: now.parts, from: now.from, undone: value?.undone, cause: now.cause }, failures)
   }
 }

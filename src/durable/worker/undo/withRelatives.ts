@@ -6,35 +6,27 @@ import type { CompletedStep } from "../../../core/engine/model.ts"
 import { beginning, readNotes } from "../../../core/engine/waits/notes.ts"
 import { hasCalledAgain } from "../../encoding/calledAgain.ts"
 import { calledRunOf } from "../../encoding/calleeSteps.ts"
-import type { Change, Journal, LoadedRun, Step } from "../../journal/Journal.ts"
+import type { Journal, LoadedRun, Step } from "../../journal/Journal.ts"
 import { type Relative, readRelatives } from "../../journal/relatives.ts"
-import type { CurrentVisit } from "../execution/CurrentVisit.ts"
+import type { ExecutionCore } from "../execution/ExecutionCore.ts"
 import type { Host } from "../Host.ts"
 import type { Finality } from "./Finality.ts"
 import type { VisitParts } from "./VisitParts.ts"
 
-/** The execution that is rolled back. */
-interface RolledBack {
-  readonly loaded: LoadedRun
-  readonly visit: CurrentVisit
-  readonly parts: VisitParts
-  readonly finality: Finality
-  write(change: Pick<Change, "parts">): Effect.Effect<void>
-}
-
 /** Reads the steps for a rollback. It first writes those of retried callees, unless the rollback has its steps already. */
 export const stepsWithRelatives = Effect.fnUntraced(function* (
-  host: Host,
-  owner: RolledBack
+  execution: ExecutionCore & { finality: Finality; parts: VisitParts }
 ): Effect.fn.Return<ReadonlyArray<CompletedStep>> {
-  const { finality, loaded, parts, visit } = owner
+  const { finality, host, loaded, parts, visit } = execution
   const { seq } = visit
   const relatives = yield* host.waitFor(readRelatives(host.journal, loaded))
   if (relatives.length === 0) return yield* parts.toUndo
   if ((parts.undoProgress.value?.from ?? seq) === seq) {
     const retried = yield* host.waitFor(stepsOfRetried(host.journal, loaded, relatives, finality.since))
     if (retried.length > 0)
-      yield* owner.write({ parts: retried.map((step) => (step.seq === seq ? { ...step, ...parts.newKey() } : step)) })
+      yield* execution.write({
+        parts: retried.map((step) => (step.seq === seq ? { ...step, ...parts.newKey() } : step))
+      })
   }
   const steps = yield* parts.toUndo
   return visit.loaded.isOrdered ? steps : yield* host.waitFor(keepingForForks(host, loaded, relatives, steps))
