@@ -2,7 +2,7 @@
 import { Effect, Exit } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../../core/base/status.ts"
-import { Memory } from "./MemoryJournal.ts"
+import { Memory } from "./Memory.ts"
 import { randomId } from "./page.ts"
 import { removeCancelled, trimHistories } from "./room.ts"
 import type { TextStorage } from "./TextStorage.ts"

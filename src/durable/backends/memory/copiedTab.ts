@@ -5,7 +5,7 @@
 import { Effect, Latch, Option, type Scope } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../../core/base/status.ts"
-import type { Memory } from "./MemoryJournal.ts"
+import type { Memory } from "./Memory.ts"
 import { holdLock, listenToPage, randomId, webLocks } from "./page.ts"
 import type { StoredItem } from "./StoredItem.ts"
 

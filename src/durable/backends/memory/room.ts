@@ -1,7 +1,8 @@
 /** Data that a memory gives up when its storage is full. */
 import { idsStay } from "../../journal/messageIds.ts"
 import { mayBeTrimmed } from "../../journal/runStatus.ts"
-import { isOver, type Memory, remove, trim } from "./MemoryJournal.ts"
+import { isOver, remove, trim } from "./deleting.ts"
+import type { Memory } from "./Memory.ts"
 
 /** Whether a run has been told to end. */
 export const isToEnd = ({ runs }: Memory, key: number): boolean =>
