@@ -30,6 +30,7 @@ import type {
 } from "../core/types/Table.ts"
 import { Client } from "../durable/client/Client.ts"
 import * as operations from "../durable/client/operations.ts"
+import { sendSignal } from "../durable/client/sendSignal.ts"
 import * as Durable from "../durable/index.ts"
 import { Journal } from "../durable/journal/Journal.ts"
 import { AssertionError } from "./AssertionError.ts"
@@ -228,7 +229,7 @@ export const explore = <D extends AnyDefinition, E, R, W extends object, S = nev
       const events: ReadonlyArray<Event<W>> = [
         ...signals.map(({ payload, signal }) => ({
           name: signal as string,
-          send: () => sending((client) => client.signal(id, signal as string, payload))
+          send: () => sending((client) => sendSignal(client, id, signal as string, payload))
         })),
         ...(cancel
           ? [{ name: "CANCELLED", send: () => sending((client) => operations.command(client, id, "cancel")) }]

@@ -23,6 +23,7 @@ import { type AnyWorkflow, assemble, PartsKey, type WorkflowParts } from "../cor
 import type { AnyDefinition } from "../core/types/Table.ts"
 import { Memory, make } from "../durable/backends/memory/MemoryJournal.ts"
 import { Client } from "../durable/client/Client.ts"
+import { sendSignal } from "../durable/client/sendSignal.ts"
 import * as Durable from "../durable/index.ts"
 import { Journal, type LoadedRun } from "../durable/journal/Journal.ts"
 import { undecidedOf } from "../durable/journal/runStatus.ts"
@@ -140,7 +141,7 @@ class Play {
       yield* after(0, client.start(start, input, input, { id, origin: id, compensationTimeout, timeout }))
       const sent = new Map<number, Fiber.Fiber<unknown, unknown>>()
       for (const [n, { at, payload, signal }] of signals.entries()) {
-        const sending = Effect.forkScoped(client.signal(id, signal, payload), { startImmediately: true })
+        const sending = Effect.forkScoped(sendSignal(client, id, signal, payload), { startImmediately: true })
         yield* after(
           at,
           Effect.map(sending, (fiber) => sent.set(n, fiber))

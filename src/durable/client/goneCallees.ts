@@ -7,6 +7,7 @@ import type { Journal } from "../journal/Journal.ts"
 import type { EndingOf } from "../versions/completedParts.ts"
 import { workerOf } from "../worker/Worker.ts"
 import { Client } from "./Client.ts"
+import { terminateChild, undoChild } from "./childRuns.ts"
 
 /** Returns the functions that end callees of `caller` in another workflow. The owners of the callees execute that. */
 export const firstDeadlineIn =
@@ -17,8 +18,8 @@ export const firstDeadlineIn =
     // If another process executes the callees, the worker of the caller waits for them.
     const client = new Client(graph, journal, () => ({}), worker ?? workerOf(journal, caller))
     return {
-      undo: (...given) => client.undo(...given),
-      terminate: (id) => client.terminate(id)
+      undo: (...given) => undoChild(client, ...given),
+      terminate: (id) => terminateChild(client, id)
     }
   }
 

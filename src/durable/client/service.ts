@@ -24,8 +24,10 @@ import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
 import { NotDurable } from "../journal/durableErrors.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import type { Client } from "./Client.ts"
+import { callChild, terminateChild, undoChild } from "./childRuns.ts"
 import { isNumeric, withRunId } from "./numericIds.ts"
 import * as operations from "./operations.ts"
+import { sendSignal } from "./sendSignal.ts"
 import { refuseTransaction } from "./within.ts"
 
 /** The key under which a durable workflow has its client. */
@@ -63,19 +65,19 @@ export const makeService = (client: Client, inMemory?: Service): DurableService 
         refuseTransaction("the `signal` of a definition", options)
         return options?.id === undefined
           ? withId(id, (id) => signal(client, id, name, payload))
-          : withRunId(client, id, (id) => client.signal(id, name, payload, options.id))
+          : withRunId(client, id, (id) => sendSignal(client, id, name, payload, options.id))
       }),
     [CalleeKey]: {
       run: (input: unknown, options: CallOptions) =>
         // The engine has made the log.
         (options.undoLog as UndoLog | undefined)?.steps?.hasEarlier
           ? (former?.run(input, options) ?? Effect.die(new Error(withoutCode(client.graph.name))))
-          : client.call(input, options),
+          : callChild(client, input, options),
       within: former?.within ?? Function.identity,
       machine: former?.machine ?? Effect.undefined,
-      undo: (...given: Parameters<Callee["undo"]>) => client.undo(...given),
+      undo: (...given: Parameters<Callee["undo"]>) => undoChild(client, ...given),
       failAgain: (id: string) => failAgain(client, id),
-      terminate: (id: string) => client.terminate(id)
+      terminate: (id: string) => terminateChild(client, id)
     }
   }
   // The type parameters of a workflow exist in its interface only.
@@ -176,4 +178,4 @@ const changes = (client: Client, id: string): Stream.Stream<Snapshot<AnyDefiniti
 
 /** Sends a signal as to a run in memory: an unavailable journal is a defect, not an error in the type. */
 const signal = (client: Client, id: string, name: string, payload: unknown) =>
-  Effect.catchTag(client.signal(id, name, payload), "JournalUnavailable", Effect.die)
+  Effect.catchTag(sendSignal(client, id, name, payload), "JournalUnavailable", Effect.die)

@@ -14,6 +14,7 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { fromRequest } from "../../core/graph/requests.ts"
 import { Client } from "../../durable/client/Client.ts"
 import * as operations from "../../durable/client/operations.ts"
+import { sendSignal } from "../../durable/client/sendSignal.ts"
 import { showUntaken } from "../../durable/client/untakenSignals.ts"
 import { stalledCallee, whyStill } from "../../durable/client/whyStalled.ts"
 import { actionsOf, Operator } from "../../durable/encoding/actions.ts"
@@ -277,7 +278,7 @@ const signal = Command.make(
     }
     const read = Result.try(() => textCodec(signal.payload).admit(payload))
     if (Result.isFailure(read)) return yield* refusal.payloadRefused(name, issueOf(read.failure))
-    const reply = yield* refusing(Effect.provideService(client.signal(id, name, read.success), Operator, by))
+    const reply = yield* refusing(Effect.provideService(sendSignal(client, id, name, read.success), Operator, by))
     if (reply !== undefined) yield* Console.log(Redacted.isRedacted(reply) ? hidden : JSON.stringify(reply))
   }, userErrors)
 ).pipe(Command.withDescription("Sends a signal to a run, and writes the reply, if the signal has one"))

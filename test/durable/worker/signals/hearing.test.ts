@@ -6,6 +6,7 @@ import { NotWaiting, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { sendSignal } from "../../../../src/durable/client/sendSignal.ts"
 import { Deeds, everywhere, keepUp, passing } from "../../../support/processes.ts"
 import { storedClient } from "../../storedClient.ts"
 
@@ -238,10 +239,10 @@ describe("a durable run", () => {
           yield* Durable.start(Review, undefined, { id: "r" })
           yield* Effect.sleep("1 minute")
           const client = yield* storedClient("Review")
-          yield* client.signal("r", "Skip", undefined)
-          const asking = yield* Effect.forkChild(client.signal("r", "Ask", undefined))
+          yield* sendSignal(client, "r", "Skip", undefined)
+          const asking = yield* Effect.forkChild(sendSignal(client, "r", "Ask", undefined))
           yield* Effect.sleep("1 minute")
-          yield* client.signal("r", "Go", undefined)
+          yield* sendSignal(client, "r", "Go", undefined)
           return [yield* Fiber.join(asking), yield* Durable.wait(Review, "r")]
         }).pipe(
           Effect.provide(Layer.provideMerge(Durable.client(Review), Layer.succeed(Durable.Journal, make(memory))))
