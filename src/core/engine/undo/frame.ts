@@ -32,8 +32,6 @@ export interface UnfinishedWork {
 export interface Frame {
   /** Enclosing frame. */
   readonly outer: Frame | undefined
-  /** Number of steps that the run had completed when the outermost frame started. */
-  readonly from: number
   /** Branch of a durable run, if this frame is its whole work. */
   readonly branch?: Named
   /** Start of the work by a guard, if this frame is one. */
@@ -103,7 +101,7 @@ export const begunAround = (frame: Frame | undefined): UnfinishedWork | undefine
  * Frame of the steps that were completed before their visit restarted. It is discarded together with the first frame that is discarded.
  * A frame within a branch takes only the steps of that branch.
  */
-export const restored: Frame = { outer: undefined, from: 0 }
+export const restored: Frame = { outer: undefined }
 
 /** Whether what lies in `inner` is discarded together with `frame`. The frame `kept` within `frame` is not. `of` is the branch of a step. */
 export const isDiscarded = (inner: Frame | undefined, frame: Frame, kept: Frame | undefined, of?: Named): boolean => {
@@ -124,7 +122,6 @@ export const branchOf = (frame: Frame | undefined): Named | undefined =>
 
 /** Frame of attempts that ended before their visit restarted, and that left unfinished work which was not undone. */
 export class AbandonedAttempts implements Frame {
-  readonly from = 0
   outer: Frame | undefined = restored
 
   /** Sets the frame around the retry that made these attempts, as soon as that frame is known. */

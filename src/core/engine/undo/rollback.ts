@@ -28,7 +28,7 @@ import { type Fields, fieldsFor, warnOfChange } from "./changedPayload.ts"
 import { compensating } from "./compensating.ts"
 import type { Discarded, Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
-import { StepIndex } from "./StepIndex.ts"
+import { StepList } from "./StepList.ts"
 import { failingOnRead, unlessUnreadable } from "./unreadable.ts"
 
 /** Run with completed steps. */
@@ -45,7 +45,7 @@ class Completed implements CompletedStep {
   readonly produced: unknown
   readonly frame: Frame | undefined
   readonly generation: WorkId | undefined
-  before: ListedStep | undefined = undefined
+  position = -1
   /**
    * Key of the step in the journal, or the number of its visit. A run in memory may have very many steps, and one field needs less memory
    * than two.
@@ -85,11 +85,6 @@ class Shared extends Completed {
   fields: Fields | undefined = undefined
 }
 
-/** Started work that is undone unless it finishes. */
-class Started extends Completed implements BegunStep {
-  isFinished = false
-}
-
 /** Steps of a callee, to be undone by the workflow of the callee. */
 class Adopted {
   /** Number of the visit that has called the run. */
@@ -98,7 +93,7 @@ class Adopted {
   readonly rollback: Rollback
   readonly frame: Frame | undefined
   readonly generation: WorkId | undefined
-  before: ListedStep | undefined = undefined
+  position = -1
 
   constructor(seq: number, callee: Callee, rollback: Rollback, frame?: Frame, generation?: WorkId) {
     this.seq = seq
@@ -109,10 +104,7 @@ class Adopted {
   }
 }
 
-/** Step in a linked list: each step refers to the one before it. A list is enough, because only a rollback reads the steps. */
 type ListedStep = Completed | Adopted
-
-const isFinished = (step: ListedStep | undefined): boolean => step instanceof Started && step.isFinished
 
 /** Steps of a run that are being undone, the last one at the end. */
 interface Undoing {
@@ -120,19 +112,12 @@ interface Undoing {
   readonly steps: Array<ListedStep>
 }
 
-/** Largest number of steps that a frame searches without an index. */
-const fewSteps = 64
-
 const noFrames: ReadonlyArray<Discarded> = []
 
 /** Completed steps of a run, and the steps whose compensation has failed. */
 export class Rollback implements Steps {
   private readonly origin: Origin
-  private last: ListedStep | undefined
-  size = 0
-  private index: StepIndex<ListedStep> | undefined = undefined
-  /** Whether the run ever had work that is undone unless it finishes. */
-  private hasBegun = false
+  private list = new StepList<ListedStep>()
   private readonly failures: Array<CompensationFailed["failures"][number]> = []
   private readonly untried: Array<CompensationFailed["untried"][number]> = []
   private readonly kept: Array<CompensationFailed> = []
@@ -149,6 +134,10 @@ export class Rollback implements Steps {
     this.origin = origin
   }
 
+  get size(): number {
+    return this.list.size
+  }
+
   complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: WorkId, storedAs?: StepKey): void {
     const at = storedAs ?? this.origin.seq
     const fields = this.origin.stored === undefined ? fieldsFor(undo, produced) : undefined
@@ -158,31 +147,7 @@ export class Rollback implements Steps {
   }
 
   private add(step: Completed): void {
-    if (this.origin.undoLog?.steps?.add(step, this.origin, step.seq) !== false) this.push(step)
-  }
-
-  private push(step: ListedStep): void {
-    step.before = this.last
-    this.last = step
-    this.size++
-    if (this.index !== undefined && this.index.seq !== this.origin.seq) this.index = undefined
-    this.index?.add(step)
-  }
-
-  /** Returns the steps after the first `count`, the last one at the end. */
-  private after(count: number): Array<ListedStep> {
-    const steps: Array<ListedStep> = []
-    for (let step = this.last; steps.length < this.size - count; step = step!.before) steps.push(step!)
-    return steps.reverse()
-  }
-
-  /** Removes the steps after the first `count`, and returns those that are to be undone. */
-  private takeAfter(count: number): Array<ListedStep> {
-    const steps = this.after(count)
-    if (steps.length > 0) this.last = steps[0]!.before
-    this.size -= steps.length
-    this.index = undefined
-    return this.hasBegun ? steps.filter((step) => !isFinished(step)) : steps
+    if (this.origin.undoLog?.steps?.add(step, this.origin, step.seq) !== false) this.list.add(step)
   }
 
   begin(
@@ -192,46 +157,41 @@ export class Rollback implements Steps {
     generation?: WorkId,
     storedAs?: StepKey
   ): BegunStep {
-    this.hasBegun = true
-    const step = new Started(storedAs ?? this.origin.seq, undo, begun, frame, generation)
+    const step = new Completed(storedAs ?? this.origin.seq, undo, begun, frame, generation)
     this.add(step)
     return step
   }
 
   finish(step: CompletedStep): void {
     // The caller that finishes work has its step from `begin`.
-    const begun = step as Started
-    begun.isFinished = true
-    this.index?.forget(begun)
+    this.list.remove(step as Completed)
     this.origin.undoLog?.steps?.drop(step, "over")
-    // A finished step with others after it stays in the list until the others are gone.
-    for (; isFinished(this.last); this.size--) this.last = this.last?.before
   }
 
   takeCompleted(): ReadonlyArray<CompletedStep> {
     const completed: Array<CompletedStep> = []
     for (const step of this.takeAll()) {
       if (step instanceof Completed) completed.push(step)
-      else this.push(step)
+      else this.list.add(step)
     }
     return completed
   }
 
   get unwritten(): ReadonlyArray<CompletedStep> {
-    return this.after(0).filter(
+    return this.list.all.filter(
       (step): step is Completed =>
         step instanceof Completed && step.storedAs === undefined && step.undo.kind === "target"
     )
   }
 
   get adopted(): string | undefined {
-    return this.after(0).find((step) => step instanceof Adopted)?.callee.name
+    return this.list.all.find((step) => step instanceof Adopted)?.callee.name
   }
 
   restore(steps: ReadonlyArray<CompletedStep>): void {
     const later = this.takeAll()
-    for (const step of steps) this.push(this.completed(step))
-    for (const step of later) this.push(step)
+    for (const step of steps) this.list.add(this.completed(step))
+    for (const step of later) this.list.add(step)
   }
 
   /** Converts a step from a journal to a step of this run. */
@@ -241,42 +201,31 @@ export class Rollback implements Steps {
 
   adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, generation?: WorkId): void {
     // The `CompletedSteps` of another run are always a `Rollback`.
-    if (steps.size > 0) this.push(new Adopted(this.origin.seq, callee, steps as Rollback, frame, generation))
+    if (steps.size > 0) this.list.add(new Adopted(this.origin.seq, callee, steps as Rollback, frame, generation))
   }
 
   /** Forgets the completed steps, so that they are never undone. */
   forget(why: Dropped = "final"): void {
     const logged = this.origin.undoLog?.steps
     if (logged !== undefined)
-      for (const step of this.after(0)) {
+      for (const step of this.list.all) {
         if (step instanceof Adopted) step.rollback.forget(why)
         else logged.drop(step, why)
       }
-    this.last = undefined
-    this.size = 0
-    this.index = undefined
+    this.list = new StepList()
   }
 
   /** Removes all steps, and returns those that are to be undone. */
   takeAll(): Array<ListedStep> {
-    return this.takeAfter(0)
+    const { all } = this.list
+    this.list = new StepList()
+    return all
   }
 
   /** Removes and returns the steps that were completed within a frame, except the steps of the inner frame `kept`. */
   takeWithin(frame: Frame, kept?: Frame): Array<ListedStep> {
-    const index = this.indexFor(frame)
-    if (index !== undefined) {
-      const found = this.within(frame, kept)
-      for (const step of found) this.last = index.remove(step, this.last)
-      this.size -= found.length
-      for (; this.size > frame.from && isFinished(this.last); this.size--) this.last = this.last?.before
-      return found
-    }
-    const taken: Array<ListedStep> = []
-    for (const step of this.takeAfter(frame.from)) {
-      if (isDiscarded(step.frame, frame, kept, step.generation?.branch)) taken.push(step)
-      else this.push(step)
-    }
+    const taken = this.within(frame, kept)
+    for (const step of taken) this.list.remove(step)
     return taken
   }
 
@@ -285,16 +234,8 @@ export class Rollback implements Steps {
     return this.within(frame, kept).length > 0
   }
 
-  private indexFor({ from }: Frame): StepIndex<ListedStep> | undefined {
-    if (this.size - from <= fewSteps) return undefined
-    if (this.index?.from !== from) this.index = new StepIndex(this.origin.seq, from, this.after(from))
-    return this.index
-  }
-
   private within(frame: Frame, kept: Frame | undefined): Array<ListedStep> {
-    return (this.indexFor(frame)?.within(frame) ?? this.after(frame.from)).filter(
-      (step) => !isFinished(step) && isDiscarded(step.frame, frame, kept, step.generation?.branch)
-    )
+    return this.list.within(frame).filter((step) => isDiscarded(step.frame, frame, kept, step.generation?.branch))
   }
 
   /**
@@ -343,7 +284,7 @@ export class Rollback implements Steps {
         return Effect.flatMap(Effect.exit(log?.undo(key, undo, step.undo.callee !== undefined) ?? undo()), (exit) => {
           current = undefined
           if (isSpared) {
-            this.push(step)
+            this.list.add(step)
             log?.spared(step)
             return undoRest()
           }
@@ -381,7 +322,7 @@ export class Rollback implements Steps {
   /** Puts back the steps that callees in memory have spared, and returns the others. */
   private withoutSpared(steps: Array<ListedStep>): Array<ListedStep> {
     const isSpared = (step: ListedStep) => step instanceof Adopted && step.rollback.isSpared
-    for (const step of steps) if (isSpared(step)) this.push(step)
+    for (const step of steps) if (isSpared(step)) this.list.add(step)
     return steps.filter((step) => !isSpared(step))
   }
 
@@ -397,8 +338,8 @@ export class Rollback implements Steps {
     const callees = steps.filter((step) => step instanceof Adopted)
     for (const { rollback } of callees) {
       if (!rollback.origin.keys.outlastsVisits) continue
-      for (const step of rollback.after(0)) {
-        if (!isFinished(step)) end(rollback.origin, step)
+      for (const step of rollback.list.all) {
+        end(rollback.origin, step)
         if (step instanceof Adopted) callees.push(step)
       }
     }
