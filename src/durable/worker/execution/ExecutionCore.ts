@@ -10,6 +10,7 @@ import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, StatusRecord, Step } from "../../journal/Journal.ts"
 import type { Host } from "../Host.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
+import type { PendingChange } from "./PendingChange.ts"
 import type { Stop } from "./Stop.ts"
 
 export interface ExecutionCore extends RunJournal {
@@ -23,6 +24,8 @@ export interface ExecutionCore extends RunJournal {
   readonly cells: StoreBuffer
   readonly accepted: AcceptedValues
   readonly encoder: RunEncoder
+  /** Each write replaces this object, so a helper must not keep it. */
+  readonly pending: PendingChange
   readonly stop: Stop
   readonly isLeft: boolean
   readonly continuing: StatusRecord

@@ -1,7 +1,6 @@
 /** Messages of a durable run while this process executes it: those that have arrived, and those that the run has taken. */
 
 import { Effect, Option, Result } from "effect"
-import { isSameGeneration } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { JournalInbox, Node } from "../../../core/engine/model.ts"
 import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import type { Happening } from "../../../core/engine/signals/SignalQueue.ts"
@@ -18,17 +17,7 @@ import type { Finality } from "../undo/Finality.ts"
 import { type OperatorsEnd, operatorsEndAfter } from "../undo/terminated.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import { ExecutionHelper } from "./ExecutionCore.ts"
-import { joined } from "./joined.ts"
-
-/** Signals and times that are final while the run stays in its state, until they are written. */
-export interface Settled {
-  readonly taken: Array<number>
-  /** Replies. */
-  readonly parts: Array<Part>
-  readonly cells: Record<string, string | null>
-  /** Whether a function was called, so that the notes of the visit may have changed. */
-  hasCall: boolean
-}
+import { joined } from "./PendingChange.ts"
 
 export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitParts }> implements JournalInbox {
   /** Numbers of the messages that have arrived and are not signals. A list never changes: a write that has it may still be on its way. */
@@ -49,7 +38,6 @@ export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitPar
   private readAt: number
   /** Signals that the state after `from` hears. A sender may see that state in the journal before the run enters it here. */
   heardNext: { readonly from: string; readonly names: ReadonlySet<string> } | undefined
-  private settled: Settled | undefined
   /** Numbers of the untaken signals whose handlers have used their idempotency keys. */
   private used: Set<number> | undefined
   /** Keys of the store whose changes by a function and by the work cannot be merged. */
@@ -209,25 +197,23 @@ export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitPar
       name,
       Option.isSome(value) ? encoder.value(name, value.value) : null
     ])
-    const replies = signal === undefined ? [] : this.writeReply(signal, reply)
+    const replies = this.writeReply(signal, reply)
     const ofOnce =
       call && OnceResults.of(this.execution).withFunction(call.draft, signal === undefined, this.host.code.codecs)
     this.conflicts.push(...(call?.draft?.commit() ?? []))
     cells.keep(changed, call?.draft)
     if (changed.size > 0) cells.noteChanges(changed.keys(), signal !== undefined, visit.seq)
-    this.settled ??= { taken: [], parts: [], cells: {}, hasCall: false }
-    if (signal !== undefined) this.settled.taken.push(signal.number)
-    this.settled.parts.push(...replies)
-    Object.assign(this.settled.cells, Object.fromEntries(texts))
-    Object.assign(this.settled.cells, cells.takeMetadata(), ofOnce)
+    this.execution.pending.addHandled({
+      taken: signal === undefined ? [] : [signal.number],
+      replies,
+      cells: { ...Object.fromEntries(texts), ...cells.takeMetadata(), ...ofOnce },
+      hasCall: call !== undefined
+    })
     if (call === undefined) return
-    this.settled.hasCall = true
     // The first call for a time is progress, as a completed part is. A time that comes again and again must not hide a poison run.
-    if (visit.notes.heard?.times[visit.calling ?? ""]?.calls === 0) parts.finished.countAsProgress(parts.newKey())
+    if (visit.notes.heard?.times[visit.calling ?? ""]?.calls === 0) this.execution.pending.settle(parts.newKey())
     visit.calling = undefined
-    parts.finished.release(
-      (step) => call.generation !== undefined && isSameGeneration(step.generation, call.generation)
-    )
+    if (call.generation !== undefined) parts.settleFinished([call.generation])
   }
 
   noteUsedKey({ name, number }: Received): void {
@@ -243,28 +229,10 @@ export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitPar
     return used.size === 0 ? undefined : [...used]
   }
 
-  /** Returns what is settled, for the next write. */
-  takeSettled(): Settled | undefined {
-    const { settled } = this
-    this.settled = undefined
-    return settled
-  }
-
-  /** Takes back what is settled, because the journal has not written it. */
-  putBack(settled: Settled | undefined): void {
-    const later = this.settled
-    this.settled = settled ?? later
-    if (settled !== undefined && later !== undefined) settled.taken.push(...later.taken)
-  }
-
   get write(): Effect.Effect<void> {
     const { conflicts, execution } = this
     const written = Effect.suspend(() => execution.write({ standing: execution.continuing, cells: {} }))
     return Effect.flatMap(written, () => (conflicts.length > 0 ? this.restart(conflicts) : Effect.void))
-  }
-
-  get hasSettled(): boolean {
-    return this.settled !== undefined
   }
 
   restart(conflicts: ReadonlyArray<string>): Effect.Effect<never> {
@@ -282,7 +250,7 @@ export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitPar
   withTurns(parts: ReadonlyArray<Part> | undefined, commands: ReadonlyArray<number>): Pick<Change, "taken" | "parts"> {
     const { turns } = this.execution.run
     if (turns.length === 0 && this.execution.parts.signals.length <= mostListed) return { taken: commands, parts }
-    const replies = turns.flatMap(({ reply, signal }) => (signal === undefined ? [] : this.writeReply(signal, reply)))
+    const replies = turns.flatMap(({ reply, signal }) => this.writeReply(signal, reply))
     const { cells, visit } = this.execution
     const moving = movingEntry(visit.seq, turns, this.execution.parts.signals)
     if (moving !== undefined) cells.addEntries(moving)
@@ -296,8 +264,8 @@ export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitPar
     return { taken, parts: joined(parts, replies) }
   }
 
-  private writeReply(signal: Received, reply: Option.Option<unknown>): ReadonlyArray<Part> {
-    if (Option.isNone(reply)) return []
+  private writeReply(signal: Received | undefined, reply: Option.Option<unknown>): Array<Part> {
+    if (signal === undefined || Option.isNone(reply)) return []
     this.execution.cells.metadata.delete(usedRequest(signal.number))
     const value = this.execution.accepted.encode(this.host.code.codecs.reply(signal.name), reply.value)
     const name = String(signal.number)

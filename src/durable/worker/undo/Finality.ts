@@ -22,8 +22,6 @@ export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: n
   since: number = readSince(this.execution.loaded)
   /** Number of the visit in which the run was loaded, if its place is final. Later visits to final places need only their transitions. */
   private readonly loadedAtFinal = this.execution.run.node.isFinal ? this.execution.seq : undefined
-  /** Changes of the entries for callees with final steps, until they are written. */
-  private calls: Map<string, string | null> | undefined
 
   /** Recovers the callees with final steps. The execution calls it after it has set its `finality`. */
   recover(loaded: LoadedRun): void {
@@ -32,7 +30,7 @@ export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: n
       keys.addFinalCall(id)
       keys.finalCalls?.recovered.add(id)
     }
-    this.calls = undefined
+    this.execution.pending.finalCalls = undefined
   }
 
   /** Whether the run or one of its callees has final steps. */
@@ -42,17 +40,8 @@ export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: n
 
   /** Lets the next write store that a callee has final steps, in place of the callees of an earlier visit. */
   called(id: string, replaced: ReadonlyArray<string>): void {
-    this.calls ??= new Map()
-    for (const [name, value] of writeFinalCall(this.execution.key, id, replaced)) this.calls.set(name, value)
-  }
-
-  /** Returns a change that also stores the callees since the last write. */
-  withCalls(change: Change): Change {
-    const { calls } = this
-    if (calls === undefined) return change
-    // The journal rejects the end of a run, and its entry into a final place, after a cancellation. The next write has the callees again.
-    if (change.standing === undefined && !change.isFinal) this.calls = undefined
-    return { ...change, cells: { ...change.cells, ...Object.fromEntries(calls) } }
+    const { key, pending } = this.execution
+    pending.finalCalls = { ...pending.finalCalls, ...Object.fromEntries(writeFinalCall(key, id, replaced)) }
   }
 
   /** Reads the steps to forget with the transition that ends the present visit. */
@@ -89,7 +78,7 @@ export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: n
   /** Notes that the journal has forgotten steps. */
   written({ seq }: Forgotten): void {
     this.since = seq
-    this.calls = undefined
+    this.execution.pending.finalCalls = undefined
     // The steps of a callee in memory are in the list of the run, too.
     if (seq > this.execution.visit.seq) this.execution.run.rollback?.forget()
   }

@@ -9,18 +9,13 @@ import type { CompensatedCall, Run } from "../../../core/engine/model.ts"
 import { type LateWork, lateWorkIn, lateWorkName } from "../../encoding/lateWork.ts"
 import type { Unsettled } from "../../encoding/unsettledWork.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
-import type { FinishedWork } from "./FinishedWork.ts"
+import { ExecutionHelper } from "../execution/ExecutionCore.ts"
 
-export class UnsettledWork {
-  private readonly finished: FinishedWork
+export class UnsettledWork extends ExecutionHelper {
   private open: ReadonlyArray<Unsettled & { readonly storedAs: PartKey }> = []
   private readonly unwritten: Array<Part> = []
   /** Late work of the present visit that no repetition has settled, and the metadata that have it. */
   private late: { readonly open: Set<LateWork>; readonly metadata: Map<string, number> } | undefined
-
-  constructor(finished: FinishedWork) {
-    this.finished = finished
-  }
 
   get isEmpty(): boolean {
     return this.open.length === 0 && this.late === undefined
@@ -59,7 +54,7 @@ export class UnsettledWork {
   settle(call: CompensatedCall): void {
     if (this.isEmpty) return
     const work = workOf(call)
-    for (const open of this.open) if (standsFor(work, open)) this.finished.remove(open)
+    for (const open of this.open) if (standsFor(work, open)) this.execution.pending.settle(open.storedAs)
     this.open = this.open.filter((open) => !standsFor(work, open))
     for (const late of this.late?.open ?? []) {
       if (!standsFor(work, late)) continue
