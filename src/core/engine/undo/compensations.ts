@@ -186,7 +186,7 @@ export const undoneUnless = (
     let hasFinished = false
     const drop = () => {
       run.steps.finish(step)
-      run.undoLog?.ended(step, true)
+      run.undoLog?.parts?.ended(step, true)
     }
     const finish = () => {
       if (hasFinished) return
@@ -214,7 +214,7 @@ export const undoneUnless = (
         // Parked work has not ended: it continues later.
         if (Exit.isSuccess(exit) && exit.value instanceof Parked) return undefined
         if (Exit.isSuccess(exit) && isFinished(exit.value)) finish()
-        else if (!hasFinished) run.undoLog?.ended(step, false)
+        else if (!hasFinished) run.undoLog?.parts?.ended(step, false)
         return undefined
       }
     )

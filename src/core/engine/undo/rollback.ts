@@ -285,7 +285,7 @@ export class Rollback implements Steps {
           current = undefined
           if (isSpared) {
             this.list.add(step)
-            log?.spared(step)
+            log?.parts?.spared(step)
             return undoRest()
           }
           if (Exit.isSuccess(exit)) {

@@ -118,7 +118,7 @@ const running = (
       if (called !== undefined) called.mayBeMissing = false
       if (step !== undefined && callee.finalExits.includes(tagOf(exit.value))) {
         run.steps.finish(step)
-        run.undoLog?.ended(step, true)
+        run.undoLog?.parts?.ended(step, true)
       }
     } else {
       keepFailures(run.steps, exit.cause, undoLog !== undefined && called === undefined)

@@ -29,9 +29,9 @@ export class AwaitedPromises extends ExecutionHelper<{ parts: VisitParts }> impl
     )
   }
 
-  /** Removes what the previous owner has waited for; `undefined` if there is nothing. */
-  forgetEarlier(): Effect.Effect<void> | undefined {
-    return this.shown === undefined ? undefined : this.write()
+  /** Removes what the previous owner has waited for. */
+  forgetEarlier(): void {
+    if (this.shown !== undefined) this.host.fork(this.write())
   }
 
   private write(): Effect.Effect<void> {

@@ -4,33 +4,22 @@ import type { Limit } from "../../../core/base/numbersAndTimes.ts"
 import type { FirstCall, KeyHolder } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Node } from "../../../core/engine/model.ts"
 import { deadlineOfWait, timeoutLayer } from "../../../core/engine/storedNames.ts"
-import { AbandonedAttempts, type Frame } from "../../../core/engine/undo/frame.ts"
+import { AbandonedAttempts } from "../../../core/engine/undo/frame.ts"
 import {
-  type AnySchedule,
   beginning,
   callingNotes,
-  type DescribeWait,
   type HeardNotes,
   type Layers,
   type NotedTimer,
   type NotesData,
   noNotes,
-  type Park,
   Parked,
   type StoredTimer,
   type Tries,
   type VisitNotes,
   work
 } from "../../../core/engine/waits/notes.ts"
-import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
-import { withConditions } from "../../../core/graph/withConditions.ts"
-import { continued } from "./schedules.ts"
-
-/**
- * Leaves a long wait to the journal. If a guard has to see the end of the wait, the run waits in its fiber instead. Returns `undefined` if
- * the wait is too short for that.
- */
-export type Leave = (park: Park, millis: number) => Effect.Effect<void, Parked> | undefined
+import type { AnyEffect } from "../../../core/graph/Spec.ts"
 
 export class Checkpoint implements VisitNotes {
   attempt: number
@@ -51,7 +40,7 @@ export class Checkpoint implements VisitNotes {
   readonly restartsTimeouts: boolean
   private readonly layers: Layers
   private timers: ReadonlyArray<NotedTimer>
-  private readonly left = new Map<number, AbandonedAttempts>()
+  readonly left = new Map<number, AbandonedAttempts>()
 
   /** Reads notes for the present layers of the policies. Notes of a removed policy are dropped. */
   constructor(
@@ -194,20 +183,6 @@ export class Checkpoint implements VisitNotes {
     return this.limits.get(beginning)
   }
 
-  /** Executes work within the rest of its time limit. `left` is `undefined` if the limit has passed. */
-  limited(
-    layer: number,
-    duration: Duration.Duration,
-    work: (left: Duration.Duration | undefined) => AnyEffect
-  ): AnyEffect {
-    return Effect.clockWith((clock) => {
-      const now = clock.currentTimeMillisUnsafe()
-      const end = this.limits.get(layer) ?? now + Duration.toMillis(duration)
-      this.limits.set(layer, end)
-      return this.whileParked(layer, work(end > now ? Duration.millis(end - now) : undefined))
-    })
-  }
-
   /** Notes that a part of the visit is unfinished work. */
   giveUp(part: number): void {
     this.over.set(part, work)
@@ -220,50 +195,8 @@ export class Checkpoint implements VisitNotes {
     return left
   }
 
-  /** Retries attempts by a schedule, within a frame of the visit. */
-  retried(
-    layer: number,
-    options: RetryOptions,
-    attempts: AnyEffect,
-    frame: Frame | undefined,
-    leave: Leave
-  ): AnyEffect {
-    this.left.get(layer)?.place(frame)
-    const schedule = this.scheduled(layer, withConditions(options), (until) => ({ for: "retry", until }), leave)
-    return this.leaving(layer, Effect.retry(attempts, schedule))
-  }
-
-  /** Repeats the function of a poll by a schedule. */
-  repeated(schedule: AnySchedule, park: DescribeWait, asking: AnyEffect, leave: Leave): AnyEffect {
-    return this.leaving(work, Effect.repeat(asking, this.scheduled(work, schedule, park, leave)))
-  }
-
-  /** Returns a schedule that continues from its position before the restart. It leaves long waits to the journal. */
-  private scheduled(layer: number, schedule: AnySchedule, park: DescribeWait, leave: Leave): AnySchedule {
-    return continued(
-      schedule,
-      () => this.tries.get(layer),
-      (steps, until, millis) => {
-        for (const [part, by] of this.over) this.over.set(part, Math.max(by, layer))
-        const { failed = 0, ...rest } = park(until)
-        // The next attempt may leave a wait to the journal, too.
-        this.tries.set(layer, { ...steps, failed })
-        return leave(rest, millis)
-      }
-    )
-  }
-
-  private leaving(layer: number, effect: AnyEffect): AnyEffect {
-    const left = Effect.catchIf(
-      effect,
-      (error) => error instanceof Parked,
-      (parked) => Effect.succeed(parked)
-    )
-    return this.whileParked(layer, left)
-  }
-
   /** Deletes the notes of a layer as soon as the layer has ended. If the layer has left a wait to the journal, its notes stay. */
-  private whileParked(layer: number, effect: AnyEffect): AnyEffect {
+  whileParked(layer: number, effect: AnyEffect): AnyEffect {
     return Effect.onExitPrimitive(effect, (exit) => {
       if (exit._tag === "Failure" || !(exit.value instanceof Parked)) this.forget(layer)
       return undefined

@@ -7,7 +7,7 @@ import type { WaitingWork } from "../../../core/engine/waits/WaitSet.ts"
 import { withConditions } from "../../../core/graph/withConditions.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Parking } from "./Parking.ts"
-import { continued } from "./schedules.ts"
+import { continued, type Stepped } from "./schedules.ts"
 
 /** Returns the retry with a name in the notes. `again` is called before each wait. */
 export const resumedRetry =
@@ -23,16 +23,13 @@ export const resumedRetry =
       const { count = 0, since = Number.NaN, until } = positions.take(name) ?? {}
       const wait = (until: number) =>
         waits.waitSet.during({ ...resting, until }, sleepUntil(DateTime.makeUnsafe(until)))
-      const schedule = continued(
-        withConditions(options),
-        () => ({ count, since }),
-        (steps, end, millis) => {
-          const until = Math.min(end, lastInstant)
-          positions.all.set(name, { ...steps, until })
-          again?.()
-          return waits.isLong(until, millis) ? wait(until) : undefined
-        }
-      )
+      const stepped: Stepped = (steps, end, millis) => {
+        const until = Math.min(end, lastInstant)
+        positions.all.set(name, { ...steps, until })
+        again?.()
+        return waits.isLong(until, millis) ? wait(until) : undefined
+      }
+      const schedule = continued(withConditions(options), stepped, () => ({ count, since }))
       const retried = Effect.retry(attempts, schedule)
       if (until === undefined) return retried
       // The deadline of the join comes first, even if both have passed.

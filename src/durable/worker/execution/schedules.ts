@@ -3,18 +3,18 @@ import { Clock, Duration, Effect, Schedule } from "effect"
 import { type AnySchedule, IsCatchingUp, type ScheduleProgress } from "../../../core/engine/waits/notes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
 
-/** Takes the place of the wait after a step. Returns `undefined` to leave the wait to the schedule. */
+/** Replaces the wait after a step. Returns `undefined` to leave the wait to the schedule. */
 export type Stepped = (steps: ScheduleProgress, until: number, millis: number) => AnyEffect | undefined
 
-/** Returns a schedule that continues after some steps. */
+/** Returns a schedule that continues after the steps that `before` returns. */
 export const continued = (
   schedule: AnySchedule,
-  before: () => ScheduleProgress | undefined,
-  stepped: Stepped
+  stepped: Stepped,
+  before?: () => ScheduleProgress | undefined
 ): AnySchedule =>
   Schedule.fromStep(
     Effect.map(Schedule.toStep(schedule), (step) => {
-      let { count, since } = before() ?? { count: 0, since: Number.NaN }
+      let { count, since } = before?.() ?? { count: 0, since: Number.NaN }
       let behind = count
       // The state of a schedule cannot be stored. Therefore the schedule repeats its earlier steps after a restart.
       const catchUp = (at: number, input: unknown): AnyEffect =>

@@ -8,7 +8,7 @@ import type { AnyEffect } from "../../../core/graph/Spec.ts"
 import type { Doubts } from "../execution/Doubts.ts"
 import { ExecutionHelper } from "../execution/ExecutionCore.ts"
 import type { Parking } from "../execution/Parking.ts"
-import { continued } from "../execution/schedules.ts"
+import { continued, type Stepped } from "../execution/schedules.ts"
 import type { CalleeSteps } from "./CalleeSteps.ts"
 import type { VisitParts } from "./VisitParts.ts"
 
@@ -77,16 +77,6 @@ export class CalleeUndoLog
     return this.execution.parts.unsettled
   }
 
-  ended(): void {}
-
-  spared(): void {}
-
-  registerStoredBranches(): void {}
-
-  writeRepeated(): undefined {}
-
-  choosesAside(): void {}
-
   keyOfUndo(step: CompletedStep): string {
     return this.all.keyOfUndo(step)
   }
@@ -94,17 +84,9 @@ export class CalleeUndoLog
   /** If the caller is left during a long wait, the next process continues. */
   retrying(): Retrying {
     const { stop, waits } = this.execution
-    const wait = (until: number, millis: number) =>
+    const wait: Stepped = (_, until, millis) =>
       waits.isLong(until, millis) ? stop.whileKept(sleepUntil(Duration.millis(millis))) : undefined
-    return (attempts, options) =>
-      Effect.retry(
-        attempts,
-        continued(
-          withConditions(options),
-          () => undefined,
-          (_, until, millis) => wait(until, millis)
-        )
-      )
+    return (attempts, options) => Effect.retry(attempts, continued(withConditions(options), wait))
   }
 
   /** A process that stops executes no other run, so it leaves the wait for one to the next process. */

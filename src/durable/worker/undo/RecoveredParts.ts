@@ -64,14 +64,9 @@ export class RecoveredParts {
     return this.takeNamed(workOf(step))
   }
 
-  /** Removes and returns the step of a branch whose value was refused. */
-  takeRefused(generation: WorkId | undefined): BegunStep | undefined {
-    return this.begun.size === 0 ? undefined : this.takeNamed(`branch ${nameOfGeneration(generation)}`)
-  }
-
-  /** Removes and returns the step of a target that has led to no transition. */
-  takeTarget(generation: WorkId | undefined): BegunStep | undefined {
-    return this.begun.size === 0 ? undefined : this.takeNamed(`target ${nameOfGeneration(generation)}`)
+  /** Removes and returns the step of a branch whose value was refused, or of a target that has led to no transition. */
+  takeResult(kind: "branch" | "target", generation: WorkId | undefined): BegunStep | undefined {
+    return this.begun.size === 0 ? undefined : this.takeNamed(`${kind} ${nameOfGeneration(generation)}`)
   }
 
   named(name: string): BegunStep | undefined {
