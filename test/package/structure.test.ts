@@ -38,6 +38,7 @@ describe("folders", () => {
     ["durable/journal/"],
     ["guard/"],
     ["durable/backends/"],
+    ["durable/records/"],
     ["durable/encoding/"],
     ["durable/versions/"],
     ["durable/worker/"],

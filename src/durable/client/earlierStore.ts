@@ -3,17 +3,17 @@ import { Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isAboutSignal } from "../../core/engine/storedNames.ts"
 import { changedIn } from "../encoding/changedBySignals.ts"
-import { type EarlierVisit, repeatingFirst, writeEarlier } from "../encoding/earlierVisits.ts"
-import { isLateWork } from "../encoding/lateWork.ts"
-import { type Entries, markOfLeft, metadataIn } from "../encoding/metadata.ts"
+import { repeatingFirst } from "../encoding/earlierVisits.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { metadataCell, earlierCell, isAboutKeys, isAboutStore, noMoreRepeats, onceCell } from "../journal/names.ts"
+import { earlierEntry, type EarlierVisit } from "../records/entries.ts"
+import { isLateWork, type Metadata, metadataIn, writeMetadata } from "../records/metadata.ts"
+import { markOfLeft } from "../records/once.ts"
+import type { Entries } from "../records/Stored.ts"
 
-const withMetadata = (cells: Entries, metadata: Readonly<Record<string, number>>): Entries =>
-  Record.isEmptyRecord(metadata)
-    ? Record.remove(cells, metadataCell)
-    : { ...cells, [metadataCell]: JSON.stringify(metadata) }
+const withMetadata = (cells: Entries, metadata: Metadata): Entries =>
+  Record.isEmptyRecord(metadata) ? Record.remove(cells, metadataCell) : { ...cells, ...writeMetadata(metadata) }
 
 /** Returns an earlier store for another run, which has its own signals and visits. */
 export const forAnotherRun = (cells: Entries): Entries =>
@@ -47,7 +47,7 @@ export const forSameRun = (
   }
   if (visits !== undefined)
     return withMetadata(
-      { ...cells, ...writeEarlier(run.origin ?? run.id, visits) },
+      { ...cells, ...earlierEntry.write({ origin: run.origin ?? run.id, visits }) },
       {
         ...metadata,
         ...(!isMoved && visits[0]?.work.seq === to && !visits[0].isOther && repeatingFirst(run.visit.seq + 1))

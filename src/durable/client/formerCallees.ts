@@ -7,8 +7,8 @@ import { hasCalledAgain } from "../encoding/calledAgain.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import { elsewhere, type Journal, type LoadedRun } from "../journal/Journal.ts"
-import { successorCell } from "../journal/names.ts"
-import { addRelative } from "../journal/relatives.ts"
+import { successorEntry } from "../records/entries.ts"
+import { addRelative } from "../records/notes.ts"
 
 /**
  * Notes in a callee without an outcome that the run `id` repeats its work, unless the visits of its caller tell that. Returns false if an operator has
@@ -23,15 +23,11 @@ export const noteSuccessor = (
   const isKnown = (caller !== undefined && caller !== elsewhere) || successorOf(run) !== undefined
   if (isKnown || status === "done") return Effect.succeed(true)
   const standing = Struct.pick(run, ["status", "since", "wakeAt", "waitsFor", "notes", "reason"])
-  const cells = { [successorCell]: JSON.stringify([key, id]) }
+  const cells = successorEntry.write(key, id)
   return journal.revise({ run: key, seq: visit.seq, cells, standing }, [status])
 }
 
-const successorOf = (run: LoadedRun | undefined): string | undefined => {
-  // A fork has the entries of its original.
-  const [key, id]: [number?, string?] = JSON.parse(run?.cells[successorCell] ?? "[]")
-  return key === run?.key ? id : undefined
-}
+const successorOf = (run: LoadedRun | undefined): string | undefined => run && successorEntry.read(run)[0]
 
 /** Fails if another run has taken the place of an ended callee, or of one of its callers. Both would do the work that was undone. */
 export const refuseIfReplaced = Effect.fnUntraced(function* (

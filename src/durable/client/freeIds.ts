@@ -2,13 +2,13 @@
 import { Effect } from "effect"
 import { warnOfUsed } from "../../core/engine/signals/signalDelivery.ts"
 import { usedRequest } from "../../core/engine/storedNames.ts"
-import { metadataIn } from "../encoding/metadata.ts"
-import { readBehind } from "../encoding/signalsBehind.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
+import { behindEntry } from "../records/entries.ts"
+import { metadataIn } from "../records/metadata.ts"
 
 /** Whether a retry has freed the id of a taken signal. Warns if it has gone behind the signal, and could not do that. */
 export const isFreed = (run: LoadedRun, signal: string, n: number): Effect.Effect<boolean> => {
-  const isFree = readBehind(run)[n]
+  const isFree = behindEntry.read(run.cells)[n]
   if (isFree !== false) return Effect.succeed(isFree === true)
   const warning = `Signal '${signal}' to run '${run.id}' of workflow '${run.workflow}' is ignored for its \`id\`. A retry has gone behind it, but what its handler or a later step has done is final, or not undone. To have that done a second time, send another \`id\``
   return Effect.as(Effect.logWarning(warning), false)

@@ -10,21 +10,16 @@ import { resolvedPrefix, useEntry } from "../../core/engine/storedNames.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
 import type { OtherCallee } from "../../core/graph/Spec.ts"
-import {
-  type EarlierVisit,
-  type EarlierWork,
-  readEarlier,
-  repeatingFirst,
-  writeEarlier
-} from "../encoding/earlierVisits.ts"
-import { readLeft } from "../encoding/leftVisit.ts"
-import { isLateWork } from "../encoding/lateWork.ts"
-import { type Entries, metadataIn } from "../encoding/metadata.ts"
-import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
-import { overOf } from "../encoding/overPart.ts"
+import { readEarlier, repeatingFirst } from "../encoding/earlierVisits.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
-import { doubtedVisit, handlersName, metadataCell, pieces, putBackSignal, unclaimedWait } from "../journal/names.ts"
+import { doubtedVisit, pieces, putBackSignal, unclaimedWait } from "../journal/names.ts"
+import { earlierEntry, type EarlierVisit, type EarlierWork, readLeft } from "../records/entries.ts"
+import { isLateWork, type Metadata, metadataIn, metadataMapIn, writeMetadata } from "../records/metadata.ts"
+import { readHandlers } from "../records/notes.ts"
+import { joinRecords, recordOf } from "../records/once.ts"
+import { overOf, oversIn } from "../records/parts.ts"
+import type { Entries } from "../records/Stored.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { noteSuccessor } from "./formerCallees.ts"
 import { type Starter, wasStartedWith } from "./repeatedStart.ts"
@@ -84,8 +79,8 @@ export const entriesOfCallee = (
           const [first] = visits
           const isSameStart = first !== undefined && (yield* isStartOf(client, run, first))
           return {
-            ...writeEarlier(id, visits),
-            ...(isSameStart && { [metadataCell]: JSON.stringify(repeatingFirst(0)) })
+            ...earlierEntry.write({ origin: id, visits }),
+            ...(isSameStart && writeMetadata(repeatingFirst(0)))
           }
         }
         const last = callee.isWhole ? undefined : run.visit.seq
@@ -94,7 +89,7 @@ export const entriesOfCallee = (
             resembling.set(doubtOf(visit), { ...visit, isOther: true })
         break
       }
-    return resembling.size === 0 ? undefined : writeEarlier(id, [...resembling.values()])
+    return resembling.size === 0 ? undefined : earlierEntry.write({ origin: id, visits: [...resembling.values()] })
   })
 
 /** Whether a visit is the first one of a run, or has repeated that one after a rollback. */
@@ -116,7 +111,7 @@ export const liftedCancellations = (
   { cells, reason, status, visit }: LoadedRun
 ): Entries | undefined => {
   const failure = status === "failed" && reason !== undefined ? cancellationOf(codecs.cause.decode(reason)) : undefined
-  return failure && { [metadataCell]: JSON.stringify(withoutCancelled(metadataIn(cells), visit.seq, failure.runId)) }
+  return failure && writeMetadata(withoutCancelled(metadataIn(cells), visit.seq, failure.runId))
 }
 
 /** Returns the pieces of the last visit of a run that have a step to undo, and whose key no rollback has ended. */
@@ -135,7 +130,7 @@ export const resolvedEntries = (run: LoadedRun): Entries | undefined => {
   const all = Object.entries(metadataIn(run.cells))
   const kept = all.filter(([name]) => !isLateWork(name))
   if (marks.length === 0 && kept.length === all.length) return undefined
-  return { [metadataCell]: JSON.stringify(Object.fromEntries([...kept, ...marks])) }
+  return writeMetadata(Object.fromEntries([...kept, ...marks]))
 }
 
 const resolvedPieces = ({ cells, visit }: LoadedRun): ReadonlyArray<string> | undefined => {
@@ -149,21 +144,16 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
     const { journal } = client
     const { id, key, origin, visit: present } = run
     const all = yield* journal.visits(key, from, present.seq + 1 - from)
-    const parts =
-      journal.over === undefined ? run.parts.filter(({ kind }) => kind === "over") : yield* journal.over(key)
-    const overs = new Map(parts.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)]))
+    const overs = oversIn(journal.over === undefined ? run.parts : yield* journal.over(key))
     const rollbacks = [...overs].filter(([seq, over]) => over.from < seq)
-    const handlers = new Map(
-      Object.entries<string>(JSON.parse((yield* journal.note(handlersName(run.workflow))) ?? "{}"))
-    )
-    const earlier = readEarlier(run, { metadata: new Map(Object.entries(metadataIn(run.cells))) })
+    const handlerOf = yield* readHandlers(journal, run.workflow)
+    const earlier = readEarlier(run, { metadata: metadataMapIn(run.cells) })
     const last = overs.get(present.seq)
     // The visit of a rollback notes what it undoes in children in memory, also in those of a visit that an operator has left.
     const ended = usesIn(Object.entries(metadataIn(run.cells)), present.seq).filter(([use]) => isEndedFact(use))
     const lastVisits = new Map(all.map((visit) => [placeOf(client, visit), visit.seq]))
     const visits = new Map<number, EarlierVisit>()
     const doubted = new Set<EarlierVisit>()
-    const handlerOf = (state: string): GraphWork | undefined => JSON.parse(handlers.get(state) ?? "null") ?? undefined
     // Only `resolve` gives this status to a run in a state. Without a rollback, nothing has stored which steps the run had.
     const isUndoneByHand =
       run.status === "undone" &&
@@ -228,11 +218,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
   })
 
 /** Returns the uses of the keys of a visit, from the metadata of the run at its end, and `later` ones. */
-const usesOf = (
-  seq: number,
-  metadata: Readonly<Record<string, number>>,
-  later: ReadonlyArray<[string, number]>
-): EarlierWork["uses"] => {
+const usesOf = (seq: number, metadata: Metadata, later: ReadonlyArray<[string, number]>): EarlierWork["uses"] => {
   const uses = [...usesIn(Object.entries(metadata), seq), ...later]
   return uses.length === 0 ? undefined : Object.fromEntries(uses)
 }
@@ -296,7 +282,7 @@ const compensatedOf = (handler: GraphWork | undefined, target?: string): Readonl
 const signalOf = (
   { notes, visit }: LoadedRun,
   seq: number,
-  metadata: Readonly<Record<string, number>>,
+  metadata: Metadata,
   last: Over | undefined
 ): EarlierWork["signal"] => {
   if (seq < visit.seq) return metadata[unclaimedWait] === seq ? undefined : (metadata[putBackSignal(seq)] ?? "taken")

@@ -1,7 +1,8 @@
 /** Visits that build on undone steps. A run that continues from one would ship an order although its charge was refunded. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { Journal, LoadedRun, Over } from "../journal/Journal.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { oversIn } from "../records/parts.ts"
 
 /** Returns the first visit before `seq` that a rollback has undone since. */
 export type UndoneBefore = (seq: number) => number | undefined
@@ -11,7 +12,6 @@ export const readRollbacks = Effect.fnUntraced(function* (
   journal: Journal,
   { key, parts }: LoadedRun
 ): Effect.fn.Return<UndoneBefore, JournalUnavailable> {
-  const overs = journal.over === undefined ? parts.filter(({ kind }) => kind === "over") : yield* journal.over(key)
-  const rollbacks = overs.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)])
+  const rollbacks = [...oversIn(journal.over === undefined ? parts : yield* journal.over(key))]
   return (seq) => rollbacks.find(([end, { from }]) => from < seq && seq <= end)?.[1].from
 })

@@ -1,13 +1,12 @@
 /** Warnings about work that still has its effect when an operator chooses the step from which a run, or its fork, continues. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { GraphWork } from "../../core/graph/Graph.ts"
-import type { Entries } from "../encoding/metadata.ts"
-import { overOf } from "../encoding/overPart.ts"
 import { lastVisitTo } from "../encoding/signalsBehind.ts"
 import type { Journal, LoadedRun, Visit } from "../journal/Journal.ts"
-import { handlersName, pieces } from "../journal/names.ts"
+import { pieces } from "../journal/names.ts"
 import { undecidedOf } from "../journal/runStatus.ts"
+import { readHandlers } from "../records/notes.ts"
+import { overOf } from "../records/parts.ts"
 import { mayRepeatWork, placeOf } from "./keptKeys.ts"
 import { stepsOf } from "./owedSteps.ts"
 import type { Starter } from "./repeatedStart.ts"
@@ -22,11 +21,11 @@ export const describeRepeated = Effect.fnUntraced(function* (
   const { id, key, visit: present, workflow } = run
   const from = typeof target === "number" ? target : yield* lastVisitTo(journal, run, target)
   if (from > present.seq) return undefined
-  const handlers: Entries = JSON.parse((yield* journal.note(handlersName(workflow))) ?? "{}")
+  const handlerOf = yield* readHandlers(journal, workflow)
   const undone = overOf(run)?.undone
   const mayRemain = (visit: Visit): boolean => {
-    const work: GraphWork | null = JSON.parse(handlers[placeOf(client, visit)] ?? "null")
-    if (work === null || !mayRepeatWork(work)) return false
+    const work = handlerOf(placeOf(client, visit))
+    if (work === undefined || !mayRepeatWork(work)) return false
     if (visit.seq < present.seq) return !undone?.[visit.seq]?.includes(pieces.state)
     // The reason of an undecided run has asked the operator to check this work.
     return undecidedOf(run) === undefined

@@ -7,13 +7,14 @@ import { Array, Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
-import { readOverdue } from "../encoding/overdueWait.ts"
-import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { limitsName } from "../journal/names.ts"
 import { isWorkedOn } from "../journal/runStatus.ts"
 import { describeQueue, type QueueLimits, readLimits } from "../journal/tagLimits.ts"
+import { deadlocked, describeDeadlock } from "../records/deadlocks.ts"
+import { readOverdue } from "../records/entries.ts"
+import { workflowOf } from "../records/parts.ts"
 
 /** Time for which a run may be due without an owner before it counts as stalled, in milliseconds. Processes look for runs more often. */
 const patience = 60_000
@@ -67,7 +68,7 @@ export const calleesByWorkflow = ({
     kind === "run" && !isEncoded(part.value) ? calledRunOf({ ...part, kind }) : []
   )
   const groups = Object.entries(Array.groupBy(calls, ({ value }) => value))
-  return groups.map(([text, ofWorkflow]) => [JSON.parse(text), new Set(ofWorkflow.map(({ name }) => name))])
+  return groups.map(([value, ofWorkflow]) => [workflowOf({ value }), new Set(ofWorkflow.map(({ name }) => name))])
 }
 
 /** Largest number of blocked runs of a workflow that are searched for callees. */

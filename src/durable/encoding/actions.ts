@@ -9,6 +9,7 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Message } from "../journal/Journal.ts"
 import { actionCell, actionCellPattern, behindCell, requestCell, setAsideCell } from "../journal/names.ts"
+import type { Entries } from "../records/Stored.ts"
 import { hidden } from "./redaction.ts"
 
 /** Something that an operator can do with a run. */
@@ -42,8 +43,6 @@ export const Operator: Context.Reference<string | undefined> = Context.Reference
     defaultValue: Function.constUndefined
   }
 )
-
-type Entries = Readonly<Record<string, string>>
 
 /** Returns the entry that stores an action, if its operator has a name. */
 export const cellOf = (action: OperatorActionName, by: string | undefined, at: number): Entries | undefined =>

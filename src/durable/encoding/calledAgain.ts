@@ -2,8 +2,9 @@
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { calleeIdOf, Generations, generationOfCallee, visitOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
-import type { Journal, LoadedRun, Over } from "../journal/Journal.ts"
-import { readLeft } from "./leftVisit.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { readLeft } from "../records/entries.ts"
+import { oversIn } from "../records/parts.ts"
 
 /** Whether a caller has made a further attempt, or an operator has brought it back to the state of the call. A loop makes new calls. */
 export const hasCalledAgain = Effect.fnUntraced(function* (
@@ -12,8 +13,7 @@ export const hasCalledAgain = Effect.fnUntraced(function* (
   callee: LoadedRun
 ): Effect.fn.Return<boolean, JournalUnavailable> {
   const [seq, own] = [visitOfCallee(callee.id), generationOfCallee(callee.id)]
-  const parts = journal.over === undefined ? [] : yield* journal.over(key)
-  const overs = new Map(parts.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)]))
+  const overs = oversIn(journal.over && (yield* journal.over(key)))
   const { branch } = own
   const last = new Generations(overs.get(seq)?.lives).now(branch, undefined)
   for (let number = own.number + 1; number <= Math.max(last.number, own.number + 1); number++) {

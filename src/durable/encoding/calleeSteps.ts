@@ -11,9 +11,9 @@ import { schemaOf } from "../../core/graph/Store.ts"
 import type { Part, Step } from "../journal/Journal.ts"
 import { inMemory } from "../journal/names.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
+import type { Unsettled } from "../records/parts.ts"
 import { textCodec } from "./codecs.ts"
 import { isPlain } from "./keptItems.ts"
-import type { Unsettled } from "./unsettledWork.ts"
 import { lostText, readResult, writeReadable, writeRefused } from "./withoutSchema.ts"
 
 /** Whether a part is the call of a durable run. */

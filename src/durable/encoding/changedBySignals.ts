@@ -3,6 +3,7 @@
  * work, but not these functions: their signals are taken. So their changes have to stay. The visits are in the metadata of the run.
  */
 import { changeName } from "../journal/names.ts"
+import type { Metadata } from "../records/metadata.ts"
 
 /** Numbers of the first and the last visit in which a function has changed a key, and of the last one since in which work has. */
 export interface ChangedIn {
@@ -21,7 +22,7 @@ export const noteWork = (metadata: Map<string, number>, key: string, seq: number
 }
 
 /** Returns the visits that have changed a key; `undefined` if no function has. */
-export const changedIn = (metadata: Readonly<Record<string, number>>, key: string): ChangedIn | undefined => {
+export const changedIn = (metadata: Metadata, key: string): ChangedIn | undefined => {
   const {
     [changeName(key, "first")]: first,
     [changeName(key, "last")]: last,

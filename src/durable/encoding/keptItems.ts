@@ -7,7 +7,8 @@ import type { StoredItem } from "../../core/engine/keys/itemNames.ts"
 import type { CompletedBranch } from "../../core/engine/model.ts"
 import type { Added } from "../../core/engine/undo/addedProperties.ts"
 import type { Part } from "../journal/Journal.ts"
-import { isFallbackText, isRefusedText, readData, type StoredData, writeData } from "./withoutSchema.ts"
+import type { StoredData } from "../records/parts.ts"
+import { isFallbackText, isRefusedText, readData, writeData } from "./withoutSchema.ts"
 
 /** Whether a part is a branch or an item whose work is complete, and need not be executed again. */
 export const isDone = (part: Part): boolean => hasValue(part) && !isRefused(part)

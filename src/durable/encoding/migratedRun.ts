@@ -4,7 +4,8 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Change, LoadedRun, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell } from "../journal/names.ts"
-import { type SeparateStore, storeChange } from "./runStore.ts"
+import { separateEntry, type SeparateStore } from "../records/entries.ts"
+import { storeChange } from "./runStore.ts"
 
 /** Changes of a migration to the input, the store and the inbox. */
 export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
@@ -52,7 +53,7 @@ export const besideOldStore = (
   const own = Record.filter(cells, (value, name): value is string => value !== null && separateKeys.has(name))
   const separate: SeparateStore = { version: graph.version, seq, keys, cells: own, inputVersion }
   const shared = Record.filter(stored, (_, name) => !separateKeys.has(name))
-  return { now: { ...shared, [separateCell]: JSON.stringify(separate) }, later }
+  return { now: { ...shared, ...separateEntry.write(separate) }, later }
 }
 
 /** The store of a run, with its present visit if there is one. */
@@ -62,7 +63,7 @@ export type InVisit = Pick<LoadedRun, "cells"> & Partial<Pick<LoadedRun, "visit"
 export const separateOf = ({ cells, visit }: InVisit): SeparateStore | undefined => {
   const text = cells[separateCell]
   if (text === undefined || isEncoded(text)) return undefined
-  const separate: SeparateStore = JSON.parse(text)
+  const separate = separateEntry.read(cells)!
   if (separate.seq === visit?.seq) return separate
   const own = Record.filter({ ...separate.cells }, (_, name) => !Object.hasOwn(cells, name))
   return { ...separate, keys: Object.keys(own), cells: own }
@@ -102,7 +103,7 @@ export const carriedTo = (
     ),
     inputVersion: before?.inputVersion ?? (isOlder ? run.version : undefined)
   }
-  return { ...Record.filter(values, (_, name) => !own.includes(name)), [separateCell]: JSON.stringify(separate) }
+  return { ...Record.filter(values, (_, name) => !own.includes(name)), ...separateEntry.write(separate) }
 }
 
 /** Throws if a later version has its own input, or its own value for a key of this one. The changes of one of the two would be lost. */

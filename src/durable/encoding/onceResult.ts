@@ -6,24 +6,11 @@ import { type Answered, StayResult } from "../../core/engine/contexts.ts"
 import type { Targets, Transition } from "../../core/engine/model.ts"
 import { instantOf } from "../../core/engine/time.ts"
 import { onceEvents } from "../journal/names.ts"
+import { type Changes, readChanges, type StoredResult } from "../records/once.ts"
 import type { AcceptedValues } from "./AcceptedValues.ts"
 import type { Codecs, ValueCodec, Write } from "./codecs.ts"
 
 export type OnceResult = Transition | Answered | StayResult
-
-export interface StoredResult {
-  /** Target of the transition; empty for `stay`. */
-  readonly target: string
-  readonly payload: string
-  /** Time at which the transition takes effect, or a time comes again, in milliseconds since the epoch; `null` if there is none. */
-  readonly later: number | null
-  /** Changed values of the store, as JSON: each as a text, or `null` for a removed value. The reply has an empty name, as no key has. */
-  readonly cells: string
-  /** Version of the definition that the result belongs to. Releases up to e4a4cf55 do not write it. */
-  readonly version?: number | undefined
-}
-
-export type Changes = Readonly<Record<string, string | null>>
 
 /** `answered` is the name of the signal, if the function gives a reply to one. */
 export const writeResult = (
@@ -54,7 +41,7 @@ export const readResult = (
   answered: string | undefined,
   accepted?: AcceptedValues
 ): { readonly result: OnceResult; readonly changes: Changes } => {
-  const { "": text, [onceEvents]: _, ...changes }: Changes = JSON.parse(cells)
+  const { "": text, [onceEvents]: _, ...changes } = readChanges(cells)
   const read = (codec: ValueCodec, text: string): unknown => {
     accepted?.addResult(codec, text)
     return codec.decode(text)

@@ -16,22 +16,12 @@ import {
 } from "../../core/graph/storeChanges.ts"
 import type { CellRecord } from "../../core/types/Store.ts"
 import { metadataCell, separateCell } from "../journal/names.ts"
+import { MetadataBuffer } from "../records/metadata.ts"
 import { BranchAuthors } from "./BranchAuthors.ts"
 import { noteFunction, noteWork } from "./changedBySignals.ts"
 import type { Codecs } from "./codecs.ts"
 import { readValue } from "./lists/ListCache.ts"
-import { Metadata } from "./metadata.ts"
 import { Author, DraftBesideWork, UnwrittenKey } from "./unwrittenChanges.ts"
-
-/** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
-export interface SeparateStore {
-  readonly version: number
-  readonly seq: number
-  readonly keys: ReadonlyArray<string>
-  readonly cells: Readonly<Record<string, string>>
-  /** Version of the input, if a process without the migration has moved the run back to a visit of an older one. */
-  readonly inputVersion?: number | undefined
-}
 
 /** Returns the change that makes a store from another one. It also removes values, unless the store of `keys` does not know them. */
 export const storeChange = (
@@ -78,7 +68,7 @@ export class StoreBuffer extends Map<string, unknown> {
   /** Changed keys that only the function for a signal has changed. */
   private ofSignal: ReadonlySet<string> | undefined
   private readonly storedMetadata: string
-  private ownMetadata: Metadata | undefined
+  private ownMetadata: MetadataBuffer | undefined
   /** Actions of operators on the run, as the store keeps them, until they are written. */
   private actions: Readonly<Record<string, string | null>> | undefined
   /** The last event of each key, until it is written. */
@@ -101,7 +91,7 @@ export class StoreBuffer extends Map<string, unknown> {
 
   /** Metadata of the run: numbers that last from visit to visit, beside its store. */
   get metadata(): Map<string, number> {
-    this.ownMetadata ??= new Metadata(this.storedMetadata)
+    this.ownMetadata ??= new MetadataBuffer(this.storedMetadata)
     return this.ownMetadata
   }
 

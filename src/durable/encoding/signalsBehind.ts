@@ -8,29 +8,17 @@ import { isEnded } from "../../core/base/status.ts"
 import { pieceOf } from "../../core/engine/keys/keyUses.ts"
 import type { Turn } from "../../core/engine/signals/SignalQueue.ts"
 import { callOfSignal } from "../../core/engine/storedNames.ts"
-import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Journal, LoadedRun, Part } from "../journal/Journal.ts"
-import { behindCell, handlersName, movingCell, pieces, unusedVisit } from "../journal/names.ts"
+import { pieces, unusedVisit } from "../journal/names.ts"
+import { behindEntry, type Moving, movingEntry } from "../records/entries.ts"
+import { metadataIn } from "../records/metadata.ts"
+import { readHandlers } from "../records/notes.ts"
+import { overOf } from "../records/parts.ts"
+import type { Entries } from "../records/Stored.ts"
 import { type KeptItem, readItem } from "./keptItems.ts"
-import { metadataIn } from "./metadata.ts"
-import { overOf } from "./overPart.ts"
-
-type Entries = Readonly<Record<string, string>>
-
-/** Value of `movingCell`. */
-interface Moving {
-  readonly seq: number
-  /** `key`: the handler has read its idempotency key. `store`: it has changed a value of the store that it has not simply replaced. */
-  readonly signals: ReadonlyArray<{ readonly n: number; readonly key?: true; readonly store?: true }>
-  /** Numbers of the signals that branches have taken. */
-  readonly branches?: ReadonlyArray<number>
-}
-
-/** Value of `behindCell`: whether the id of a signal is free, by the number of its message. */
-type Behind = Readonly<Record<number, boolean>>
 
 /** Returns the entry for the turns that become final with the transition of a visit, and the signals of its branches, if it has any signal. */
-export const movingEntry = (
+export const writeMoving = (
   seq: number,
   turns: ReadonlyArray<Turn>,
   branches: ReadonlyArray<number>
@@ -41,7 +29,7 @@ export const movingEntry = (
       : [{ n: signal.number, ...(hasReadKey && { key: true }), ...(draft?.isCumulative && { store: true }) }]
   )
   const moving: Moving = { seq, signals, ...(branches.length > 0 && { branches }) }
-  return signals.length + branches.length === 0 ? undefined : { [movingCell]: JSON.stringify(moving) }
+  return signals.length + branches.length === 0 ? undefined : movingEntry.write(moving)
 }
 
 /** Number of signals of branches for which the entry is written anew. Later items have their own signal, until the visit ends. */
@@ -59,7 +47,7 @@ export const withSignal = (
           value: JSON.stringify({ ...readItem(part.value), signal: signals.at(-1)! } satisfies KeptItem)
         }
       }
-    : { part, cells: movingEntry(part.seq, [], signals) }
+    : { part, cells: writeMoving(part.seq, [], signals) }
 
 /** Returns the numbers of the signals that the branches of the present visit have taken. */
 export const signalsOfBranches = ({
@@ -67,13 +55,11 @@ export const signalsOfBranches = ({
   parts,
   visit
 }: Pick<LoadedRun, "cells" | "parts" | "visit">): Array<number> => {
-  const moving: Moving | null = JSON.parse(cells[movingCell] ?? "null")
+  const moving = movingEntry.read(cells)
   const listed = (moving?.seq === visit.seq && moving.branches) || []
   const items = listed.length < mostListed ? [] : parts.filter(({ kind }) => kind === "item")
   return [...new Set([...listed, ...items.flatMap(({ value }) => readItem(value).signal ?? [])])]
 }
-
-export const readBehind = ({ cells }: Pick<LoadedRun, "cells">): Behind => JSON.parse(cells[behindCell] ?? "{}")
 
 /** Way back of a run. */
 interface Return {
@@ -92,18 +78,17 @@ export const movedBySignals = Effect.fnUntraced(function* (
   from: number
 ): Effect.fn.Return<ReadonlyArray<Moving>, JournalUnavailable> {
   const all: Array<Moving> = []
-  for (let { cells } = run; cells[movingCell] !== undefined; ) {
-    const moving: Moving = JSON.parse(cells[movingCell])
+  for (let moving = movingEntry.read(run.cells); moving !== undefined; ) {
     // A fork begins with the entry of another run.
     if (moving.seq < from || moving.seq >= (all.at(-1)?.seq ?? run.visit.seq + 1)) break
     all.push(moving.seq === run.visit.seq ? { ...moving, branches: signalsOfBranches(run) } : moving)
-    cells = yield* journal.cellsAt(run.key, moving.seq)
+    moving = movingEntry.read(yield* journal.cellsAt(run.key, moving.seq))
   }
   return all
 })
 
 /** Returns the entry for a run that goes back; `undefined` if no signal has moved it since. */
-export const behindEntry = Effect.fnUntraced(function* (
+export const writeBehind = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun,
   { by, finals, to }: Return
@@ -123,10 +108,10 @@ export const behindEntry = Effect.fnUntraced(function* (
     for (const n of branches) behind[n] = !isFinal && kept < seq
   }
   const present = signalsOfBranches(run)
-  const completed = present.length > mostListed ? movingEntry(run.visit.seq, [], present) : undefined
+  const completed = present.length > mostListed ? writeMoving(run.visit.seq, [], present) : undefined
   return Object.keys(behind).length === 0
     ? completed
-    : { ...completed, [behindCell]: JSON.stringify({ ...readBehind(run), ...behind }) }
+    : { ...completed, ...behindEntry.write({ ...behindEntry.read(run.cells), ...behind }) }
 })
 
 /** Returns the number of the last visit that may have had an effect, and is not undone as a whole. */
@@ -134,10 +119,9 @@ const lastKept = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun
 ): Effect.fn.Return<number, JournalUnavailable> {
-  const handlers: Entries = JSON.parse((yield* journal.note(handlersName(run.workflow))) ?? "{}")
-  const work: GraphWork | null = JSON.parse(handlers[run.visit.place] ?? "null")
+  const work = (yield* readHandlers(journal, run.workflow))(run.visit.place)
   // A journal does not have all completed branches, nor all steps of a child.
-  if (work === null || ["split", "forEach", "call"].includes(work.kind)) return run.visit.seq
+  if (work === undefined || ["split", "forEach", "call"].includes(work.kind)) return run.visit.seq
   // A step that has failed may have paid before.
   if (!isEnded(run.status) || metadataIn(run.cells)[unusedVisit] !== run.visit.seq) return run.visit.seq
   const undone = overOf(run)?.undone

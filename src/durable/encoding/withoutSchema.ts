@@ -5,25 +5,8 @@ import { itemDepth } from "../../core/base/copyOf.ts"
 import { identityOf } from "../../core/base/sameValue.ts"
 import { failingOnRead, Unreadable } from "../../core/engine/undo/unreadable.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
+import type { Data, StoredData } from "../records/parts.ts"
 import type { ValueCodec } from "./codecs.ts"
-
-/** A value as JSON. All that is not a text, a finite number, a boolean or `null` is a pair of its kind and its content. */
-type Data =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly ["undefined" | "lost"]
-  | readonly ["number" | "bigint" | "Date" | "Utc" | "bytes" | "Buffer", string]
-  | readonly ["list" | "Set", ReadonlyArray<Data>]
-  | readonly ["Map", ReadonlyArray<readonly [Data, Data]>]
-  | readonly ["object" | "instance", Readonly<Record<string, Data>>]
-
-export interface StoredData {
-  readonly data: Data
-  /** Whether reading gives all of the value back. Of the instance of a class, it gives only the fields. */
-  readonly isWhole: boolean
-}
 
 /** One error for all values, as a stack costs more than writing a row. */
 const noData = /* @__PURE__ */ new Error("no data")

@@ -12,10 +12,11 @@ import { asAccepted, isAccepted, readSignal } from "../encoding/acceptedSignals.
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
 import { hasValue, readItem, textOf } from "../encoding/keptItems.ts"
 import { type InVisit, separateOf } from "../encoding/migratedRun.ts"
-import type { Changes, StoredResult } from "../encoding/onceResult.ts"
 import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
+import { metadataIn, writeMetadata } from "../records/metadata.ts"
+import { readChanges, type StoredResult } from "../records/once.ts"
 import type { AnyMigration } from "./Migration.ts"
 import { migrationsOption } from "./migrationsOption.ts"
 import { readsWhole, readToConvert, refit, UnknownCodec, writeConverted } from "./refit.ts"
@@ -137,7 +138,7 @@ export class Migrations {
 
   /** Whether the present schemas can read a result of `once`. */
   fits(stored: StoredResult): boolean {
-    const { "": _, [onceEvents]: __, ...changes }: Changes = JSON.parse(stored.cells)
+    const { "": _, [onceEvents]: __, ...changes } = readChanges(stored.cells)
     const read = Result.try(() => {
       if (stored.target !== "") this.codecs.payload(stored.target).decode(stored.payload)
       for (const [name, text] of Object.entries(changes)) if (text !== null) this.codecs.cell(name).decode(text)
@@ -163,7 +164,7 @@ export class Migrations {
   /** Converts the `cells` of a result of `once` from a version to the present one. Throws as `run` does. */
   changes(text: string, version: number): string {
     if (!this.steps.has(version)) return text
-    const { "": reply, [onceEvents]: events, ...changes }: Changes = JSON.parse(text)
+    const { "": reply, [onceEvents]: events, ...changes } = readChanges(text)
     const values = Record.filter(changes, Predicate.isString)
     const converted = this.from(version).reduce((values, step) => step.cells(values), values)
     return JSON.stringify({
@@ -432,13 +433,12 @@ class VersionStep {
 
 /** Renames a state in the store of a run, so that its deadlines that count from the first visit are kept. */
 const renamed = (cells: Past["cells"], before: string, now: string): Past["cells"] => {
-  const text = cells[metadataCell]
-  if (before === now || text === undefined) return cells
+  if (before === now || cells[metadataCell] === undefined) return cells
   const isOwn = ([name]: readonly [string, unknown]) => name === before || name.startsWith(timerOf(before, ""))
-  const ends = Object.entries(JSON.parse(text))
+  const ends = Object.entries(metadataIn(cells))
   const own = ends.filter(isOwn).map(([name, end]) => [now + name.slice(before.length), end] as const)
   const others = ends.filter((end) => !isOwn(end))
-  return { ...cells, [metadataCell]: JSON.stringify(Object.fromEntries([...others, ...own])) }
+  return { ...cells, ...writeMetadata(Object.fromEntries([...others, ...own])) }
 }
 
 /** Returns the case for a name. Properties that every object inherits are no cases. */

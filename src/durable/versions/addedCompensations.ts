@@ -5,27 +5,25 @@ import { fingerprintOf } from "../../core/base/sameValue.ts"
 import type { Machine } from "../../core/engine/model.ts"
 import type { Graph, GraphPolicy, GraphWork } from "../../core/graph/Graph.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { addedName, handlersName } from "../journal/names.ts"
+import {
+  type Added,
+  type AddedCompensations,
+  addedNote,
+  type Compensated,
+  handlersNote,
+  readHandler,
+  type StoredHandler,
+  type Unstored,
+  type WithUnfinished
+} from "../records/notes.ts"
 
 /** Time for which a deploy may leave processes of an older version running, in milliseconds. */
 export const longestDeploy: number = 24 * 3600 * 1000
-
-/** What a compensation undoes. The items of a forEach are a branch with an empty name, and the unfinished work of a state has one, too. */
-interface Compensated {
-  readonly kind: "target" | "branch" | "unfinished" | "unfinished branch"
-  readonly name: string
-}
 
 /** The handlers of this process. */
 export interface Code {
   readonly graph: Graph
   readonly machine: Pick<Machine, "specs">
-}
-
-/** What the journal has of a handler beside its graph. Releases up to e4a4cf55 do not write it. */
-interface WithUnfinished {
-  /** Branches that have `unfinished`; absent if no branch has a compensation. */
-  readonly unfinishedBranches?: ReadonlyArray<string>
 }
 
 export const unfinishedIn = ({ machine }: Code, state: string): WithUnfinished => {
@@ -47,36 +45,6 @@ export const markOfCompensated = ({ places }: Graph, state: string, seq: number)
   return names.length === 0 ? undefined : fingerprintOf([seq, names.toSorted()])
 }
 
-export interface Added extends Compensated {
-  readonly state: string
-  /** Time of the deploy. */
-  readonly at: number
-  /** Whether the state or the branch came with the same deploy. It may be an older one with another name. */
-  readonly isNewWork: boolean
-  /**
-   * Whether the compensation also undoes a transition that a catch or a handler has chosen, under the key of the visit. `unknown` if that
-   * depends on which one it was. Absent if the state has neither.
-   */
-  readonly aside?: "undone" | "kept" | "unknown" | undefined
-}
-
-/** A branch, or the items of a forEach, without `.journal`. `state` is the name of that time, which the visits have, too. */
-export interface Unstored {
-  readonly state: string
-  readonly name: string
-  /** Time of the last deploy before which it was so. */
-  readonly until: number
-  /** Whether the branch has succeeded if its join was called. */
-  readonly isAll: boolean
-}
-
-export interface AddedCompensations {
-  readonly all: ReadonlyArray<Added>
-  readonly unstored?: ReadonlyArray<Unstored>
-  /** Time from which transitions have the entry `leftCell`. Releases up to e4a4cf55 do not write it. */
-  readonly markedSince: number
-}
-
 /** Reads the added compensations. The handlers of `code` may be newer than those of the journal. */
 export const readAdded = (
   journal: Journal,
@@ -85,15 +53,13 @@ export const readAdded = (
 ): Effect.Effect<AddedCompensations, JournalUnavailable> =>
   Effect.gen(function* () {
     // A deploy writes these notes in the other order.
-    const handlers = code && (yield* journal.note(handlersName(workflow)))
-    const text = yield* journal.note(addedName(workflow))
+    const handlers = code && (yield* handlersNote(journal, workflow).read)
+    const noted = yield* addedNote(journal, workflow).read
     const now = yield* Clock.currentTimeMillis
-    const stored: AddedCompensations =
-      text === undefined ? { all: [], markedSince: handlers === undefined ? -1 : now } : JSON.parse(text)
+    const stored: AddedCompensations = noted ?? { all: [], markedSince: handlers === undefined ? -1 : now }
     if (code === undefined || handlers === undefined) return stored
     const { graph } = code
-    const texts = Object.entries<string>(JSON.parse(handlers))
-    const before = new Map(texts.map(([state, text]): [string, GraphWork] => [state, JSON.parse(text)]))
+    const before = new Map(Object.entries(handlers).map(([state, text]) => [state, readHandler(text)]))
     const all = graph.places.flatMap(({ name: state, work }) => {
       if (work === undefined) return []
       const old = before.get(state)
@@ -116,9 +82,7 @@ export const readAdded = (
 
 /** Stores which compensations the handlers of this process add to those of the journal. */
 export const noteAdded = (journal: Journal, code: Code): Effect.Effect<unknown, JournalUnavailable> =>
-  Effect.flatMap(readAdded(journal, code.graph.name, code), (added) =>
-    journal.note(addedName(code.graph.name), JSON.stringify(added))
-  )
+  Effect.flatMap(readAdded(journal, code.graph.name, code), addedNote(journal, code.graph.name).write)
 
 /** Returns the compensations that code without them may have missed in a run. */
 export const addedFor = ({ all }: AddedCompensations, { startedAt }: LoadedRun): ReadonlyArray<Added> =>
@@ -128,7 +92,7 @@ const compensatedBy = ({
   compensated = false,
   policies,
   unfinishedBranches
-}: GraphWork & WithUnfinished): ReadonlyArray<Compensated> => {
+}: StoredHandler): ReadonlyArray<Compensated> => {
   const targets = policies.flatMap((policy) => (policy.kind === "compensate" ? policy.targets : []))
   const branches = compensated === true ? [""] : compensated || []
   const hasUnfinished = policies.some((policy) => policy.kind === "compensate" && policy.unfinished)

@@ -11,19 +11,15 @@ import { isOfBranch, pieceOf } from "../../core/engine/keys/keyUses.ts"
 import { type Graph, targetsOf } from "../../core/graph/Graph.ts"
 import { readEarlier } from "../encoding/earlierVisits.ts"
 import { isFallback } from "../encoding/keptItems.ts"
-import { readLeft } from "../encoding/leftVisit.ts"
-import { metadataIn } from "../encoding/metadata.ts"
 import { lostText, unknownWork } from "../encoding/withoutSchema.ts"
-import type { Journal, LoadedRun, Over, Part, PartKey, Step, Visit } from "../journal/Journal.ts"
+import type { Journal, LoadedRun, Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import { compensatedVisit, pieces } from "../journal/names.ts"
 import { mayHaveWorked } from "../journal/runStatus.ts"
-import {
-  type Added,
-  type AddedCompensations,
-  addedFor,
-  longestDeploy,
-  markOfCompensated
-} from "./addedCompensations.ts"
+import { readLeft } from "../records/entries.ts"
+import { metadataIn, metadataMapIn } from "../records/metadata.ts"
+import type { Added, AddedCompensations } from "../records/notes.ts"
+import { isFinalValue, oversIn, partNumbers } from "../records/parts.ts"
+import { addedFor, longestDeploy, markOfCompensated } from "./addedCompensations.ts"
 import { readGeneration, writeGeneration } from "./completedParts.ts"
 import type { Migrations, Way } from "./Migrations.ts"
 
@@ -38,9 +34,6 @@ export interface AddedSteps {
   readonly parts: ReadonlyArray<Step>
   readonly settled: ReadonlyArray<PartKey>
 }
-
-/** Parts never change, so these steps have numbers above all others. That of a target is the highest, as it is undone first. */
-const [ofStored, ofUnstored, ofTarget] = [1_000_000_000, 1_900_000_000, 2_000_000_000]
 
 /** Reads the missing steps of a run whose rollback has not begun, back to its last final visit: `storedFinal`, or a later one. */
 export const addedSteps = (
@@ -57,7 +50,7 @@ export const addedSteps = (
     const settled: Array<PartKey> = []
     if (all.length === 0) return { parts, settled }
     const overParts = yield* journal.over?.(key) ?? Effect.undefined
-    const overs = new Map(overParts?.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)]))
+    const overs = oversIn(overParts)
     const rollbacks = [...overs].filter(([seq, { from }]) => from < seq)
     const isRolledBackIn = (seq: number) => rollbacks.some(([end]) => end === seq)
     const stored = yield* journal.visits(key, storedFinal, Number.MAX_SAFE_INTEGER)
@@ -85,7 +78,8 @@ export const addedSteps = (
       const { seq } = visit
       const isAfterGap = seq > (index === 0 ? since : visits[index - 1]!.seq + 1)
       const deleted = isAfterGap ? inDeletedVisits(reading, run, all, visit) : undefined
-      if (deleted !== undefined && steps[seq - 1] === undefined) parts.push(unknown(deleted, seq - 1, ofTarget))
+      if (deleted !== undefined && steps[seq - 1] === undefined)
+        parts.push(unknown(deleted, seq - 1, partNumbers.addedTarget))
       const next = visits[index + 1]?.seq === seq + 1 ? visits[index + 1] : undefined
       // A visit that has ended in a later version was executed where its migration had led it.
       const state = placeOf(
@@ -117,22 +111,22 @@ export const addedSteps = (
             ? (name === "" && !added.isNewWork) || !hasMet(seq, name)
             : isCutOff && !hasMet(seq, name)
           if (!isOpen || visit.at > at) continue
-          parts.push(unknown(added, seq, ofUnstored + number))
+          parts.push(unknown(added, seq, partNumbers.addedWork + number))
           ofBranches.add(parts.at(-1)!)
           continue
         }
         const step = { seq, state, kind, name, undo: true }
         const ask = (n: number, until = at) => visit.at <= Math.min(at, until) && parts.push(unknown(added, seq, n))
         if (kind === "unfinished") {
-          if (isRolledBackIn(seq)) ask(ofUnstored + number)
+          if (isRolledBackIn(seq)) ask(partNumbers.addedWork + number)
           continue
         }
         if (kind === "target") {
           if (left === "moved" || written.some((step) => step.kind === "target")) continue
           const life = writeGeneration(generations.now(undefined, undefined), next!.version)
           if (isByWork || (aside === "undone" && overParts !== undefined))
-            parts.push({ ...step, n: ofTarget, name: next!.place, value: next!.payload, life })
-          else if (left !== "aside" || aside !== "kept") ask(ofTarget)
+            parts.push({ ...step, n: partNumbers.addedTarget, name: next!.place, value: next!.payload, life })
+          else if (left !== "aside" || aside !== "kept") ask(partNumbers.addedTarget)
           continue
         }
         const isOwn = (part: Part) =>
@@ -143,7 +137,7 @@ export const addedSteps = (
           generations
         )) {
           // `past` has only branches and items.
-          parts.push({ ...(part as Step), n: ofStored + part.n, undo: true })
+          parts.push({ ...(part as Step), n: partNumbers.addedBranch + part.n, undo: true })
           settled.push({ seq, n: part.n })
         }
         const unstored = compensations.unstored?.findLast(
@@ -152,10 +146,10 @@ export const addedSteps = (
         if (stored.length > 0 || written.some(isOwn) || (unstored === undefined && past !== undefined)) continue
         const life = writeGeneration(generations.now({ name }, undefined))
         const hasSucceeded = unstored?.isAll && (unstored.until === at || visit.at <= unstored.until)
-        if (hasSucceeded && isByWork) parts.push({ ...step, n: ofUnstored + number, value: lostText, life })
+        if (hasSucceeded && isByWork) parts.push({ ...step, n: partNumbers.addedWork + number, value: lostText, life })
         else if (isByOtherCode && (unstored?.until ?? at) >= at && visit.at <= at + longestDeploy)
-          parts.push(unknown(added, seq, ofUnstored + number))
-        else ask(ofUnstored + number, unstored?.until)
+          parts.push(unknown(added, seq, partNumbers.addedWork + number))
+        else ask(partNumbers.addedWork + number, unstored?.until)
       }
     }
     const isBehind = ({ seq }: PartKey) => rollbacks.some(([end, { from }]) => from <= seq && seq <= end)
@@ -172,7 +166,7 @@ export const addedSteps = (
     const isRepeated = (step: Step) =>
       repeats(step.seq).some(
         (seq) =>
-          (completed.has(seq) && step.n >= ofUnstored) ||
+          (completed.has(seq) && step.n >= partNumbers.addedWork) ||
           (ofBranches.has(step) && hasMet(seq, step.name)) ||
           covers([...(steps[seq] ?? []), ...(added[seq] ?? [])].map(pieceOfPart), step) ||
           isUndone(seq, step)
@@ -180,7 +174,10 @@ export const addedSteps = (
     const owed = parts.filter((step) => isBehind(step) && !isUndone(step.seq, step) && !isRepeated(step))
     const asking = Array.dedupeWith(owed, (one, other) => one.seq === other.seq)
     return {
-      parts: [...parts.filter((step) => !isBehind(step)), ...asking.map((step) => unknown(step, step.seq, ofTarget))],
+      parts: [
+        ...parts.filter((step) => !isBehind(step)),
+        ...asking.map((step) => unknown(step, step.seq, partNumbers.addedTarget))
+      ],
       settled: settled.filter((key) => !isBehind(key))
     }
   })
@@ -214,7 +211,7 @@ const readRepeats = (
     const firsts = new Map<number, number>()
     for (const { seq } of visits) {
       const cells = yield* journal.cellsAt(run.key, seq)
-      const metadata = new Map(Object.entries(metadataIn(cells)))
+      const metadata = metadataMapIn(cells)
       const work = readEarlier({ ...run, cells }, { metadata })?.workOf(seq)
       firsts.set(seq, work?.id === run.id ? (firsts.get(work.seq) ?? work.seq) : seq)
     }
@@ -247,7 +244,9 @@ const unknown = (
 const withoutStep = (stored: ReadonlyArray<Part>, generations: Generations): ReadonlyArray<Part> =>
   Object.values(Array.groupBy(stored, ({ life = "1.1", name }) => `${life} ${name}`)).flatMap((same) => {
     const last = same.at(-1)!
-    return same.some(({ n, undo }) => undo || n < 0) || generations.hasEnded(readGeneration(last)) ? [] : last
+    return same.some((part) => part.undo || isFinalValue(part)) || generations.hasEnded(readGeneration(last))
+      ? []
+      : last
   })
 
 /** Returns a compensation whose work may have been among the deleted visits before a visit. */

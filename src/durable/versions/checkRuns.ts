@@ -6,6 +6,7 @@ import { isDoneByWork } from "../encoding/keptItems.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { workflowOf } from "../records/parts.ts"
 import { unconvertedIn } from "./deletedMigrations.ts"
 import { readFingerprint } from "./fingerprint.ts"
 import { describe } from "./Reader.ts"
@@ -153,7 +154,7 @@ class RunsCheck {
       const ended: Array<EndedCallee> = []
       for (const { step } of steps) {
         if (step.kind !== "run") continue
-        const run = yield* this.journal.find(JSON.parse(step.value), step.name)
+        const run = yield* this.journal.find(workflowOf(step), step.name)
         if (run?.status !== "done") continue
         const own = yield* this.stepsOf(run)
         ended.push({ run, steps: own }, ...(yield* this.endedCallees(own)))
@@ -196,7 +197,7 @@ class RunsCheck {
     return Effect.gen({ self: this }, function* () {
       for (const { step } of steps) {
         if (step.kind !== "run" || step.seq !== visit.seq) continue
-        const callee = yield* this.journal.find(JSON.parse(step.value), step.name)
+        const callee = yield* this.journal.find(workflowOf(step), step.name)
         if (callee?.status !== "done") continue
         const obstacle = servingOf(this.served, callee.workflow, callee.version)?.rehearsal.obstacleOfCaller(
           callee.visit

@@ -28,7 +28,6 @@ import {
   textOf,
   writeItem
 } from "../encoding/keptItems.ts"
-import { describeUnsettled, readUnsettled } from "../encoding/unsettledWork.ts"
 import {
   fallbackText,
   lostText,
@@ -39,6 +38,7 @@ import {
   writeRefused
 } from "../encoding/withoutSchema.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
+import { describeUnsettled, readUnsettled, workflowOf } from "../records/parts.ts"
 import type { MigratedUndo, Migrations } from "./Migrations.ts"
 import { undoOfCalleeStep } from "./undoCalleeStep.ts"
 
@@ -266,7 +266,7 @@ export class Parts {
 
   /** Functions that end the callee of a step. */
   endingOfRun({ state, value }: Step): Ending {
-    const workflow: string = JSON.parse(value)
+    const workflow = workflowOf({ value })
     const spec = this.specs.get(state)
     // The present version may not have this state any more, or the state may call another workflow.
     return (spec && calleesOf(spec.work).find(({ name }) => name === workflow)) ?? this.endingOf(workflow)
@@ -314,7 +314,7 @@ export class Parts {
   private undoOf(part: Step): Undo {
     const { name, state, value } = part
     const kind = kindOf(part)
-    if (kind === "run") return undoOfRun(state, { name: JSON.parse(value), ...this.endingOfRun(part) })
+    if (kind === "run") return undoOfRun(state, { name: workflowOf({ value }), ...this.endingOfRun(part) })
     return (
       this.findUndoOf(part) ??
       dying({ kind, state, target: name, compensation: plain(Function.constVoid) }, new NoCompensation(part))

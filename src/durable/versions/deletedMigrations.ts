@@ -3,21 +3,9 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Journal, Step, Visit } from "../journal/Journal.ts"
-import { convertedName } from "../journal/names.ts"
+import { type Converted, convertedNote, type Names } from "../records/notes.ts"
 import { versionOf } from "./completedParts.ts"
 import type { AnyMigration } from "./Migration.ts"
-
-/** Parts of a run, by name. */
-interface Names {
-  readonly states: ReadonlyArray<string>
-  readonly cells: ReadonlyArray<string>
-}
-
-/** What a migration converts, by the version from which it leads. */
-type Converted = Readonly<Record<string, Names>>
-
-export const readConverted = (journal: Journal, workflow: string): Effect.Effect<Converted, JournalUnavailable> =>
-  Effect.map(journal.note(convertedName(workflow)), (text) => JSON.parse(text ?? "{}"))
 
 /** Whether a migration between two versions, in any order, has a function for one of some parts. */
 export const isConverted = (converted: Converted, versions: readonly [number, number], parts: Names): boolean =>
@@ -35,15 +23,16 @@ export const noteConverted = Effect.fnUntraced(function* (
   migrations: ReadonlyArray<AnyMigration>
 ): Effect.fn.Return<void, JournalUnavailable> {
   if (migrations.length === 0) return
-  const kept = (yield* journal.note(convertedName(workflow))) ?? "{}"
+  const note = convertedNote(journal, workflow)
+  const before = yield* note.read
   const own: Converted = Object.fromEntries(
     migrations.map(({ cases, from }) => [
       from.version,
       { states: Object.keys(cases.states ?? {}), cells: Object.keys(cases.cells ?? {}) }
     ])
   )
-  const text = JSON.stringify({ ...JSON.parse(kept), ...own })
-  if (text !== kept) yield* journal.note(convertedName(workflow), text)
+  const all = { ...before, ...own }
+  if (JSON.stringify(all) !== JSON.stringify(before)) yield* note.write(all)
 })
 
 /** Returns the error for a step whose payload only a deleted migration could convert. */
@@ -56,7 +45,7 @@ export const unconvertedIn = Effect.fnUntraced(function* (
   migrations: ReadonlyArray<AnyMigration>
 ): Effect.fn.Return<Unconverted | undefined, JournalUnavailable> {
   if (migrations.length === present - 1) return undefined
-  const converted = yield* readConverted(journal, name)
+  const converted = yield* convertedNote(journal, name).read
   return (step, visit) => {
     const version = versionOf(step) ?? visit?.version ?? present
     if (step.kind === "run" || migrations.some(({ from }) => from.version === version)) return undefined

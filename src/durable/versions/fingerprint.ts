@@ -3,7 +3,7 @@
  * without a new version.
  */
 
-import { Effect, Equal, Record, Schema } from "effect"
+import { type Effect, Equal, Record, Schema } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type Graph, type GraphWork, hasStream, streamedEvents } from "../../core/graph/Graph.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
@@ -11,6 +11,7 @@ import type { PayloadSchema } from "../../core/types/Place.ts"
 import { hasRedacted } from "../encoding/redaction.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { fingerprintName } from "../journal/names.ts"
+import { declareNote } from "../records/Stored.ts"
 import { type Outline, outlineOf } from "./knownCodecs.ts"
 import { isSameSchema } from "./sameSchema.ts"
 
@@ -54,15 +55,17 @@ export interface Fingerprint {
 /** Stored schemas by name. */
 type Schemas<More = unknown> = Readonly<Record<string, More & { readonly schema: unknown }>>
 
+export const fingerprintNote = declareNote<Fingerprint | undefined, [workflow: string, version: number]>(
+  fingerprintName,
+  undefined
+)
+
 /** Reads the fingerprint of a version from a journal; `undefined` if no process has executed runs of that version. */
 export const readFingerprint = (
   journal: Journal,
   workflow: string,
   version: number
-): Effect.Effect<Fingerprint | undefined, JournalUnavailable> =>
-  Effect.map(journal.note(fingerprintName(workflow, version)), (text) =>
-    text === undefined ? undefined : JSON.parse(text)
-  )
+): Effect.Effect<Fingerprint | undefined, JournalUnavailable> => fingerprintNote(journal, workflow, version).read
 
 /** Returns the fingerprint of a definition whose runs can be stored. */
 export const fingerprint = ({

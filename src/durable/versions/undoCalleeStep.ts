@@ -10,7 +10,7 @@ import type { AnyEffect, Callee, Spec } from "../../core/graph/Spec.ts"
 import { makeStore, schemaOf } from "../../core/graph/Store.ts"
 import type { Values } from "../../core/graph/storeChanges.ts"
 import { type CalleeStep, decodeText, schemasOf } from "../encoding/calleeSteps.ts"
-import { describeUnsettled } from "../encoding/unsettledWork.ts"
+import { describeUnsettled } from "../records/parts.ts"
 
 type Specs = ReadonlyMap<string, Spec>
 

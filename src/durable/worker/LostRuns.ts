@@ -6,7 +6,7 @@ import { Array, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { lostName } from "../journal/names.ts"
+import { lostNote, type LostVisit } from "../records/notes.ts"
 import type { Host } from "./Host.ts"
 
 /** Largest number of visits in the note. */
@@ -18,22 +18,20 @@ const quiet = 60_000
 const advice =
   "A step that blocks the event loop for longer than the `lease` does that: move its work to a worker thread, or raise `lease`"
 
-const visitsIn = (note: string | undefined): ReadonlyArray<string> => JSON.parse(note ?? "[]")
-
 /** Returns the reason for blocking a run whose present visit a living process has lost; `undefined` for other runs. */
 export const describeLost = (
   journal: Journal,
   { key, recoveries, visit, workflow }: LoadedRun
 ): Effect.Effect<string | undefined, JournalUnavailable> =>
-  Effect.map(journal.note(lostName(workflow)), (note) =>
-    visitsIn(note).includes(`${key}/${visit.seq}`)
+  Effect.map(lostNote(journal, workflow).read, (visits) =>
+    visits.includes(`${key}/${visit.seq}`)
       ? `Poison run: its process fell silent ${recoveries} times in state '${visit.place}', but lived on. ${advice}. Then retry the run`
       : undefined
   )
 
 export class LostRuns {
   private readonly host: Host
-  private readonly unwritten: Array<string> = []
+  private readonly unwritten: Array<LostVisit> = []
   /** Time of the last warning, by state. */
   private readonly warned = new Map<string, number>()
 
@@ -43,7 +41,7 @@ export class LostRuns {
 
   add(key: number, seq: number, { id, state, workflow }: Run): void {
     const { host, unwritten, warned } = this
-    if (unwritten.push(`${key}/${seq}`) === 1) host.fork(host.waitFor(this.write(lostName(workflow))))
+    if (unwritten.push(`${key}/${seq}`) === 1) host.fork(host.waitFor(this.write(workflow)))
     if (host.now() - (warned.get(state) ?? Number.NEGATIVE_INFINITY) < quiet) return
     warned.set(state, host.now())
     host.fork(
@@ -53,14 +51,16 @@ export class LostRuns {
     )
   }
 
-  private write(name: string): Effect.Effect<void, JournalUnavailable> {
+  private write(workflow: string): Effect.Effect<void, JournalUnavailable> {
     const { host, unwritten } = this
     return Effect.gen(function* () {
       while (unwritten.length > 0) {
-        const before = yield* host.journal.note(name)
-        const { length } = unwritten
-        const visits = Array.takeRight(new Set([...visitsIn(before), ...unwritten]), most)
-        if (yield* host.journal.replaceNote(name, before, JSON.stringify(visits))) unwritten.splice(0, length)
+        let written = 0
+        yield* lostNote(host.journal, workflow).update((visits) => {
+          written = unwritten.length
+          return Array.takeRight(new Set([...visits, ...unwritten]), most)
+        })
+        unwritten.splice(0, written)
       }
     })
   }

@@ -22,8 +22,8 @@ import { asNew, type Codecs, codecsOf, textCodec } from "../../durable/encoding/
 import { failureDetails } from "../../durable/encoding/failureDetails.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
+import { readHandlers } from "../../durable/records/notes.ts"
 import { type Checked, checkRuns, type Stranded } from "../../durable/versions/checkRuns.ts"
-import { heardByWorkers } from "../../durable/worker/maintenance/waking.ts"
 import { describeRetry } from "../page/describeRetry.ts"
 import {
   actionLine,
@@ -106,8 +106,8 @@ const show = Command.make(
   Effect.fnUntraced(function* ({ follow, id, json, place, workflow }) {
     const journal = yield* place.open
     const { client, run: found } = yield* locate(journal, place, id, workflow)
-    const heard = yield* refusing(heardByWorkers(journal, found.workflow))
-    const run = found.status === "running" ? { ...found, waitsFor: heard(found.visit.place) } : found
+    const handlerOf = yield* refusing(readHandlers(journal, found.workflow))
+    const run = found.status === "running" ? { ...found, waitsFor: handlerOf(found.visit.place)?.hears ?? [] } : found
     const read = visitReader(journal, run)
     if (follow) {
       const write = json ? JSON.stringify : visitLine

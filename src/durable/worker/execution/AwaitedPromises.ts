@@ -2,7 +2,7 @@
 import { Effect, Semaphore } from "effect"
 import type { PromiseWatch } from "../../../core/engine/call/overdue.ts"
 import type { CompensatedCall } from "../../../core/engine/model.ts"
-import { readOverdue, writeOverdue } from "../../encoding/overdueWait.ts"
+import { readOverdue, writeOverdue } from "../../records/entries.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import { ExecutionHelper } from "./ExecutionCore.ts"
 

@@ -10,7 +10,7 @@ import { isFleeting } from "../../../core/graph/heardSignals.ts"
 import { readSignal } from "../../encoding/acceptedSignals.ts"
 import { cellOfMessage } from "../../encoding/actions.ts"
 import { textCodec } from "../../encoding/codecs.ts"
-import { mostListed, movingEntry } from "../../encoding/signalsBehind.ts"
+import { mostListed, writeMoving } from "../../encoding/signalsBehind.ts"
 import type { Change, Message, Part } from "../../journal/Journal.ts"
 import { OnceResults } from "../once/OnceResults.ts"
 import type { Finality } from "../undo/Finality.ts"
@@ -252,7 +252,7 @@ export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitPar
     if (turns.length === 0 && this.execution.parts.signals.length <= mostListed) return { taken: commands, parts }
     const replies = turns.flatMap(({ reply, signal }) => this.writeReply(signal, reply))
     const { cells, visit } = this.execution
-    const moving = movingEntry(visit.seq, turns, this.execution.parts.signals)
+    const moving = writeMoving(visit.seq, turns, this.execution.parts.signals)
     if (moving !== undefined) cells.addEntries(moving)
     for (const { draft, signal } of turns) {
       const keys = [...(draft?.changed?.keys() ?? [])]

@@ -5,32 +5,29 @@
 import { Predicate, Result } from "effect"
 import { isNamed, type NamedItem } from "../../../core/engine/keys/itemNames.ts"
 import type { ItemList } from "../../../core/engine/model.ts"
-import { samplePrefix } from "../../../core/engine/storedNames.ts"
 import { smallItem } from "../../encoding/keptItems.ts"
-import { NotStored, readData, type StoredData, writeData } from "../../encoding/withoutSchema.ts"
+import { NotStored, readData, writeData } from "../../encoding/withoutSchema.ts"
+import { type NameSample, readSample, writeSample } from "../../records/metadata.ts"
 
 type NameOf = NonNullable<ItemList["nameOf"]>
-
-type Sample = readonly [name: string, data: StoredData["data"]]
 
 /** Returns the use for an item; `undefined` if the fields are large, or its name does not follow from them. */
 export const sampleUse = (nameOf: NameOf, { label: { index = 0, item }, named }: NamedItem): string | undefined => {
   const hasFields = Predicate.isObjectKeyword(item) && !Array.isArray(item)
   const stored = writeData(hasFields ? fieldsRead(nameOf, item, index) : item, smallItem)
-  const sample: Sample | undefined = stored && [named.name, stored.data]
-  return sample && fits(nameOf, sample, index) ? samplePrefix + JSON.stringify(sample) : undefined
+  const sample: NameSample | undefined = stored && [named.name, stored.data]
+  return sample && fits(nameOf, sample, index) ? writeSample(sample) : undefined
 }
 
 /** Returns the names of the samples among some uses that `nameOf` does not give any more. */
 export const outdatedNames = (nameOf: NameOf, uses: ReadonlyArray<readonly [string, number]>): ReadonlyArray<string> =>
   uses.flatMap(([use, index]) => {
-    if (!use.startsWith(samplePrefix)) return []
-    const sample: Sample = JSON.parse(use.slice(samplePrefix.length))
-    return fits(nameOf, sample, index) ? [] : [sample[0]]
+    const sample = readSample(use)
+    return sample === undefined || fits(nameOf, sample, index) ? [] : [sample[0]]
   })
 
 /** Whether a function may be the one of a sample. If the journal could not store a field, it is enough that the function reads this field. */
-const fits = (nameOf: NameOf, [name, data]: Sample, index: number): boolean =>
+const fits = (nameOf: NameOf, [name, data]: NameSample, index: number): boolean =>
   Result.match(
     Result.try(() => nameOf(readData(data), index)),
     {

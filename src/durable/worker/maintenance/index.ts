@@ -5,9 +5,8 @@ import type { Host } from "../Host.ts"
 import { countsUpTo, lastFound, report } from "./foundRuns.ts"
 import { warnOfOlder } from "./olderVersions.ts"
 import { type OldVisits, purge } from "./retention.ts"
-import { attendEvery } from "./rivals.ts"
 import { unblock } from "./unblocking.ts"
-import { compare, succeedRivals, wakeChanged } from "./waking.ts"
+import { attendEvery, compare, succeedRivals, wakeChanged } from "./waking.ts"
 
 /** A worker, as far as its jobs need it. */
 interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor" | "intake" | "now"> {

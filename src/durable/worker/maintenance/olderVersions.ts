@@ -5,7 +5,7 @@ import { openStatuses } from "../../../core/base/status.ts"
 import { count } from "../../../core/base/words.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import type { Journal, VersionCount } from "../../journal/Journal.ts"
-import { fingerprintName } from "../../journal/names.ts"
+import { fingerprintNote } from "../../versions/fingerprint.ts"
 import { migrationsOption } from "../../versions/migrationsOption.ts"
 
 /** Number of runs that one transaction reads. */
@@ -53,7 +53,7 @@ const mayHaveLater = (
   present: number
 ): Effect.Effect<boolean, JournalUnavailable> =>
   Effect.gen(function* () {
-    if ((yield* journal.note(fingerprintName(workflow, present + 1))) !== undefined) return true
+    if ((yield* fingerprintNote(journal, workflow, present + 1).text) !== undefined) return true
     const [newest] = yield* journal.list({ workflow, statuses: openStatuses }, undefined, 1, true)
     return newest !== undefined && newest.version > present
   })

@@ -7,8 +7,8 @@ import type { EndedStatus } from "../../../core/base/status.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { idsStay } from "../../journal/messageIds.ts"
-import { oldVisitsName } from "../../journal/names.ts"
 import { limitsOf } from "../../journal/tagLimits.ts"
+import { type LongRun, oldVisitsNote } from "../../records/notes.ts"
 import type { Tidied } from "../Invocation.ts"
 
 /** Retention of ended runs, by status. */
@@ -69,9 +69,6 @@ export const purgeSome = Effect.fnUntraced(function* (
 /** Time between two searches for old visits, in milliseconds. The replies of a visit can be read for at least this time. */
 const trimEvery = 10_000
 
-/** A run with old visits, as a note has it: its key, the number of a visit that it has begun, and the time of the deletion. */
-type Left = readonly [run: number, present: number, at: number]
-
 /** Old visits of open runs. The last `visits` of each run stay. */
 export class OldVisits {
   private readonly visits: number
@@ -105,22 +102,20 @@ export class OldVisits {
   /** Leaves the old visits to a later call of `work`, and deletes those that earlier calls have left. Returns the time of the next deletion. */
   trimBetweenCalls(journal: Journal, workflow: string): Effect.Effect<number, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
-      const name = oldVisitsName(workflow)
       const now = yield* Clock.currentTimeMillis
       const own = [...new Map([...this.before, ...this.long])].map(
-        ([run, present]): Left => [run, present, now + trimEvery]
+        ([run, present]): LongRun => [run, present, now + trimEvery]
       )
       this.before = []
       this.long.clear()
-      while (true) {
-        const text = yield* journal.note(name)
-        const left: ReadonlyArray<Left> = JSON.parse(text ?? "[]")
-        for (const [run, present, at] of left) if (at <= now) yield* this.trimRun(journal, run, present)
-        const later = [...left.filter(([, , at]) => at > now), ...own]
-        const written = JSON.stringify(later)
-        if (written === (text ?? "[]") || (yield* journal.replaceNote(name, text, written)))
-          return later.reduce((next, [, , at]) => Math.min(next, at), Number.POSITIVE_INFINITY)
-      }
+      const later = yield* oldVisitsNote(journal, workflow).update((left) => {
+        const due = left.filter(([, , at]) => at <= now)
+        const trimmed = Effect.forEach(due, ([run, present]) => this.trimRun(journal, run, present))
+        return due.length + own.length === 0
+          ? left
+          : Effect.as(trimmed, [...left.filter(([, , at]) => at > now), ...own])
+      })
+      return later.reduce((next, [, , at]) => Math.min(next, at), Number.POSITIVE_INFINITY)
     })
   }
 

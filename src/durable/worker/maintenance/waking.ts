@@ -1,16 +1,24 @@
 /** Compares the definition and its handlers with those of the last start, and wakes the runs that a change concerns. */
-import { Array, Clock, Effect } from "effect"
+import { Array, Clock, Effect, Record } from "effect"
 import { withReasons } from "../../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import { heardAtWork } from "../../../core/graph/heardSignals.ts"
 import type { Journal, Waiting } from "../../journal/Journal.ts"
-import { fingerprintName, handlersName, removedSignalsName, unwokenName } from "../../journal/names.ts"
+import {
+  type Handlers,
+  handlersNote,
+  rivalsNote,
+  searchesNote,
+  type StoredHandler,
+  type Unwoken,
+  unwokenNote
+} from "../../records/notes.ts"
+import type { Note } from "../../records/Stored.ts"
 import { type Code, longestDeploy, noteAdded, unfinishedIn } from "../../versions/addedCompensations.ts"
 import { noteConverted } from "../../versions/deletedMigrations.ts"
-import { changes, type Fingerprint, fingerprint } from "../../versions/fingerprint.ts"
+import { changes, fingerprint, fingerprintNote } from "../../versions/fingerprint.ts"
 import type { AnyMigration } from "../../versions/Migration.ts"
-import { attend, forgetRivals, noteRivals } from "./rivals.ts"
 
 /** Number of runs that one transaction reads. */
 const page = 1000
@@ -34,11 +42,11 @@ export const compare = (
 ): Effect.Effect<boolean, JournalUnavailable> =>
   Effect.gen(function* () {
     const { name, version } = graph
-    const note = fingerprintName(name, version)
+    const note = fingerprintNote(journal, name, version)
     const now = fingerprint(graph)
     const text = JSON.stringify(now)
-    const kept = yield* journal.note(note)
-    const before: Fingerprint = kept === undefined || kept === text ? now : JSON.parse(kept)
+    const kept = yield* note.text
+    const before = kept === text ? now : (note.parse(kept) ?? now)
     const changed = before === now ? [] : changes(before, now)
     if (changed.length > 0)
       yield* Effect.logWarning(
@@ -52,16 +60,9 @@ export const compare = (
     if (gone.length > 0) yield* wakeAll(journal, { workflow: name, signals: gone, states: [] })
     const older = migrations.flatMap(({ from }) => from.signals.map(({ name }) => name))
     yield* wakeMigrated(journal, name, older.filter(isGone))
-    if (kept !== text) yield* journal.note(note, text)
+    if (kept !== text) yield* note.write(now)
     return kept !== text
   })
-
-/** Searches for the runs that wait for signals of older versions, as a journal keeps them. Times are those of the first and the last one. */
-interface Searches {
-  readonly signals: string
-  readonly first: number
-  readonly last: number
-}
 
 /**
  * Wakes the runs that wait for signals that only older versions have. Processes of these versions may park further runs during a deploy.
@@ -73,71 +74,32 @@ const wakeMigrated = (
   signals: ReadonlyArray<string>
 ): Effect.Effect<void, JournalUnavailable> =>
   Effect.gen(function* () {
-    const note = removedSignalsName(workflow)
+    const note = searchesNote(journal, workflow)
     const now = yield* Clock.currentTimeMillis
-    const kept: Searches = JSON.parse((yield* journal.note(note)) ?? '{ "signals": "", "first": 0, "last": 0 }')
+    const kept = yield* note.read
     const isSame = kept.signals === signals.join()
     if (isSame && (signals.length === 0 || kept.last - kept.first >= longestDeploy)) return
     if (signals.length > 0) yield* wakeAll(journal, { workflow, signals, states: [] })
-    const searches: Searches = { signals: signals.join(), first: isSame ? kept.first : now, last: now }
-    yield* journal.note(note, JSON.stringify(searches))
+    yield* note.write({ signals: signals.join(), first: isSame ? kept.first : now, last: now })
   })
-
-/** Handler of a state as a journal keeps it, with the signals that the state hears while it works. */
-interface Handled {
-  readonly hears?: ReadonlyArray<string>
-}
-
-/** Reads which signals each state of a workflow hears while it works. The processes that execute its runs have stored them. */
-export const heardByWorkers = (
-  journal: Journal,
-  workflow: string
-): Effect.Effect<(state: string) => ReadonlyArray<string>, JournalUnavailable> =>
-  Effect.map(journal.note(handlersName(workflow)), (text) => {
-    const handlers: Readonly<Record<string, string>> = JSON.parse(text ?? "{}")
-    return (state) => {
-      const handled: Handled = JSON.parse((Object.hasOwn(handlers, state) && handlers[state]) || "{}")
-      return handled.hears ?? []
-    }
-  })
-
-/** Handlers as a journal keeps them, by state. */
-type Handlers = Readonly<Record<string, string>>
 
 const handlersOf = (code: Code): Handlers =>
   Object.fromEntries(
     code.graph.places.flatMap(({ name, work }) => {
+      if (work === undefined) return []
       // The schemas of kept values do not affect what a state waits for.
-      const { kept: _, ...does } = work ?? { policies: [] }
+      const { kept: _, ...does } = work
       const hears = heardAtWork(code.graph, name)
-      const said = hears.length === 0 ? does : ({ ...does, hears } satisfies Handled & typeof does)
-      return work === undefined ? [] : [[name, JSON.stringify({ ...said, ...unfinishedIn(code, name) })] as const]
+      const handler: StoredHandler = { ...does, ...(hears.length > 0 && { hears }), ...unfinishedIn(code, name) }
+      return [[name, JSON.stringify(handler)] as const]
     })
   )
 
-/** States whose runs have to be woken. `round` rises with each addition, so that a search in progress does not remove that. */
-interface Unwoken {
-  readonly states: ReadonlyArray<string>
-  readonly round: number
-}
-
-const readUnwoken = (text: string | undefined): Unwoken =>
-  text === undefined ? { states: [], round: 0 } : JSON.parse(text)
-
 /** Notes the states in which the handlers `before` may have parked runs otherwise than those of `now` would. */
-const noteChanged = Effect.fnUntraced(function* (
-  journal: Journal,
-  workflow: string,
-  before: Handlers,
-  now: Handlers
-): Effect.fn.Return<void, JournalUnavailable> {
+const noteChanged = Effect.fnUntraced(function* (unwoken: Note<Unwoken>, before: Handlers = {}, now: Handlers = {}) {
   const changed = Object.keys(before).filter((state) => before[state] !== now[state])
-  for (let isNoted = changed.length === 0; !isNoted; ) {
-    const kept = yield* journal.note(unwokenName(workflow))
-    const { round, states } = readUnwoken(kept)
-    const next: Unwoken = { states: Array.union(states, changed), round: round + 1 }
-    isNoted = yield* journal.replaceNote(unwokenName(workflow), kept, JSON.stringify(next))
-  }
+  if (changed.length > 0)
+    yield* unwoken.update(({ round, states }) => ({ states: Array.union(states, changed), round: round + 1 }))
 })
 
 /** Wakes the runs of the noted states. If this process stops first, the next one does. */
@@ -145,11 +107,12 @@ export const wakeChanged = Effect.fnUntraced(function* (
   journal: Journal,
   workflow: string
 ): Effect.fn.Return<void, JournalUnavailable> {
-  const kept = yield* journal.note(unwokenName(workflow))
-  const { round, states } = readUnwoken(kept)
+  const note = unwokenNote(journal, workflow)
+  const kept = yield* note.text
+  const { round, states } = note.parse(kept)
   if (states.length === 0) return
   yield* wakeAll(journal, { workflow, signals: [], states })
-  yield* journal.replaceNote(unwokenName(workflow), kept, JSON.stringify({ states: [], round } satisfies Unwoken))
+  yield* note.replace(kept, { states: [], round })
 })
 
 /**
@@ -162,15 +125,16 @@ export const storeCode = Effect.fnUntraced(function* (
   migrations: ReadonlyArray<AnyMigration>
 ): Effect.fn.Return<boolean, JournalUnavailable> {
   const { name } = code.graph
+  const note = handlersNote(journal, name)
   yield* noteConverted(journal, name, migrations)
   const now = handlersOf(code)
   const text = JSON.stringify(now)
-  const kept = yield* journal.note(handlersName(name))
+  const kept = yield* note.text
   if (kept === text) return false
-  if (kept !== undefined) yield* noteRivals(journal, name, kept, text)
+  if (kept !== undefined) yield* rivalsNote(journal, name).update((all, at) => ({ ...all, [kept]: at, [text]: at }))
   yield* noteAdded(journal, code)
-  yield* noteChanged(journal, name, JSON.parse(kept ?? "{}"), now)
-  yield* journal.note(handlersName(name), text)
+  yield* noteChanged(unwokenNote(journal, name), note.parse(kept), now)
+  yield* note.write(now)
   return kept === undefined
 })
 
@@ -178,10 +142,14 @@ export const storeCode = Effect.fnUntraced(function* (
 export const wakeForSuccessor = (journal: Journal, code: Code): Effect.Effect<void> =>
   Effect.gen(function* () {
     const { name } = code.graph
+    const note = handlersNote(journal, name)
     const own = handlersOf(code)
-    const kept = yield* Effect.timeout(journal.note(handlersName(name)), "1 second")
+    const kept = yield* Effect.timeout(note.text, "1 second")
     if (kept === undefined || kept === JSON.stringify(own)) return
-    yield* Effect.andThen(noteChanged(journal, name, own, JSON.parse(kept)), wakeChanged(journal, name)).pipe(
+    yield* Effect.andThen(
+      noteChanged(unwokenNote(journal, name), own, note.parse(kept)),
+      wakeChanged(journal, name)
+    ).pipe(
       Effect.timeout("10 seconds"),
       Effect.tapError(() =>
         Effect.logWarning(
@@ -191,22 +159,37 @@ export const wakeForSuccessor = (journal: Journal, code: Code): Effect.Effect<vo
     )
   }).pipe(Effect.ignoreCause)
 
+/** Time between two calls of `succeedRivals`, in milliseconds. */
+export const attendEvery = 60_000
+
+const goneAfter = 5 * attendEvery
+
 /**
- * Notes the states in which other handlers may have parked runs, once no process has these any more. They may have been the last to start,
- * so the own ones are stored again. Returns whether any were gone.
+ * Rivals are handlers that execute a workflow at the same time, as they do during a deploy. A killed process cannot say that it has ended,
+ * so each writes a heartbeat here. When a rival is gone, this notes the states in which it may have parked runs. It may have been the last
+ * to start, so the own handlers are stored again. Returns whether any were gone.
  */
 export const succeedRivals = Effect.fnUntraced(function* (
   journal: Journal,
   code: Code
 ): Effect.fn.Return<boolean, JournalUnavailable> {
   const { name } = code.graph
+  const note = handlersNote(journal, name)
   const own = handlersOf(code)
   const text = JSON.stringify(own)
-  const gone = yield* attend(journal, name, text)
+  const rivals = rivalsNote(journal, name)
+  let gone: ReadonlyArray<string> = []
+  yield* rivals.update((all, now) => {
+    gone = text in all ? Object.keys(all).filter((other) => other !== text && now - all[other]! >= goneAfter) : []
+    if (Object.keys(all).every((other) => other === text)) return all
+    // Handlers that were alone have had to write no heartbeat, so their time begins now.
+    return { ...(text in all ? all : Record.map(all, () => now)), [text]: now }
+  })
   if (gone.length === 0) return false
-  for (const other of gone) yield* noteChanged(journal, name, JSON.parse(other), own)
-  if (gone.includes((yield* journal.note(handlersName(name))) ?? ""))
-    yield* Effect.andThen(noteAdded(journal, code), journal.note(handlersName(name), text))
-  yield* forgetRivals(journal, name, gone)
+  for (const other of gone) yield* noteChanged(unwokenNote(journal, name), note.parse(other), own)
+  if (gone.includes((yield* note.text) ?? "")) yield* Effect.andThen(noteAdded(journal, code), note.write(own))
+  yield* rivals.update((all, now) =>
+    Record.filter(all, (seen, other) => !gone.includes(other) || now - seen < goneAfter)
+  )
   return true
 })

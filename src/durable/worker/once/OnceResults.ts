@@ -5,32 +5,24 @@
 import { Option, Record, Result } from "effect"
 import { type Draft, putValue, type Update, valueIn } from "../../../core/graph/storeChanges.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
-import { isRecordedSoFar, type NotedResult, type ResultsOfVisit } from "../../encoding/onceRecords.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { DraftBesideWork } from "../../encoding/unwrittenChanges.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
-import { metadataCell, onceCell, recordedTimes, recordedVisit } from "../../journal/names.ts"
-import type { Changes, StoredResult } from "../../encoding/onceResult.ts"
+import { onceCell, recordedTimes, recordedVisit } from "../../journal/names.ts"
+import { metadataIn } from "../../records/metadata.ts"
+import {
+  type Changes,
+  type Expected,
+  isRecordedSoFar,
+  type NotedResult,
+  onceEntry,
+  readChanges,
+  type Replaceable,
+  type StoredResult
+} from "../../records/once.ts"
+import type { Entries } from "../../records/Stored.ts"
 import type { Migrations } from "../../versions/Migrations.ts"
 import type { Finality } from "../undo/Finality.ts"
-
-/** Changes of the store by work whose transaction may not have been committed. They count only if its row exists. */
-interface Expected {
-  readonly key: string
-  /** The changes as the row has them. */
-  readonly ofRow: string
-  /** The same with the changes of later functions. */
-  readonly cells: string
-  readonly version?: number | undefined
-}
-
-/** Keys of the last rows that no retry needs, of any visit: one of the work, and one of the functions beside it. */
-type Replaceable = { readonly [Slot in "work" | "beside"]?: string }
-
-interface Entry extends ResultsOfVisit {
-  readonly expected?: Expected | undefined
-  readonly replaceable?: Replaceable
-}
 
 /** Changes of one function, by store key. */
 type Updates = ReadonlyMap<string, Update>
@@ -67,9 +59,7 @@ export const noteUse = (): void => {
 
 /** Whether the present visit is recorded, apart from what this process will record. */
 const isRecorded = ({ finality, loaded, seq }: ExecutedRun): boolean =>
-  isUsed &&
-  finality.mayBeRepeated &&
-  (seq > loaded.visit.seq || isRecordedSoFar(loaded, JSON.parse(loaded.cells[metadataCell] ?? "{}")))
+  isUsed && finality.mayBeRepeated && (seq > loaded.visit.seq || isRecordedSoFar(loaded, metadataIn(loaded.cells)))
 
 /** Marks the present visit as recorded, for the write of its transition. */
 export const markRecorded = (run: ExecutedRun): void => {
@@ -91,7 +81,7 @@ export class OnceResults {
   private hasNews = false
 
   private constructor(run: ExecutedRun, previous: OnceResults | undefined) {
-    const entry: Entry = previous ? {} : JSON.parse(run.loaded.cells[onceCell] ?? "{}")
+    const entry = previous ? {} : onceEntry.read(run.loaded.cells)
     const { expected, results = {} } = entry.seq === run.seq ? entry : {}
     this.run = run
     this.seq = run.seq
@@ -121,7 +111,7 @@ export class OnceResults {
     return {
       ...noted,
       stored: this.run.parts.migrations.result(stored),
-      before: before && JSON.parse(this.changesFrom(stored.version, JSON.stringify(before)))
+      before: before && readChanges(this.changesFrom(stored.version, JSON.stringify(before)))
     }
   }
 
@@ -153,10 +143,7 @@ export class OnceResults {
   upToDate(key: string, stored: StoredResult, codecs: Codecs): StoredResult {
     const { expected, missed } = this
     if (expected?.key === key && expected.ofRow === stored.cells) return { ...stored, cells: expected.cells }
-    const changes = missed.reduce<Changes>(
-      (texts, updates) => updated(texts, updates, codecs),
-      JSON.parse(stored.cells)
-    )
+    const changes = missed.reduce((texts, updates) => updated(texts, updates, codecs), readChanges(stored.cells))
     return { ...stored, cells: JSON.stringify(changes) }
   }
 
@@ -184,25 +171,25 @@ export class OnceResults {
 
   private changed(): void {
     this.hasNews = true
-    this.run.cells.keepEvent(onceCell, () => this.text)
+    this.run.cells.keepEvent(onceCell, () => this.entry[onceCell]!)
   }
 
   /**
    * Returns the entry to write with a function that stays. The changes of the function are added to those of the work: if the work
    * restarts, it sets these values.
    */
-  withFunction(draft: Draft | undefined, isTime: boolean, codecs: Codecs): Readonly<Record<string, string>> {
+  withFunction(draft: Draft | undefined, isTime: boolean, codecs: Codecs): Entries {
     if (draft?.changed?.size) this.add(draft, codecs)
     const { run, seq } = this
     if (isTime && isRecorded(run)) run.cells.metadata.set(recordedTimes, seq)
     if (!this.hasNews) return {}
     this.hasNews = false
-    return { [onceCell]: this.text }
+    return this.entry
   }
 
   private add(draft: Draft, codecs: Codecs): void {
     const updates: Updates = new Map([...(draft.changed?.keys() ?? [])].map((name) => [name, draft.updateOf(name)]))
-    const after = (cells: string) => JSON.stringify(updated(JSON.parse(cells), updates, codecs))
+    const after = (cells: string) => JSON.stringify(updated(readChanges(cells), updates, codecs))
     const { base, expected, missed } = this
     if (draft instanceof DraftBesideWork && missed.length < mostMissed) missed.push(updates)
     if (base !== undefined) for (const [name, update] of updates) putValue(base, name, update(valueIn(base, name)))
@@ -218,12 +205,8 @@ export class OnceResults {
     }
   }
 
-  private get text(): string {
-    return JSON.stringify({
-      seq: this.seq,
-      results: Object.fromEntries(this.results),
-      expected: this.expected,
-      replaceable: this.replaceable
-    } satisfies Entry)
+  private get entry(): Entries {
+    const { expected, replaceable, results, seq } = this
+    return onceEntry.write({ seq, results: Object.fromEntries(results), expected, replaceable })
   }
 }

@@ -19,30 +19,28 @@ import type { AnyEffect, Result } from "../../../core/types/Result.ts"
 import type { AnyStore } from "../../../core/types/Store.ts"
 import type { Fine } from "../../../core/types/Value.ts"
 import { codecsOf, type Write } from "../../encoding/codecs.ts"
-import type { NotedResult } from "../../encoding/onceRecords.ts"
-import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
+import { type OnceResult, readResult, writeResult } from "../../encoding/onceResult.ts"
 import { Unreadable } from "../../../core/engine/undo/unreadable.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { keptNameOf } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
 import { backoff, whenAvailable } from "../../journal/whenAvailable.ts"
+import {
+  type Changes,
+  type NotedResult,
+  type RecordedEvents,
+  type Row,
+  type StoredResult,
+  undecodedPayload,
+  writeEvents
+} from "../../records/once.ts"
 import type { Execution } from "../execution/Execution.ts"
 import { noteUse, OnceResults } from "./OnceResults.ts"
-import { OnceEvents } from "./onceEvents.ts"
+import { onceEventsOf } from "./onceEvents.ts"
 import { isCountedTime, mayRepeat, needOf, type Progress, signalOfKey } from "./onceNeeds.ts"
 import { onceFunctions } from "./onceRecovered.ts"
 import { blockForDecision, earlierResult, workWithKey } from "./onceRepeated.ts"
-import {
-  deleteEnded,
-  deleteLater,
-  onceTable,
-  type Row,
-  readRows,
-  replaceRow,
-  rowNameOf,
-  slotOf,
-  slotsOf
-} from "./onceRows.ts"
+import { deleteEnded, deleteLater, onceTable, readRows, replaceRow, rowNameOf, slotOf, slotsOf } from "./onceRows.ts"
 import { isChanged, restore, restoredOnFailure, snapshotOf } from "./onceStore.ts"
 import { checkUse, countFunction } from "./onceTwice.ts"
 import { undoOnce } from "./onceUndo.ts"
@@ -188,9 +186,11 @@ export const once = <Context extends object, Out = Unchecked>(
     const step = `State '${running.state}' of run '${running.id}' (workflow '${running.workflow}')`
     // The engine does not know the type of the journal of a run.
     const journal = running.journal as Execution | undefined
-    const events = journal?.stream && emit && new OnceEvents(running.machine.graph, journal.stream, emit)
+    const events = journal?.stream && emit && onceEventsOf(running.machine.graph, journal.stream, emit)
+    let emitted: RecordedEvents = []
     const calling = Effect.suspend(() => {
-      const given = events === undefined ? context : { ...context, emit: events.record() }
+      emitted = []
+      const given = events === undefined ? context : { ...context, emit: events.recordIn(emitted) }
       const result = Object.prototype.toString.call(work) === "[object AsyncFunction]" ? Promise.resolve() : work(given)
       if (!isPromise(result)) return toEffect(result)
       ignoreRejection(result)
@@ -251,7 +251,7 @@ export const once = <Context extends object, Out = Unchecked>(
       try {
         return readResult(stored, to, codecs, answered, journal?.accepted)
       } catch (error) {
-        if (stored.target !== "") keep({ _tag: stored.target, payload: JSON.parse(stored.payload) })
+        if (stored.target !== "") keep({ _tag: stored.target, payload: undecodedPayload(stored) })
         throw error
       }
     }
@@ -353,7 +353,7 @@ export const once = <Context extends object, Out = Unchecked>(
       const written = Object.keys(machine.graph.cells).filter((name) => isChanged(codecs, name, before, values))
       const result = writeResult(
         chosen,
-        { ...textsOf(values, written), ...events?.entry },
+        { ...textsOf(values, written), ...writeEvents(emitted) },
         codecs,
         answered,
         yield* Clock.currentTimeMillis,

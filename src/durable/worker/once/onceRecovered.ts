@@ -14,6 +14,7 @@ import type { Policy, Spec } from "../../../core/graph/Spec.ts"
 import { codecsOf } from "../../encoding/codecs.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { backoff } from "../../journal/whenAvailable.ts"
+import { undecodedPayload } from "../../records/once.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
 import type { CurrentVisit } from "../execution/CurrentVisit.ts"
 import type { Stop } from "../execution/Stop.ts"
@@ -121,7 +122,7 @@ export const recoverCommitted = (owner: RecoveredRun): Effect.Effect<void> | und
       const decode = () => codecsOf(run.machine.graph).payload(row.target).decode(row.payload)
       const produced: unknown = Result.isFailure(found)
         ? new Unreadable(new Error(found.failure))
-        : Result.getOrElse(Result.try(decode), () => JSON.parse(row.payload))
+        : Result.getOrElse(Result.try(decode), () => undecodedPayload(row))
       return { undo, produced, frame: undefined, generation }
     })
     const written = Effect.forEach(steps, (step) => parts.addRecovered(step))

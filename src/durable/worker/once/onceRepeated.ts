@@ -2,10 +2,11 @@
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Undecided } from "../../../core/engine/waits/notes.ts"
-import type { EarlierWork } from "../../encoding/earlierVisits.ts"
-import { type NotedResult, type OnceRecord, recordOf } from "../../encoding/onceRecords.ts"
 import type { Journal } from "../../journal/Journal.ts"
-import { earlierCell, metadataCell } from "../../journal/names.ts"
+import { earlierCell } from "../../journal/names.ts"
+import type { EarlierWork } from "../../records/entries.ts"
+import { metadataIn } from "../../records/metadata.ts"
+import { type NotedResult, type OnceRecord, recordOf } from "../../records/once.ts"
 import type { Execution } from "../execution/Execution.ts"
 
 /** Returns the earlier work that has had a key, the latest first. It is empty if the key is a new one. */
@@ -49,7 +50,7 @@ const readRecord = (
     const run = yield* journal.find(workflow, id)
     if (run === undefined) return { hasGaps: true }
     const after = run.visit.seq === seq ? run.cells : yield* journal.cellsAt(run.key, seq + 1)
-    const record = recordOf(run, seq, after, JSON.parse(after[metadataCell] ?? "{}"))
+    const record = recordOf(run, seq, after, metadataIn(after))
     if (isTime || !record.hasGaps) return record
     // A visit in which the run has ended has no transition, so the row of its work is not deleted.
     const hasEndedThere = after[earlierCell] !== (yield* journal.cellsAt(run.key, seq))[earlierCell]

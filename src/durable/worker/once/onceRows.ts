@@ -3,9 +3,9 @@
  */
 import { Array, Clock, Effect } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
-import { hashedOnceRow, onceRow, onceVersion } from "../../journal/names.ts"
+import { hashedOnceRow, onceRow } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
-import type { StoredResult } from "../../encoding/onceResult.ts"
+import { fromColumns, type Row, toColumns } from "../../records/once.ts"
 
 /** Need for a row. With `unknown`, this process will not learn when the need ends. */
 export type Need = "needed" | "over" | "unknown"
@@ -55,12 +55,6 @@ export const slotOf = ({ origin, seq }: VisitOfRun, isBeside: boolean, isRepeati
 export const slotsOf = (visit: VisitOfRun): ReadonlyArray<string> =>
   [false, true].flatMap((isBeside) => [slotOf(visit, isBeside, false), slotOf(visit, isBeside, true)])
 
-/** Row of the table. `run` is its name, and `visit` the idempotency key of its function. */
-export interface Row extends StoredResult {
-  readonly run: string
-  readonly visit: string
-}
-
 export const readRows = (
   sql: SqlClient.SqlClient,
   names: ReadonlyArray<string>
@@ -69,16 +63,6 @@ export const readRows = (
     sql<Row>`select run, visit, target, payload, later, cells from sluice_once where run in ${sql.in(names)}`,
     Array.map(fromColumns)
   )
-
-const fromColumns = (row: Row): Row => {
-  const { [onceVersion]: version, ...cells } = JSON.parse(row.cells)
-  return { ...row, version, cells: JSON.stringify(cells) }
-}
-
-const toColumns = ({ version, ...row }: Row): Omit<Row, "version"> => ({
-  ...row,
-  cells: JSON.stringify({ ...JSON.parse(row.cells), [onceVersion]: version })
-})
 
 /** Writes a row in place of the one that was read under its name. Fails if another transaction has written a row there since. */
 export const replaceRow = (

@@ -12,9 +12,9 @@ import { valuesOf } from "../../../core/graph/Store.ts"
 import type { RunInfo } from "../../../core/types/Context.ts"
 import type { AnyStore } from "../../../core/types/Store.ts"
 import { codecsOf } from "../../encoding/codecs.ts"
-import type { Changes } from "../../encoding/onceResult.ts"
 import { keptNameOf } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
+import { readChanges } from "../../records/once.ts"
 import { onceTable, readRows, replaceRow, rowNameOf } from "./onceRows.ts"
 import { isChanged, restore, snapshotOf } from "./onceStore.ts"
 
@@ -59,7 +59,7 @@ export const undoOnce = (
     const isAlone = innerStoreOf(store) === running.store && !running.signals.queue.isListening
     const row =
       found ?? (yield* isAlone ? Effect.onInterrupt(written, () => restore(running.store, before, codecs)) : written)
-    const changes: Changes = JSON.parse(row?.cells ?? "{}")
+    const changes = readChanges(row?.cells ?? "{}")
     for (const [cell, text] of Object.entries(changes))
       yield* text === null ? store.remove(cell) : store.set(cell, codecs.cell(cell).decode(text))
   })

@@ -1,12 +1,13 @@
 /** A result of `Durable.once` may be of another version than the code that finds it. Taken as it is, its euros would count as cents. */
-import { Effect, Equal, Record, Result } from "effect"
+import { Effect, Equal, Result } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
-import type { EarlierWork } from "../../encoding/earlierVisits.ts"
-import type { Changes, StoredResult } from "../../encoding/onceResult.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { whenAvailable } from "../../journal/whenAvailable.ts"
-import { isConverted, readConverted } from "../../versions/deletedMigrations.ts"
+import type { EarlierWork } from "../../records/entries.ts"
+import { convertedNote } from "../../records/notes.ts"
+import { dataOf, readChanges, type StoredResult } from "../../records/once.ts"
+import { isConverted } from "../../versions/deletedMigrations.ts"
 import type { Migrations } from "../../versions/Migrations.ts"
 import type { CurrentVisit } from "../execution/CurrentVisit.ts"
 
@@ -33,8 +34,8 @@ export const withVersion = (
     const { isSure, version } = yield* originOf(journal, owner, stored, earlier)
     const old = { ...stored, version }
     if (version === present || !migrations.fits(stored)) return Result.succeed(old)
-    const parts = { states: [stored.target], cells: Object.keys(JSON.parse(stored.cells)) }
-    const hasFunction = isConverted(yield* readConverted(journal, name), [version, present], parts)
+    const parts = { states: [stored.target], cells: Object.keys(readChanges(stored.cells)) }
+    const hasFunction = isConverted(yield* convertedNote(journal, name).read, [version, present], parts)
     if (!hasFunction) return Result.succeed(isSure ? old : { ...stored, version: present })
     const subject = `\`Durable.once\` has written its SQL in state '${owner.run.state}'`
     const converted = migrations.result(old)
@@ -72,8 +73,3 @@ const originOf = Effect.fnUntraced(function* (
   }
   return { version, isSure: false }
 })
-
-const dataOf = ({ cells, payload, target }: StoredResult): unknown => {
-  const changes: Changes = JSON.parse(cells)
-  return [target, JSON.parse(payload), Record.map(changes, (text) => text && JSON.parse(text))]
-}

@@ -4,9 +4,9 @@
  */
 import { Effect, Latch } from "effect"
 import type { Hooks } from "../../../core/engine/model.ts"
-import { endText, type Link, type Open, openIn, writeBatch } from "../../encoding/batches.ts"
 import type { Change, Committed, LoadedRun, PartKey } from "../../journal/Journal.ts"
 import { isWorkedOn } from "../../journal/runStatus.ts"
+import { endText, type Link, type Open, openIn, writeBatch } from "../../records/batches.ts"
 import { joined } from "../execution/PendingChange.ts"
 import type { Stop } from "../execution/Stop.ts"
 import type { Host } from "../Host.ts"

@@ -1,10 +1,10 @@
 /** Groups that earlier owners of a run have neither kept nor discarded, and discarded ones whose results a `retry` can use. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { endText, entriesIn, eventText, openIn, writeBatch } from "../../encoding/batches.ts"
 import { isDone } from "../../encoding/keptItems.ts"
 import { isEncoded } from "../../journal/encodedJournal.ts"
 import type { Batch, Journal, LoadedRun, Part, StreamEnd } from "../../journal/Journal.ts"
+import { endText, entriesIn, eventText, openIn, writeBatch } from "../../records/batches.ts"
 
 export interface LeftGroup {
   readonly id: number

@@ -6,13 +6,14 @@
  *
  * The journal also stores which callees of the run have final steps.
  */
-import { Effect, Option, Result } from "effect"
+import { Effect } from "effect"
 import { beginning } from "../../../core/engine/waits/notes.ts"
-import { readFinalCalls, writeFinalCall } from "../../encoding/finalCalls.ts"
 import { isDone } from "../../encoding/keptItems.ts"
 import type { Change, LoadedRun, Part } from "../../journal/Journal.ts"
-import { finalCell } from "../../journal/names.ts"
 import { isCallee } from "../../journal/runStatus.ts"
+import { finalEntry, readSince } from "../../records/entries.ts"
+import { readFinalCalls, writeFinalCall } from "../../records/finalCalls.ts"
+import { partNumbers } from "../../records/parts.ts"
 import { ExecutionHelper, type Forgotten } from "../execution/ExecutionCore.ts"
 
 export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: number | undefined } }> {
@@ -97,22 +98,14 @@ export const forgetting = (change: Change, { isEntering, seq, steps }: Forgotten
     ...change,
     parts: [...parts.filter(({ undo }) => !undo), ...[...steps, ...parts.filter(({ undo }) => undo)].flatMap(valueOf)],
     settled: [...settled, ...steps.map(({ n, seq }) => ({ seq, n }))],
-    cells: { ...cells, [finalCell]: JSON.stringify([run, seq]) },
+    cells: { ...cells, ...finalEntry.write(run, seq) },
     isFinal: isEntering
   }
 }
 
-/** Returns the value of a completed branch as a part without a compensation. Parts never change, so it has a number below all others. */
+/** Returns the value of a completed branch as a part without a compensation. */
 const valueOf = (step: Part): ReadonlyArray<Part> =>
-  isDone(step) ? [{ ...step, n: step.n - 2 ** 31, undo: false }] : []
+  isDone(step) ? [{ ...step, n: partNumbers.finalValue + step.n, undo: false }] : []
 
 /** Whether a stored run or one of its callees has final steps. */
 export const hasFinalSteps = (run: LoadedRun): boolean => readSince(run) > 0 || readFinalCalls(run).length > 0
-
-/** Reads the entry `finalCell`. A fork has the entry of another run. Without the entry, all visits are searched for steps. */
-export const readSince = ({ cells, key }: LoadedRun): number => {
-  const text = cells[finalCell]
-  if (text === undefined) return 0
-  const entry = Result.getSuccess(Result.try((): readonly [run: number, seq: number] => JSON.parse(text)))
-  return Option.isSome(entry) && entry.value[0] === key ? entry.value[1] : 0
-}

@@ -6,9 +6,9 @@
  */
 import { Effect } from "effect"
 import type { CompensatedCall, Run } from "../../../core/engine/model.ts"
-import { type LateWork, lateWorkIn, lateWorkName } from "../../encoding/lateWork.ts"
-import type { Unsettled } from "../../encoding/unsettledWork.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
+import { type LateWork, lateWorkIn, lateWorkName } from "../../records/metadata.ts"
+import type { Unsettled } from "../../records/parts.ts"
 import { ExecutionHelper } from "../execution/ExecutionCore.ts"
 
 export class UnsettledWork extends ExecutionHelper {

@@ -5,6 +5,7 @@ import type { CompletedStep } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { calledRunOf } from "../../encoding/calleeSteps.ts"
 import type { Step } from "../../journal/Journal.ts"
+import { workflowOf } from "../../records/parts.ts"
 import { unconvertedIn } from "../../versions/deletedMigrations.ts"
 import type { Host } from "../Host.ts"
 
@@ -41,9 +42,7 @@ export const terminateCallees = (host: Host, key: number, keepsRollbacks = false
   const all = Effect.gen(function* () {
     const steps = yield* host.waitFor(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER))
     for (const step of steps.flatMap(calledRunOf)) {
-      const callee = keepsRollbacks
-        ? yield* host.waitFor(journal.find(JSON.parse(step.value), step.name, true))
-        : undefined
+      const callee = keepsRollbacks ? yield* host.waitFor(journal.find(workflowOf(step), step.name, true)) : undefined
       if (callee?.status !== "undoing") yield* parts.endingOfRun(step).terminate(step.name)
     }
   })

@@ -7,7 +7,8 @@ import { beginning, readNotes } from "../../../core/engine/waits/notes.ts"
 import { hasCalledAgain } from "../../encoding/calledAgain.ts"
 import { calledRunOf } from "../../encoding/calleeSteps.ts"
 import type { Journal, LoadedRun, Step } from "../../journal/Journal.ts"
-import { type Relative, readRelatives } from "../../journal/relatives.ts"
+import { type Relative, relativesNote } from "../../records/notes.ts"
+import { partNumbers, workflowOf } from "../../records/parts.ts"
 import type { ExecutionCore } from "../execution/ExecutionCore.ts"
 import type { Host } from "../Host.ts"
 import type { Finality } from "./Finality.ts"
@@ -19,7 +20,7 @@ export const stepsWithRelatives = Effect.fnUntraced(function* (
 ): Effect.fn.Return<ReadonlyArray<CompletedStep>> {
   const { finality, host, loaded, parts, visit } = execution
   const { seq } = visit
-  const relatives = yield* host.waitFor(readRelatives(host.journal, loaded))
+  const relatives = yield* host.waitFor(relativesNote(host.journal, loaded).read)
   if (relatives.length === 0) return yield* parts.toUndo
   if ((parts.undoProgress.value?.from ?? seq) === seq) {
     const retried = yield* host.waitFor(stepsOfRetried(host.journal, loaded, relatives, finality.since))
@@ -32,9 +33,6 @@ export const stepsWithRelatives = Effect.fnUntraced(function* (
   return visit.loaded.isOrdered ? steps : yield* host.waitFor(keepingForForks(host, loaded, relatives, steps))
 })
 
-/** First number of these steps in a past visit. It is above those of the visit, and between those of added compensations. */
-const firstNumber = 1_800_000_000
-
 /** Reads the steps of a run, without the calls of runs that are done and have none. */
 const stepsOf = (journal: Journal, { key }: LoadedRun): Effect.Effect<ReadonlyArray<Step>, JournalUnavailable> =>
   Effect.flatMap(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER), (steps) =>
@@ -42,7 +40,7 @@ const stepsOf = (journal: Journal, { key }: LoadedRun): Effect.Effect<ReadonlyAr
       steps,
       Effect.fnUntraced(function* (step: Step) {
         const [call] = calledRunOf(step)
-        const callee = call && (yield* journal.find(JSON.parse(call.value), call.name, true))
+        const callee = call && (yield* journal.find(workflowOf(call), call.name, true))
         return callee?.status !== "done" || (yield* stepsOf(journal, callee)).length > 0
       })
     )
@@ -65,7 +63,15 @@ const stepsOfRetried = Effect.fnUntraced(function* (
     const [visit] = yield* journal.visits(run.key, seq, 1)
     if (visit?.seq !== seq || (yield* hasCalledAgain(journal, run, callee))) continue
     const value = JSON.stringify(workflow)
-    steps.set(id, { seq, n: firstNumber + index, state: visit.place, kind: "run", name: id, value, undo: true })
+    steps.set(id, {
+      seq,
+      n: partNumbers.retriedChild + index,
+      state: visit.place,
+      kind: "run",
+      name: id,
+      value,
+      undo: true
+    })
   }
   return [...steps.values()]
 })
@@ -79,7 +85,7 @@ const hasLastingWork = Effect.fnUntraced(function* (
   const { code, journal } = host
   const fork = yield* journal.find(workflow, id, true)
   if (fork === undefined || fork.status === "done") return true
-  for (const relative of yield* readRelatives(journal, fork))
+  for (const relative of yield* relativesNote(journal, fork).read)
     if (
       relative.kind === "fork" &&
       !above.includes(relative.id) &&

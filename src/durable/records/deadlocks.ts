@@ -5,10 +5,11 @@
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
-import { isEncoded } from "./encodedJournal.ts"
-import type { Journal, LoadedRun } from "./Journal.ts"
-import { limitsName } from "./names.ts"
-import { readLimits, waitsForSlot, withEqualTags } from "./tagLimits.ts"
+import { isEncoded } from "../journal/encodedJournal.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { limitsName } from "../journal/names.ts"
+import { readLimits, waitsForSlot, withEqualTags } from "../journal/tagLimits.ts"
+import { workflowOf } from "./parts.ts"
 
 /** Reason why a run in a deadlock does not continue. */
 export const describeDeadlock =
@@ -66,10 +67,9 @@ const slotHolders = (journal: Journal, run: LoadedRun): Runs =>
 /** Reads the callees of the present visit of a run that have not ended. */
 const openCallees = (journal: Journal, { parts, status }: LoadedRun): Runs => {
   const isAtWork = status === "running" || status === "waiting"
-  // The value of such a part is the name of the called workflow.
   const calls = isAtWork ? parts.filter(({ kind, value }) => kind === "run" && !isEncoded(value)) : []
   return Effect.map(
-    Effect.forEach(calls, ({ name, value }) => journal.find(JSON.parse(value), name, true)),
+    Effect.forEach(calls, (call) => journal.find(workflowOf(call), call.name, true)),
     (callees) => callees.flatMap((callee) => (callee === undefined || isEnded(callee.status) ? [] : callee))
   )
 }

@@ -1,0 +1,80 @@
+/** Numbers that a run keeps from visit to visit. Records with more than a number have their other fields in their names, as JSON. */
+import { samplePrefix } from "../../core/engine/storedNames.ts"
+import { lateWorkPrefix, metadataCell } from "../journal/names.ts"
+import type { Data, Unsettled } from "./parts.ts"
+import { declareEntry, type Entries } from "./Stored.ts"
+
+export type Metadata = Readonly<Record<string, number>>
+
+const metadataEntry = declareEntry<Metadata>(metadataCell, {})
+
+export const metadataIn = (cells: Entries): Metadata => metadataEntry.read(cells)
+
+export const metadataMapIn = (cells: Entries): Map<string, number> => new Map(Object.entries(metadataIn(cells)))
+
+export const writeMetadata = (metadata: Metadata): Entries => metadataEntry.write(metadata)
+
+/** Metadata of a run that executes. They may name thousands of items, so they are encoded only after a change. */
+export class MetadataBuffer extends Map<string, number> {
+  private text: string
+  private isChanged = false
+
+  constructor(text: string) {
+    super()
+    this.text = text
+    for (const [name, value] of Object.entries<number>(JSON.parse(text))) super.set(name, value)
+  }
+
+  override set(name: string, value: number): this {
+    this.isChanged ||= this.get(name) !== value
+    return super.set(name, value)
+  }
+
+  override delete(name: string): boolean {
+    this.isChanged ||= this.has(name)
+    return super.delete(name)
+  }
+
+  override clear(): void {
+    this.isChanged = true
+    super.clear()
+  }
+
+  /** Returns the text, if it has changed since the last call. */
+  takeText(): string | undefined {
+    if (!this.isChanged) return undefined
+    const before = this.text
+    this.text = JSON.stringify(Object.fromEntries(this))
+    this.isChanged = false
+    return this.text === before ? undefined : this.text
+  }
+}
+
+/**
+ * Work whose Promise was open when its process stopped, and which has `unfinished`. For example, the next process refunds at once, and the
+ * bank books the charge later. The record only shows such work to an operator, so it is in the metadata, and no rollback sees it.
+ */
+export interface LateWork extends Unsettled {
+  readonly seq: number
+  readonly state: string
+  /** Name of the branch; empty for the work of the state. */
+  readonly name: string
+}
+
+export const lateWorkName = ({ isCatch, name, state, workKey }: LateWork): string =>
+  lateWorkPrefix + JSON.stringify({ state, name, workKey, isCatch })
+
+export const isLateWork = (name: string): boolean => name.startsWith(lateWorkPrefix)
+
+export const lateWorkIn = (metadata: Iterable<readonly [string, number]>): ReadonlyArray<LateWork> =>
+  [...metadata].flatMap(([name, seq]) =>
+    isLateWork(name) ? { ...JSON.parse(name.slice(lateWorkPrefix.length)), seq } : []
+  )
+
+/** Result of the function `name` of a forEach for one item, and the fields that it has read. Its number is the index of the item. */
+export type NameSample = readonly [name: string, data: Data]
+
+export const writeSample = (sample: NameSample): string => samplePrefix + JSON.stringify(sample)
+
+export const readSample = (use: string): NameSample | undefined =>
+  use.startsWith(samplePrefix) ? JSON.parse(use.slice(samplePrefix.length)) : undefined
