@@ -51,9 +51,7 @@ export const lastEnd = ({ began, timeout }: Invocation): number => began + 0.9 *
 /** The call of `work` that builds a Layer; `undefined` in a process that stays. */
 export const Invocation: Context.Reference<Invocation | undefined> = Context.Reference<Invocation | undefined>(
   "sluice/Invocation",
-  {
-    defaultValue: () => undefined
-  }
+  { defaultValue: () => undefined }
 )
 
 /** Name of the workflow whose durable run a fiber belongs to. */

@@ -7,38 +7,11 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { sleepTowards } from "../../core/engine/time.ts"
 import { listCacheOf } from "../encoding/lists/ListCache.ts"
 import type { Journal, LoadedRun, Served } from "../journal/Journal.ts"
-
-/** Worker of one workflow, as the search needs it. */
-export interface RunConsumer {
-  readonly workflow: string
-  /** Versions of the runs that the worker can continue. */
-  readonly versions: ReadonlyArray<number>
-  readonly isStopping: boolean
-  /** Number of runs that the worker can start now. */
-  readonly room: number
-  now(): number
-  /** Executes a transfer of runs from the journal to the worker. */
-  transfer<A, E>(transfer: Effect.Effect<A, E>): Effect.Effect<A, E>
-  /** Decides which of the runs that were taken for the worker may start. */
-  admit(runs: ReadonlyArray<LoadedRun>): Admitted
-  /** Makes the next waiting suspect due. `undefined` if none may start. */
-  wakeSuspect(): Effect.Effect<void> | undefined
-  /** Makes a run due that another process has blocked, if the code of the worker can continue it. */
-  unblock(key: number): Effect.Effect<void>
-  waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
-}
-
-/** Decision about taken runs. */
-export interface Admitted {
-  /** Returns the runs that have to wait to the journal. */
-  readonly giveBack: Effect.Effect<void>
-  /** Starts the other runs. */
-  readonly begin: () => void
-}
+import type { Intake } from "./Intake.ts"
 
 /** A worker that takes part in the search. */
 interface Member {
-  readonly consumer: RunConsumer
+  readonly intake: Intake
   /** Earliest time at which one of its runs may be due. */
   next: number
   /** Runs that other processes have blocked. The worker may have the code to continue them. */
@@ -56,12 +29,12 @@ const [shortestPause, longestPause] = [10, 1000]
 
 export class Poller {
   private readonly journal: Journal
-  private readonly members = new Map<RunConsumer, Member>()
+  private readonly members = new Map<Intake, Member>()
   /** Held by the worker whose fiber executes the search. */
   private readonly lead = Semaphore.makeUnsafe(1)
   private readonly woken = Latch.makeUnsafe()
   /** Open while the search sleeps, and nothing has woken it. */
-  private readonly asleep = Latch.makeUnsafe()
+  readonly asleep: Latch.Latch = Latch.makeUnsafe()
   private retryAfter = shortestPause
 
   constructor(journal: Journal) {
@@ -69,8 +42,8 @@ export class Poller {
   }
 
   /** Starts a search for the due runs of a worker at `at`, or earlier. Default: now. */
-  wake(consumer: RunConsumer, at: number = consumer.now()): void {
-    const member = this.members.get(consumer)
+  wake(intake: Intake, at: number = intake.worker.now()): void {
+    const member = this.members.get(intake)
     if (member === undefined || at >= member.next) return
     member.next = at
     this.lookAgain()
@@ -83,8 +56,8 @@ export class Poller {
   }
 
   /** Records that another process has blocked a run. */
-  addBlocked(consumer: RunConsumer, key: number): void {
-    this.members.get(consumer)?.blocked.add(key)
+  addBlocked(intake: Intake, key: number): void {
+    this.members.get(intake)?.blocked.add(key)
   }
 
   /** Wakes the search, because a worker has room again or stops, or because the next suspect may start. */
@@ -94,57 +67,52 @@ export class Poller {
   }
 
   /** Whether the search has found no due run of a worker, and nothing has woken it since. */
-  isRestingFor(consumer: RunConsumer): boolean {
-    return this.asleep.isOpen() && this.members.has(consumer)
-  }
-
-  /** Waits until the search sleeps. */
-  get whenAsleep(): Effect.Effect<void> {
-    return this.asleep.await
+  isRestingFor(intake: Intake): boolean {
+    return this.asleep.isOpen() && this.members.has(intake)
   }
 
   /** Starts the runs of a worker when they are due, until the worker stops. */
-  serve(consumer: RunConsumer): Effect.Effect<void> {
+  serve(intake: Intake): Effect.Effect<void> {
     const join = Effect.sync(() => {
-      this.members.set(consumer, { consumer, next: Number.NEGATIVE_INFINITY, blocked: new Set() })
+      this.members.set(intake, { intake, next: Number.NEGATIVE_INFINITY, blocked: new Set() })
       this.lookAgain()
     })
-    const leave = Effect.sync(() => this.members.delete(consumer))
+    const leave = Effect.sync(() => this.members.delete(intake))
     return Effect.acquireUseRelease(
       join,
-      () => this.lead.withPermit(this.search(consumer)),
+      () => this.lead.withPermit(this.search(intake)),
       () => leave
     )
   }
 
   /** Workers that can start runs now. */
   private get ready(): ReadonlyArray<Member> {
-    return [...this.members.values()].filter(({ consumer }) => consumer.room > 0 && !consumer.isStopping)
+    return [...this.members.values()].filter(({ intake }) => intake.room > 0 && !intake.worker.isStopping)
   }
 
   /** Executes the search for all workers in the fiber of one of them, until that one stops. */
-  private search(leader: RunConsumer): Effect.Effect<void> {
+  private search(leader: Intake): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       // The last leader may have stopped in the middle of a search, so the first one is for all workers.
       let nextForAll = Number.NEGATIVE_INFINITY
-      while (!leader.isStopping) {
+      while (!leader.worker.isStopping) {
         // A busy worker must not put off the regular search for the others.
-        if (leader.now() >= nextForAll) {
-          nextForAll = leader.now() + longestIdle
+        if (leader.worker.now() >= nextForAll) {
+          nextForAll = leader.worker.now() + longestIdle
           this.wakeAll()
         }
         this.woken.closeUnsafe()
-        for (const { blocked, consumer } of this.ready)
+        for (const { blocked, intake } of this.ready)
           for (const run of blocked) {
             blocked.delete(run)
-            yield* unlessClosed(consumer.unblock(run))
+            yield* unlessClosed(intake.unblock(run))
           }
         // This is repeated after each search, because another process may take the suspect first.
         const waking = leader.wakeSuspect()
         if (waking !== undefined) yield* waking
         const until = Math.min(...this.ready.map(({ next }) => next))
-        if (until <= leader.now()) {
-          yield* leader.waitFor(Effect.suspend(() => this.takeDue(leader)))
+        if (until <= leader.worker.now()) {
+          yield* leader.worker.waitFor(Effect.suspend(() => this.takeDue(leader)))
           continue
         }
         if (!this.woken.isOpen()) this.asleep.openUnsafe()
@@ -158,44 +126,42 @@ export class Poller {
   }
 
   /** Takes the runs that may be due. If there are no more of them, it notes when the next one is due. */
-  private takeDue(leader: RunConsumer): Effect.Effect<void, JournalUnavailable> {
+  private takeDue(leader: Intake): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
-      const now = leader.now()
+      const now = leader.worker.now()
       const members = this.ready.filter(({ next }) => next <= now)
-      const consumers = members.map(({ consumer }) => consumer)
-      if (consumers.length === 0) return
-      const limit = limitOf(consumers)
-      const taken = yield* this.take(consumers, now, limit)
+      const intakes = members.map(({ intake }) => intake)
+      if (intakes.length === 0) return
+      const limit = limitOf(intakes)
+      const taken = yield* this.take(intakes, now, limit)
       if (taken.length === limit) {
         // A worker with little room must not slow down the others.
-        for (const consumer of new Set(taken))
-          if (limit < batch && consumer.room > limit && !consumer.isStopping)
-            yield* this.take([consumer], now, limitOf([consumer]))
+        for (const intake of new Set(taken))
+          if (limit < batch && intake.room > limit && !intake.worker.isStopping)
+            yield* this.take([intake], now, limitOf([intake]))
         return
       }
       // A run that parks meanwhile sets its own time.
       for (const member of members) member.next = Number.POSITIVE_INFINITY
-      const asked = Effect.tapError(this.journal.nextDue(servedBy(consumers)), () => Effect.sync(() => this.wakeAll()))
+      const asked = Effect.tapError(this.journal.nextDue(servedBy(intakes)), () => Effect.sync(() => this.wakeAll()))
       const next = (yield* asked) ?? Number.POSITIVE_INFINITY
       // Another process has locked the runs that are due, or owns the journal.
       const isRefused = taken.length === 0 && next <= now
       for (const member of members)
-        member.next = Math.min(member.next, isRefused ? leader.now() + this.retryAfter : next)
+        member.next = Math.min(member.next, isRefused ? leader.worker.now() + this.retryAfter : next)
       this.retryAfter = isRefused ? Math.min(2 * this.retryAfter, longestPause) : shortestPause
     })
   }
 
   /** Takes due runs, and passes them to their workers. Returns the worker of each run. */
   private take(
-    consumers: ReadonlyArray<RunConsumer>,
+    intakes: ReadonlyArray<Intake>,
     now: number,
     limit: number
-  ): Effect.Effect<ReadonlyArray<RunConsumer>, JournalUnavailable> {
-    const taking = Effect.flatMap(listCacheOf(this.journal).take(servedBy(consumers), now, limit), (runs) => {
-      const chosen = runs.map((run) => consumers.find((consumer) => serves(consumer, run))!)
-      const admitted = [...new Set(chosen)].map((consumer) =>
-        consumer.admit(runs.filter((_, at) => chosen[at] === consumer))
-      )
+  ): Effect.Effect<ReadonlyArray<Intake>, JournalUnavailable> {
+    const taking = Effect.flatMap(listCacheOf(this.journal).take(servedBy(intakes), now, limit), (runs) => {
+      const chosen = runs.map((run) => intakes.find((intake) => serves(intake, run))!)
+      const admitted = [...new Set(chosen)].map((intake) => intake.admit(runs.filter((_, at) => chosen[at] === intake)))
       // A run may kill its process as soon as it starts. That death would count for all runs that the process still owns.
       const givenBack = Effect.forEach(admitted, ({ giveBack }) => unlessClosed(giveBack), { discard: true })
       return Effect.map(givenBack, () => {
@@ -203,7 +169,7 @@ export class Poller {
         return chosen
       })
     })
-    return consumers.reduce((transfer, consumer) => consumer.transfer(transfer), taking)
+    return intakes.reduce((transfer, intake) => intake.worker.transfers.execute(transfer), taking)
   }
 }
 
@@ -212,13 +178,13 @@ const unlessClosed = (operation: Effect.Effect<void>): Effect.Effect<void> =>
   Effect.catchCauseIf(operation, Cause.hasInterruptsOnly, () => Effect.void)
 
 /** Returns the number of runs for which each of the workers has room. */
-const limitOf = (consumers: ReadonlyArray<RunConsumer>): number => Math.min(batch, ...consumers.map(({ room }) => room))
+const limitOf = (intakes: ReadonlyArray<Intake>): number => Math.min(batch, ...intakes.map(({ room }) => room))
 
-const serves = ({ versions, workflow }: RunConsumer, run: LoadedRun): boolean =>
+const serves = ({ versions, workflow }: Intake, run: LoadedRun): boolean =>
   workflow === run.workflow && versions.includes(run.version)
 
-const servedBy = (consumers: ReadonlyArray<RunConsumer>): Served =>
+const servedBy = (intakes: ReadonlyArray<Intake>): Served =>
   Record.map(
-    Array.groupBy(consumers, ({ workflow }) => workflow),
+    Array.groupBy(intakes, ({ workflow }) => workflow),
     (same) => Array.dedupe(same.flatMap(({ versions }) => versions))
   )

@@ -10,46 +10,27 @@ import { readSignal } from "../encoding/acceptedSignals.ts"
 import { hasRedacted } from "../encoding/redaction.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
-import type { Change, Committed, Journal, LoadedRun, Message } from "../journal/Journal.ts"
+import type { LoadedRun, Message } from "../journal/Journal.ts"
 import { setAsideCell, setAsideName } from "../journal/names.ts"
 import { partsOf, readSetAside, type SetAside } from "../journal/setAside.ts"
-import { backoff } from "../journal/whenAvailable.ts"
-import type { WorkflowCode } from "./WorkflowCode.ts"
+import type { Host, RunInVisit } from "./Host.ts"
 
 /** Largest number of runs for which a process remembers that it has checked their signals. */
 const mostChecked = 10_000
 
-/** A run that this process executes. */
-interface Executing {
-  readonly key: number
-  readonly seq: number
-  readonly run: { readonly id: string }
-}
-
-/** The worker that executes the runs. */
-export interface SignalReader {
-  readonly journal: Journal
-  readonly code: WorkflowCode
-  readonly active: { readonly all: ReadonlyMap<number, Executing> }
-  fork(effect: Effect.Effect<unknown>): void
-  waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
-  commit(change: Change): Effect.Effect<Committed>
-  wake(): void
-}
-
 export class UnreadableSignals {
-  private readonly worker: SignalReader
+  private readonly worker: Host
   /** Values of `setAsideCell` with which runs had nothing to give back, by run key. They save a run from reading its signals each time. */
   private readonly checked = new Map<number, string>()
   /** Whether this process has noted that the workflow has such signals. */
   private hasNoted = false
 
-  constructor(worker: SignalReader) {
+  constructor(worker: Host) {
     this.worker = worker
   }
 
   /** Sets a signal aside. If the run leaves this process before that is written, the signal stays in its inbox for the next owner. */
-  setAside(execution: Executing, message: Message, { payload }: GraphSignal, error: unknown): void {
+  setAside(execution: RunInVisit, message: Message, { payload }: GraphSignal, error: unknown): void {
     const { worker } = this
     const { key, run } = execution
     const { name: workflow } = worker.code.graph
@@ -60,15 +41,10 @@ export class UnreadableSignals {
     const parts = partsOf({ message, seq: execution.seq, reason, isSecret })
     const mark = JSON.stringify(crypto.randomUUID())
     this.remember(key, mark)
-    const change = { run: key, parts, taken: [message.n], cells: { [setAsideCell]: mark } }
-    const writing = Effect.suspend(() => worker.commit({ ...change, seq: execution.seq }))
-    // The journal may have the next visit of the run already, while `seq` is still that of the last one.
-    const again = (committed: Committed) => committed === "Lost" && worker.active.all.get(key) === execution
+    const writing = worker.commitInVisit(execution, { parts, taken: [message.n], cells: { [setAsideCell]: mark } })
     const warning = `Signal '${message.name}' to run '${run.id}' of workflow '${workflow}' is set aside: ${visible(reason)}. The run continues without it. Send a correct one, or deploy code that can read it`
     worker.fork(
-      Effect.flatMap(Effect.repeat(writing, { schedule: backoff, while: again }), (committed) =>
-        committed === "Lost" ? Effect.void : Effect.logWarning(warning)
-      )
+      Effect.flatMap(writing, (committed) => (committed === "Lost" ? Effect.void : Effect.logWarning(warning)))
     )
   }
 

@@ -1,7 +1,7 @@
 /**
  * Options of `Durable.layer`: their defaults and their problems.
  */
-import { Duration, Record } from "effect"
+import { Context, Duration, Record } from "effect"
 import { countProblems, durationProblems } from "../../core/base/numbersAndTimes.ts"
 import { usualPayloadLimit } from "../journal/payloadLimit.ts"
 import type { AnyMigration } from "../versions/Migration.ts"
@@ -27,6 +27,12 @@ export interface WorkerOptions {
   /** Whether the next state receives its payload as it was stored, not as the last state returned it. */
   readonly readBack: boolean
 }
+
+/** Returns the time that steps have to end, for a worker that stops now and has no `shutdownTimeout` of its own. */
+export const ShutdownTime: Context.Reference<() => Duration.Duration> = Context.Reference<() => Duration.Duration>(
+  "sluice/ShutdownTime",
+  { defaultValue: () => () => Duration.seconds(30) }
+)
 
 export const optionProblems = ({
   concurrency = 1,

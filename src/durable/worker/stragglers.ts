@@ -1,5 +1,5 @@
-/** Runs that have not left a stopping worker, although it has interrupted them. */
-import { Effect, Option } from "effect"
+/** Runs that have not left a stopping worker in time. */
+import { Duration, Effect, Option } from "effect"
 import type { ActiveRuns } from "./ActiveRuns.ts"
 import type { Execution } from "./execution/Execution.ts"
 import type { Invocation } from "./Invocation.ts"
@@ -42,3 +42,21 @@ const warnOfDelay = ({ run: { id, state, workflow } }: Execution): Effect.Effect
   Effect.logWarning(
     `Workflow '${workflow}' cannot stop yet: run '${id}' is in a finalizer, a write or an uninterruptible Effect of state '${state}'. It stops when that has ended`
   )
+
+/** Warns of the steps that have had almost the whole call. One that began later may end in the next call. */
+export const warnOfLongSteps = (
+  workflow: string,
+  active: ActiveRuns,
+  { began, timeout }: Invocation
+): Effect.Effect<void> => {
+  const long = [...active.all.values()].filter(({ visit }) => visit.begins <= began + timeout / 10)
+  const examples = new Map(long.map(({ loaded, run }) => [run.node.name, loaded.id]))
+  return Effect.forEach(
+    examples,
+    ([state, id]) =>
+      Effect.logWarning(
+        `State '${state}' of run '${id}' in workflow '${workflow}' did not end within the \`timeout\` of \`work\` (${Duration.format(Duration.millis(timeout))}). Each call restarts it, so it may never end: raise \`timeout\`, or divide the work into several states`
+      ),
+    { discard: true }
+  )
+}

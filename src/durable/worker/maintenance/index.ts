@@ -9,13 +9,11 @@ import { unblock } from "./unblocking.ts"
 import { attendEvery, compare, succeedRivals, wakeChanged } from "./waking.ts"
 
 /** A worker, as far as its jobs need it. */
-interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor" | "intake" | "now"> {
+interface Maintained extends Host {
   /** Visits to delete; `undefined` if runs keep all of them. */
   readonly oldVisits: OldVisits | undefined
   /** Versions of the workflow whose runs this process takes. Other versions may have workers of their own in this process. */
   readonly versionsHere: ReadonlyArray<number>
-  /** Starts a search for due runs. */
-  wake(): void
 }
 
 type Job = (worker: Maintained) => Effect.Effect<void>
