@@ -7,11 +7,7 @@ import type { Visit } from "../model.ts"
 import { type EffectGenerator, isEffect, isGenerator } from "../result.ts"
 import { logWith, warnOnce } from "../warnOnce.ts"
 
-/** Events that the present call of a function has made. */
-const madeIn = new WeakMap<Visit, Array<Operation>>()
-
-export const noteEvent = <A extends Operation>(visit: Visit, event: A): A => {
-  const made = madeIn.get(visit)
+export const noteEvent = <A extends Operation>({ made }: Visit, event: A): A => {
   while (made?.at(-1)?.isUsed) made.pop()
   made?.push(event)
   return event
@@ -21,10 +17,10 @@ export const noteEvent = <A extends Operation>(visit: Visit, event: A): A => {
 export const watchEvents = <A>(visit: Visit, f: (given: A) => unknown, given: A): unknown => {
   if (visit.runtime.machine.graph.events.length === 0) return f(given)
   const made: Array<Operation> = []
-  madeIn.set(visit, made)
+  visit.made = made
   const result = f(given)
   if (isGenerator(result) || (isEffect(result) && !isExit(result))) return thenWarn(visit, result, made)
-  madeIn.delete(visit)
+  visit.made = undefined
   return result
 }
 
