@@ -6,6 +6,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { StandardSchema } from "sluice/types"
 import * as v from "valibot"
+import { vi } from "vitest"
 import { z } from "zod"
 import { z as z3 } from "zod/v3"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
@@ -139,6 +140,14 @@ describe("a stored value", () => {
     expect(() => admit('{"a":"ask"}')).toThrow("The schema is asynchronous")
     expect(() => admit('{"a":"no"}')).toThrow("not ok")
     expect(admit('{"a":"ok"}')).toEqual({ a: "ok" })
+  })
+
+  it("is checked by a recursive schema of Zod 3 itself, not by copies, if that has no effects", () => {
+    const tree: z3.ZodTypeAny = z3.lazy(() => z3.object({ children: tree.array() }))
+    const { admit } = codecOf(tree)
+    const parse = vi.spyOn(tree, "_parse")
+    admit('{"children":[{"children":[]}]}')
+    expect(parse).toHaveBeenCalled()
   })
 
   it("is checked by the `validate` of a wrapper around Zod 3", () => {

@@ -40,11 +40,19 @@ export const validate = (schema: Foreign, input: unknown): Checked => {
 
 /** After a throw, `validate` of Zod 3 parses again, asynchronously, and drops all rejections but the first. `safeParse` only throws. */
 const answerOf = (schema: Foreign, input: unknown): ReturnType<Foreign["~standard"]["validate"]> => {
-  const guarded = schema._zod === undefined && Zod3.isNode(schema) ? withGuardedEffects(schema) : undefined
+  const guarded =
+    schema._zod === undefined && Zod3.isNode(schema) && hasEffects(schema) ? withGuardedEffects(schema) : undefined
   if (guarded === undefined || guarded === schema) return schema["~standard"].validate(input)
   const parsed = guarded.safeParse(input)
   return parsed.success ? { value: parsed.data } : parsed.error
 }
+
+/** The copy of a recursive schema is made again for each object of a value, so a schema without effects gets none. */
+const hasEffects: (root: Zod3.Node) => boolean = Function.memoize(
+  (root: Zod3.Node) =>
+    Result.getOrUndefined(Result.try(() => reaches(root, Zod3.partsOf, ({ _def }) => _def.effect !== undefined))) ??
+    true
+)
 
 /** Zod 3 drops the Promise of a refinement or a transform. In this copy of a schema, its rejection is ignored. */
 const withGuardedEffects: (node: Zod3.Node) => Zod3.Node = Function.memoize((node: Zod3.Node): Zod3.Node => {
