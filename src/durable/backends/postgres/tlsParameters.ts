@@ -30,8 +30,11 @@ const modeOf = (name: string, text: string): string | undefined => {
   return /^(true|1|yes|on|strict|direct|noverify)$/.test(value) ? "require" : undefined
 }
 
+/** The parameters to try first, and those with the files of the variables, if a URL with its own demand for TLS fails without them. */
+type Choices = readonly [UrlParameters, UrlParameters?]
+
 /** Returns the parameters of a URL with the `sslmode` that applies, or the reason to refuse them. The option `ssl` overrides all else that asks for TLS. */
-export const tlsParameters = (url: URL, isOverridden: boolean): Result.Result<UrlParameters, string> => {
+export const tlsParameters = (url: URL, isOverridden: boolean): Result.Result<Choices, string> => {
   const given: UrlParameters = Object.fromEntries(url.searchParams)
   const written = given.sslmode ?? (given.ssl ? (shortModes[given.ssl] ?? given.ssl) : undefined)
   // psql never uses TLS on a socket.
@@ -52,18 +55,21 @@ export const tlsParameters = (url: URL, isOverridden: boolean): Result.Result<Ur
   const asked = [own ?? inherited, ...further.map(([name, value]) => modeOf(name, value))]
   // Only the URL itself can disable TLS.
   const sslmode = isOptional(own) ? (modes.slice(2).findLast((mode) => asked.includes(mode)) ?? own) : own
-  if (isOptional(sslmode)) return Result.succeed({ ...given, sslmode })
+  if (isOptional(sslmode)) return Result.succeed([{ ...given, sslmode }])
   const respelt = Record.mapKeys(given, plainName)
   const fileOf = (name: string): string | undefined => {
     const path = respelt[name] ?? variables[`PG${name.toUpperCase()}`]
     const isNeeded = name === "sslrootcert" && sslmode !== own && sslmode?.startsWith("verify")
     return path && (isNeeded || path === "system" || existsSync(path)) ? path : undefined
   }
-  return Result.succeed({
+  const withFiles: UrlParameters = {
     ...Object.fromEntries(files.map((name) => [name, fileOf(name)])),
     // Hosts set `PGSSLMODE=require` for servers with self-signed certificates.
     ...(sslmode !== own && { uselibpqcompat: given.sslrootcert ? "false" : "true" }),
     ...given,
     sslmode
-  })
+  }
+  // The variables may be meant for another database.
+  const mayDoWithout = sslmode === own && files.some((name) => withFiles[name] !== given[name])
+  return Result.succeed(mayDoWithout ? [{ ...given, sslmode }, withFiles] : [withFiles])
 }

@@ -24,7 +24,10 @@ export const connectBy = <A>(
     const url = parseUrl(text)
     if (url === undefined)
       return yield* refuse("The URL is not valid. It takes one host, and its password needs `encodeURIComponent`")
-    const parameters = yield* Effect.catch(Effect.fromResult(tlsParameters(url, ssl !== undefined)), refuse)
+    const [parameters, withFiles] = yield* Effect.catch(
+      Effect.fromResult(tlsParameters(url, ssl !== undefined)),
+      refuse
+    )
     const [first, second] = yield* waysOf(parameters, ssl)
     // The client does not know all modes.
     url.searchParams.delete("sslmode")
@@ -39,7 +42,14 @@ export const connectBy = <A>(
       second !== undefined && (first ? refusesTls : wantsTls).test(error.reason)
         ? Effect.mapError(attempt(second), (next) => (refusesTls.test(next.reason) ? error : next))
         : Effect.fail(error)
-    ).pipe(Effect.mapError(withRemedy))
+    ).pipe(
+      Effect.catch((error) =>
+        withFiles !== undefined && concernsTls(error.reason)
+          ? Effect.flatMap(waysOf(withFiles, ssl), ([tls]) => attempt(tls))
+          : Effect.fail(error)
+      ),
+      Effect.mapError(withRemedy)
+    )
   })
 
 // Poolers and hosts have their own words and codes for these.
