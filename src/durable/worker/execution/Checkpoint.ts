@@ -12,7 +12,6 @@ import {
   type Layers,
   type NotedTimer,
   type NotesData,
-  noNotes,
   Parked,
   type StoredTimer,
   type Tries,
@@ -43,44 +42,25 @@ export class Checkpoint implements VisitNotes {
   readonly left = new Map<number, AbandonedAttempts>()
 
   /** Reads notes for the present layers of the policies. Notes of a removed policy are dropped. */
-  constructor(
-    {
-      alarm,
-      attempt,
-      begun,
-      calling,
-      durations,
-      firstCall,
-      hasRefused,
-      heard,
-      isExpiring,
-      keyHolder,
-      layers: noted,
-      limits,
-      over = {},
-      parts,
-      timers,
-      tries
-    }: NotesData = noNotes,
-    { layers, timers: present }: Pick<Node, "layers" | "timers">
-  ) {
+  constructor(notes: NotesData, { layers, timers }: Pick<Node, "layers" | "timers">) {
+    const { alarm, firstCall, hasRefused, isExpiring, keyHolder, layers: noted, limits, over = {} } = notes
     const { layerNow, restartsTimeouts } = noted === undefined ? byPosition : compareLayers(noted, layers, limits)
     this.restartsTimeouts = restartsTimeouts
     this.layers = layers
-    this.timers = timers ?? present
-    this.heard = heard
+    this.timers = notes.timers ?? timers
+    this.heard = notes.heard
     this.alarm = alarm
     const isForEarlier = keyHolder === "time" && firstCall !== undefined && alarm === undefined
     this.keyHolder = isForEarlier ? undefined : (keyHolder ?? (hasRefused ? "both" : undefined))
     this.firstCall = firstCall
-    this.calling = isExpiring ? deadlineOfWait : calling
-    this.durations = new Set(durations)
-    this.attempt = attempt
-    this.begun = begun
-    this.parts = parts
+    this.calling = isExpiring ? deadlineOfWait : notes.calling
+    this.durations = new Set(notes.durations)
+    this.attempt = notes.attempt
+    this.begun = notes.begun
+    this.parts = notes.parts
     this.over = new Map(Object.entries(over).map(([part, layer]) => [Number(part), layerNow(layer) ?? work]))
     this.limits = numbered(limits, layerNow)
-    this.tries = numbered(tries, layerNow)
+    this.tries = numbered(notes.tries, layerNow)
   }
 
   get data(): NotesData {
@@ -101,7 +81,7 @@ export class Checkpoint implements VisitNotes {
   }
 
   /**
-   * Notes of the calls for signals and times, which hold for all attempts. Earlier releases do not read `firstCall`, and get a key holder in
+   * Notes of the calls for signals and timers, which hold for all attempts. Earlier releases do not read `firstCall`, and get a key holder in
    * its place.
    */
   get ofCalls(): Partial<NotesData> {
@@ -166,7 +146,7 @@ export class Checkpoint implements VisitNotes {
     return Math.min(...this.limits.values())
   }
 
-  /** Earliest time that the visit hears, in milliseconds since the epoch. */
+  /** Time of the next timer of the visit, in milliseconds since the epoch. */
   get hearsAt(): number {
     const times = Object.values(this.heard?.times ?? {})
     return Math.min(...times.map(({ at }) => at ?? Number.POSITIVE_INFINITY))

@@ -1,4 +1,4 @@
-/** Keys of a durable run. They continue those of earlier processes, and those of the visits that a retry has gone behind. */
+/** Keys of a durable run. They continue those of earlier processes, and those of the visits that a retry repeats. */
 import type { Cause, Effect } from "effect"
 import { fingerprintOf } from "../../../core/base/sameValue.ts"
 import { CalledVisits } from "../../../core/engine/keys/CalleeKeys.ts"

@@ -19,12 +19,14 @@ import { continued, type Stepped } from "./schedules.ts"
 
 export class DurableTiming extends ExecutionHelper<{ parts: VisitParts; waits: Parking }> implements Timing {
   retry({ frame }: Visit, { branch, layer }: PolicyLayer, attempts: AnyEffect, options: RetryOptions): AnyEffect {
-    const { visit, waits } = this.execution
+    const { cells, parts, visit, waits } = this.execution
     const again = () => {
       // A catch within the retry may have changed the store since the work has failed.
       if (branch !== undefined) this.failed(branch)
-      else this.execution.cells.retryState()
-      waits.retried(branch, layer)
+      else cells.retryState()
+      parts.undoProgress.retried(branch)
+      if (branch !== undefined) waits.notes.retryBranch(branch.name, layer)
+      else waits.notes.retryState()
     }
     if (branch !== undefined) {
       const name = ofBranch(branch.name, "retry", layer)

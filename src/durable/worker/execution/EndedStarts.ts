@@ -1,6 +1,7 @@
 /**
  * Starts of a guard that have ended without a result. A guard cannot be stored. So if a durable run is parked after such starts,
  * they end in the same way after the restart, without their work, and the guard gets as far as it was.
+ * For example, a guard tries a second provider after the first has failed. After the restart, the first fails again without being called.
  */
 import { Cause, Effect, Exit } from "effect"
 import type { GuardStarts, Visit } from "../../../core/engine/model.ts"

@@ -41,12 +41,8 @@ export class EqualItems extends ExecutionHelper<{ doubts: Doubts; parts: VisitPa
       if (name !== undefined) counts.set(useEntry(seq, equalPrefix + name), Number(number))
     }
     const grown = [...counts].slice(0, most).filter(([entry, count]) => count > (metadata.get(entry) ?? 0))
-    for (const name of groupsIn(
-      usesIn(
-        grown.filter(([entry]) => !metadata.has(entry)),
-        seq
-      )
-    ).flat())
+    const added = grown.filter(([entry]) => !metadata.has(entry))
+    for (const name of groupsIn(usesIn(added, seq)).flat())
       visit.equalItems = (visit.equalItems ?? new Map()).set(name, [])
     for (const [entry, count] of grown) metadata.set(entry, count)
     return grown.length > 0

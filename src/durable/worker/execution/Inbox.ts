@@ -30,13 +30,13 @@ export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitPar
   private ends: Map<number, string> | undefined
   /** Numbers of the messages that have arrived. The same message may arrive twice: with the inbox, and by a delivery. */
   private received: Set<number> | undefined
-  /** Whether the journal may have signals that the run has not received here. New signals are behind them, and wait in the journal. */
+  /** Whether the journal may have signals that the run has not received here. New signals come after them, and wait in the journal. */
   hasMoreSignals = false
   /** Number of the last kept signal that was loaded with the run. */
   private readonly lastLoaded: number
   /** Time until which the run has all signals that were sent, in milliseconds since the epoch. */
   private readAt: number
-  /** Signals that the state after `from` hears. A sender may see that state in the journal before the run enters it here. */
+  /** Signals that the state after `from` accepts. A sender may see that state in the journal before the run enters it here. */
   heardNext: { readonly from: string; readonly names: ReadonlySet<string> } | undefined
   /** Numbers of the untaken signals whose handlers have used their idempotency keys. */
   private used: Set<number> | undefined
@@ -210,7 +210,7 @@ export class Inbox extends ExecutionHelper<{ finality: Finality; parts: VisitPar
       hasCall: call !== undefined
     })
     if (call === undefined) return
-    // The first call for a time is progress, as a completed part is. A time that comes again and again must not hide a poison run.
+    // The first call of a timer is progress, as a completed part is. A timer that fires again and again must not hide a poison run.
     if (visit.notes.heard?.times[visit.calling ?? ""]?.calls === 0) this.execution.pending.settle(parts.newKey())
     visit.calling = undefined
     if (call.generation !== undefined) parts.settleFinished([call.generation])

@@ -44,7 +44,7 @@ export class Stop {
   /** Interrupts the run, because another process will continue it, or does so already. In the second case, nothing more is written. */
   leave(why: "suspended" | "lost"): void {
     if (this.reason !== "lost") this.reason = why
-    // In the other order, the run would continue behind its compensations before it is interrupted.
+    // In the other order, the run would continue past its compensations before it is interrupted.
     this.fiber?.interruptUnsafe()
     this.leaving?.openUnsafe()
   }

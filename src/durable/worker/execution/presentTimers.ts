@@ -1,6 +1,7 @@
 /**
  * Which stored timer of a visit is which `.after` of the present code. A timer is known by its limit, and takes its instant, its calls and its
- * keys to wherever a deploy moves it. If the other timers stand where stored ones stood, their limits have changed. Any others are new.
+ * keys to wherever a deploy moves it. If the other timers have the positions of stored ones, their limits have changed. Any others are new.
+ * From [3, 7] days to [7, 3], both have moved. To [4, 7], the first has another limit. To [1, 3, 7], the first is new.
  */
 import { Array, Record } from "effect"
 import type { Node } from "../../../core/engine/model.ts"

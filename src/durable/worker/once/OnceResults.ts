@@ -5,9 +5,7 @@
 import { Option, Record, Result } from "effect"
 import { type Draft, putValue, type Update, valueIn } from "../../../core/graph/storeChanges.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
-import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { DraftBesideWork } from "../../encoding/unwrittenChanges.ts"
-import type { LoadedRun } from "../../journal/Journal.ts"
 import { onceCell, recordedTimes, recordedVisit } from "../../journal/names.ts"
 import { metadataIn } from "../../records/metadata.ts"
 import {
@@ -21,7 +19,7 @@ import {
   type StoredResult
 } from "../../records/once.ts"
 import type { Entries } from "../../records/Stored.ts"
-import type { Migrations } from "../../versions/Migrations.ts"
+import type { ExecutionCore } from "../execution/ExecutionCore.ts"
 import type { Finality } from "../undo/Finality.ts"
 
 /** Changes of one function, by store key. */
@@ -42,13 +40,7 @@ const mostMissed = 1000
 /** Number of results after which further times of a visit keep their rows instead. A time may come again without end. */
 const mostResults = 20
 
-interface ExecutedRun {
-  readonly seq: number
-  readonly loaded: LoadedRun
-  readonly cells: StoreBuffer
-  readonly finality: Finality
-  readonly parts: { readonly migrations: Migrations }
-}
+type Execution = ExecutionCore & { readonly finality: Finality }
 
 let isUsed = false
 
@@ -58,18 +50,18 @@ export const noteUse = (): void => {
 }
 
 /** Whether the present visit is recorded, apart from what this process will record. */
-const isRecorded = ({ finality, loaded, seq }: ExecutedRun): boolean =>
+const isRecorded = ({ finality, loaded, seq }: Execution): boolean =>
   isUsed && finality.mayBeRepeated && (seq > loaded.visit.seq || isRecordedSoFar(loaded, metadataIn(loaded.cells)))
 
 /** Marks the present visit as recorded, for the write of its transition. */
-export const markRecorded = (run: ExecutedRun): void => {
+export const markRecorded = (run: Execution): void => {
   if (isRecorded(run)) run.cells.metadata.set(recordedVisit, run.seq)
 }
 
-const known = new WeakMap<ExecutedRun, OnceResults>()
+const known = new WeakMap<Execution, OnceResults>()
 
 export class OnceResults {
-  private readonly run: ExecutedRun
+  private readonly run: Execution
   private readonly seq: number
   private readonly results: Map<string, NotedResult>
   private expected: Expected | undefined
@@ -80,7 +72,7 @@ export class OnceResults {
   base: Map<string, unknown> | undefined
   private hasNews = false
 
-  private constructor(run: ExecutedRun, previous: OnceResults | undefined) {
+  private constructor(run: Execution, previous: OnceResults | undefined) {
     const entry = previous ? {} : onceEntry.read(run.loaded.cells)
     const { expected, results = {} } = entry.seq === run.seq ? entry : {}
     this.run = run
@@ -93,13 +85,13 @@ export class OnceResults {
             key: expected.key,
             ofRow: this.changesFrom(expected.version, expected.ofRow),
             cells: this.changesFrom(expected.version, expected.cells),
-            version: Math.max(expected.version, ...run.parts.migrations.versions)
+            version: Math.max(expected.version, ...run.host.code.migrations.versions)
           }
     this.replaceable = previous?.replaceable ?? entry.replaceable ?? {}
   }
 
   /** Returns the results of the present visit of a run. */
-  static of(run: ExecutedRun): OnceResults {
+  static of(run: Execution): OnceResults {
     if (known.get(run)?.seq !== run.seq) known.set(run, new OnceResults(run, known.get(run)))
     return known.get(run)!
   }
@@ -110,14 +102,14 @@ export class OnceResults {
     if (stored?.version === undefined) return noted
     return {
       ...noted,
-      stored: this.run.parts.migrations.result(stored),
+      stored: this.run.host.code.migrations.result(stored),
       before: before && readChanges(this.changesFrom(stored.version, JSON.stringify(before)))
     }
   }
 
   private changesFrom(version: number, text: string): string {
     return Result.getOrElse(
-      Result.try(() => this.run.parts.migrations.changes(text, version)),
+      Result.try(() => this.run.host.code.migrations.changes(text, version)),
       () => text
     )
   }
@@ -128,7 +120,7 @@ export class OnceResults {
 
   /** Notes the result of the work before its commit. */
   expect(key: string, { cells }: StoredResult): void {
-    this.expected = { key, ofRow: cells, cells, version: this.run.parts.migrations.versions[0] }
+    this.expected = { key, ofRow: cells, cells, version: this.run.host.code.migrations.versions[0] }
   }
 
   /** Returns the result of the work after its commit, with the changes that functions have made since `expect`. */

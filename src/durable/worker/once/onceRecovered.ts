@@ -12,12 +12,10 @@ import { undoOfWork, undosOf } from "../../../core/engine/undo/compensations.ts"
 import { Unreadable } from "../../../core/engine/undo/unreadable.ts"
 import type { Policy, Spec } from "../../../core/graph/Spec.ts"
 import { codecsOf } from "../../encoding/codecs.ts"
-import type { LoadedRun } from "../../journal/Journal.ts"
 import { backoff } from "../../journal/whenAvailable.ts"
 import { undecodedPayload } from "../../records/once.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
-import type { CurrentVisit } from "../execution/CurrentVisit.ts"
-import type { Stop } from "../execution/Stop.ts"
+import type { ExecutionCore } from "../execution/ExecutionCore.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import { onceTable, readRows, rowNameOf, slotsOf } from "./onceRows.ts"
 import { withVersion } from "./onceVersions.ts"
@@ -27,14 +25,6 @@ export const onceFunctions = new WeakSet<object>()
 
 /** Runs that need no further check. This process registers the steps that it commits itself. */
 const checked = new WeakSet<Run>()
-
-interface RecoveredRun {
-  readonly loaded: LoadedRun
-  readonly run: Run
-  readonly visit: CurrentVisit
-  readonly parts: VisitParts
-  readonly stop: Stop
-}
 
 /** Function of `once` that may have been executing, with the compensations that cover it. */
 interface Suspect {
@@ -62,7 +52,7 @@ const choosersOf = ({ work }: Spec): ReadonlyArray<object | undefined> => {
   return work._tag === "wait" ? [...Object.values(work.cases), work.limit?.then] : []
 }
 
-const suspectsOf = ({ loaded, run }: RecoveredRun, spec: Spec): ReadonlyArray<Suspect> => {
+const suspectsOf = ({ loaded, run }: ExecutionCore, spec: Spec): ReadonlyArray<Suspect> => {
   const { policies, work } = spec
   // A compensation covers only what is before it in the chain. `last` is the position of the policy, or -1 for the work.
   const suspect = (generation: WorkId | undefined, last: number, isInWork: boolean): ReadonlyArray<Suspect> => {
@@ -84,12 +74,12 @@ const suspectsOf = ({ loaded, run }: RecoveredRun, spec: Spec): ReadonlyArray<Su
 }
 
 /** Writes such steps of the visit in which a run was loaded as completed. Returns `undefined` if there can be none. */
-export const recoverCommitted = (owner: RecoveredRun): Effect.Effect<void> | undefined => {
-  const { loaded, parts, run, stop } = owner
+export const recoverCommitted = (execution: ExecutionCore & { parts: VisitParts }): Effect.Effect<void> | undefined => {
+  const { host, loaded, parts, run, stop } = execution
   if (loaded.recoveries === 0 || loaded.status === "undoing" || loaded.visit.seq !== run.seq || checked.has(run))
     return undefined
   const spec = run.machine.specs.get(run.state)
-  const suspects = spec === undefined || !run.node.hasCompensation(undefined) ? [] : suspectsOf(owner, spec)
+  const suspects = spec === undefined || !run.node.hasCompensation(undefined) ? [] : suspectsOf(execution, spec)
   if (suspects.length === 0) return void checked.add(run)
   return Effect.gen(function* () {
     const sql = Option.getOrUndefined(yield* Effect.serviceOption(SqlClient.SqlClient))
@@ -108,12 +98,12 @@ export const recoverCommitted = (owner: RecoveredRun): Effect.Effect<void> | und
       ),
       Effect.orElseSucceed(() => [])
     )
-    const versioned = yield* Effect.forEach(rows, (row) => withVersion(owner, row, []))
+    const versioned = yield* Effect.forEach(rows, (row) => withVersion(execution, row, []))
     const steps = suspects.flatMap(({ generation, undos, unfinished }): CompletedStep | [] => {
       const index = rows.findIndex(({ visit }) => visit === run.keys.keyAt(run.seq, generation))
       const found = versioned[index]
       if (found === undefined) return []
-      const row = Result.isSuccess(found) ? parts.migrations.result(found.success) : rows[index]!
+      const row = Result.isSuccess(found) ? host.code.migrations.result(found.success) : rows[index]!
       if (!run.node.edges!.has(row.target)) return []
       // The restarted work registers the same step. A second one for its target would undo the work twice.
       if (unfinished !== undefined) return { undo: unfinished, produced: wholeWork, frame: undefined, generation }

@@ -1,43 +1,34 @@
 /** A result of `Durable.once` may be of another version than the code that finds it. Taken as it is, its euros would count as cents. */
 import { Effect, Equal, Result } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import type { Run } from "../../../core/engine/run/Run.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { whenAvailable } from "../../journal/whenAvailable.ts"
 import type { EarlierWork } from "../../records/entries.ts"
 import { convertedNote } from "../../records/notes.ts"
 import { dataOf, readChanges, type StoredResult } from "../../records/once.ts"
 import { isConverted } from "../../versions/deletedMigrations.ts"
-import type { Migrations } from "../../versions/Migrations.ts"
-import type { CurrentVisit } from "../execution/CurrentVisit.ts"
-
-interface ExecutedRun {
-  readonly run: Run
-  readonly visit: CurrentVisit
-  readonly parts: { readonly migrations: Migrations }
-}
+import type { ExecutionCore } from "../execution/ExecutionCore.ts"
 
 /**
  * Returns a result with the version from which it is to be converted, or the reason why the present code must not use it. `earlier` is the
  * work that has had its key.
  */
 export const withVersion = (
-  owner: ExecutedRun,
+  execution: ExecutionCore,
   stored: StoredResult,
   earlier: ReadonlyArray<EarlierWork>
 ): Effect.Effect<Result.Result<StoredResult, string>> => {
-  const { migrations } = owner.parts
-  const { name, version: present } = owner.run.machine.graph
-  // The address of a durable run has its journal.
-  const journal = owner.run.journal!.address.journal as Journal
+  const { migrations } = execution.host.code
+  const { name, version: present } = execution.run.machine.graph
+  const { journal } = execution.host
   const deciding = Effect.gen(function* () {
-    const { isSure, version } = yield* originOf(journal, owner, stored, earlier)
+    const { isSure, version } = yield* originOf(journal, execution, stored, earlier)
     const old = { ...stored, version }
     if (version === present || !migrations.fits(stored)) return Result.succeed(old)
     const parts = { states: [stored.target], cells: Object.keys(readChanges(stored.cells)) }
     const hasFunction = isConverted(yield* convertedNote(journal, name).read, [version, present], parts)
     if (!hasFunction) return Result.succeed(isSure ? old : { ...stored, version: present })
-    const subject = `\`Durable.once\` has written its SQL in state '${owner.run.state}'`
+    const subject = `\`Durable.once\` has written its SQL in state '${execution.run.state}'`
     const converted = migrations.result(old)
     if (!isSure && migrations.versions.includes(version))
       return Equal.equals(dataOf(converted), dataOf(stored))
@@ -58,7 +49,7 @@ export const withVersion = (
  */
 const originOf = Effect.fnUntraced(function* (
   journal: Journal,
-  { run, visit }: ExecutedRun,
+  { run, visit }: ExecutionCore,
   stored: StoredResult,
   earlier: ReadonlyArray<EarlierWork>
 ): Effect.fn.Return<{ readonly version: number; readonly isSure: boolean }, JournalUnavailable> {

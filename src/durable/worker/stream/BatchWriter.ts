@@ -4,11 +4,11 @@
  */
 import { Effect, Latch } from "effect"
 import type { Hooks } from "../../../core/engine/model.ts"
-import type { Change, Committed, LoadedRun, PartKey } from "../../journal/Journal.ts"
+import type { Change, Committed, PartKey } from "../../journal/Journal.ts"
 import { isWorkedOn } from "../../journal/runStatus.ts"
 import { endText, type Link, type Open, openIn, writeBatch } from "../../records/batches.ts"
+import { type ExecutionCore, ExecutionHelper } from "../execution/ExecutionCore.ts"
 import { joined } from "../execution/PendingChange.ts"
-import type { Stop } from "../execution/Stop.ts"
 import type { Host } from "../Host.ts"
 import type { Group, Groups } from "./Groups.ts"
 import { leftGroups } from "./leftGroups.ts"
@@ -18,12 +18,6 @@ const period = 50
 
 /** Length of text after which a batch takes no more events. */
 const batchSize = 65_536
-
-export interface StreamOwner {
-  readonly loaded: LoadedRun
-  readonly seq: number
-  readonly stop: Stop
-}
 
 export interface End {
   readonly group: Group
@@ -39,9 +33,7 @@ interface Entry {
 
 type Watching = Pick<Hooks, "stalled"> | undefined
 
-export class BatchWriter {
-  private readonly host: Host
-  private readonly owner: StreamOwner
+export class BatchWriter extends ExecutionHelper {
   private readonly open: Groups
   /** End of the stream in the journal. If its last batch has no entries, the next one replaces it, and has to repeat its `links`. */
   private written: { readonly next: number; readonly oldest: number | undefined; readonly links: ReadonlyArray<Link> }
@@ -59,26 +51,25 @@ export class BatchWriter {
   /** Oldest of the discarded groups whose parts stay, or of the left groups until they are read: a stop may end that read. */
   private oldestToRepeat: number | undefined
 
-  constructor(host: Host, owner: StreamOwner, open: Groups) {
-    const { stream } = owner.loaded
+  constructor(execution: ExecutionCore, open: Groups) {
+    super(execution)
+    const { stream } = execution.loaded
     const [oldest, ...links] = openIn(stream)
-    this.host = host
-    this.owner = owner
     this.open = open
     this.written = { next: stream?.next ?? 0, oldest, links }
     this.oldestToRepeat = oldest
   }
 
   recover(): Effect.Effect<void> | undefined {
-    const { host, owner } = this
+    const { host, execution } = this
     if (this.written.oldest === undefined) return undefined
-    return Effect.flatMap(host.waitFor(leftGroups(host.journal, owner.loaded)), (left) => {
+    return Effect.flatMap(host.waitFor(leftGroups(host.journal, execution.loaded)), (left) => {
       this.oldestToRepeat = undefined
       for (const { discarded, id, part } of left) {
         const group: Group = { branch: part?.name, frame: undefined, state: "unused", part }
         if (part === undefined) this.push({ ...group, id }, endText(false))
         else if (discarded === undefined) this.open.add({ ...group, id })
-        else if (owner.loaded.status === "undoing") this.oldestToRepeat = this.written.oldest
+        else if (execution.loaded.status === "undoing") this.oldestToRepeat = this.written.oldest
         else {
           this.open.add(group)
           for (const text of discarded) this.push(group, text)
@@ -128,10 +119,10 @@ export class BatchWriter {
 
   /** The run may have been lost while a change has waited. If this process has taken it again since, the journal would accept the change. */
   private readonly commitThen: Host["commitThen"] = (change, watching, then) =>
-    this.owner.stop.reason === "lost" ? then("Lost") : this.host.commitThen(change, watching, then)
+    this.execution.stop.reason === "lost" ? then("Lost") : this.host.commitThen(change, watching, then)
 
   private get isClosed(): boolean {
-    return this.isReleased || this.owner.stop.reason === "lost"
+    return this.isReleased || this.execution.stop.reason === "lost"
   }
 
   private push(group: Group, text: string): void {
@@ -157,15 +148,15 @@ export class BatchWriter {
   }
 
   private flush(): Effect.Effect<void> {
-    const { host, owner } = this
+    const { host, execution } = this
     const flushing = this.inTurn(() => {
       if ((this.entries.length === 0 && this.oldestAfter([]) === this.written.oldest) || this.isClosed)
         return Effect.void
       // A timer may come a little early.
       const now = Math.max(host.now(), Math.min(this.notBefore, host.now() + period))
       this.notBefore = now - (now % period) + period
-      return this.write({ run: owner.loaded.key, seq: owner.seq }, [], undefined, (committed) => {
-        if (committed === "Lost") owner.stop.leave("lost")
+      return this.write({ run: execution.loaded.key, seq: execution.seq }, [], undefined, (committed) => {
+        if (committed === "Lost") execution.stop.leave("lost")
         return Effect.void
       })
     })

@@ -8,9 +8,8 @@ import { errorLine } from "../../../core/base/errorLine.ts"
 import { isEnded } from "../../../core/base/status.ts"
 import { pending } from "../../../core/engine/contexts.ts"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { EventStream, Perform, Run, StepKey, Visit } from "../../../core/engine/model.ts"
+import type { EventStream, Perform, StepKey, Visit } from "../../../core/engine/model.ts"
 import { type Frame, liesIn } from "../../../core/engine/undo/frame.ts"
-import type { AcceptedValues } from "../../encoding/AcceptedValues.ts"
 import { isDone } from "../../encoding/keptItems.ts"
 import { PayloadTooLarge } from "../../journal/durableErrors.ts"
 import { stores } from "../../journal/features.ts"
@@ -18,18 +17,14 @@ import type { Change } from "../../journal/Journal.ts"
 import { sizeOver } from "../../journal/payloadLimit.ts"
 import { isWorkedOn } from "../../journal/runStatus.ts"
 import { eventText } from "../../records/batches.ts"
+import { ExecutionHelper } from "../execution/ExecutionCore.ts"
 import type { Host } from "../Host.ts"
-import { BatchWriter, type End, type StreamOwner } from "./BatchWriter.ts"
+import { BatchWriter, type End } from "./BatchWriter.ts"
 import { type Group, Groups } from "./Groups.ts"
 import { observeResult } from "./observeResult.ts"
 
 /** Most text that waits for the journal, as a multiple of `payloadLimit`. */
 const mostUnwritten = 16
-
-interface Emitter extends StreamOwner {
-  readonly run: Run
-  readonly accepted: AcceptedValues
-}
 
 /** Errors of events that cannot be stored. They stay defects if an async function is rejected with them. */
 const refusals = new WeakSet<object>()
@@ -39,21 +34,13 @@ const refusal = (error: Error): Error => {
   return error
 }
 
-export class RunStream implements EventStream {
-  private readonly host: Host
-  private readonly owner: Emitter
+export class RunStream extends ExecutionHelper implements EventStream {
   private readonly open = new Groups()
-  private readonly writer: BatchWriter
+  private readonly writer = new BatchWriter(this.execution, this.open)
   /** Group and visit of each call, by the frame that only this call has. */
   private readonly calls = new WeakMap<Frame, { readonly group: Group; readonly seq: number }>()
   /** Groups of handlers whose results the next change has. */
   private readonly stayed: Array<Group> = []
-
-  constructor(host: Host, owner: Emitter) {
-    this.host = host
-    this.owner = owner
-    this.writer = new BatchWriter(host, owner, this.open)
-  }
 
   /** Takes over the groups that earlier owners have left; `undefined` if there are none. */
   recover(): Effect.Effect<void> | undefined {
@@ -66,7 +53,7 @@ export class RunStream implements EventStream {
       for (const earlier of this.open.of(branch)) if (earlier.state === "unused") this.writer.discard(earlier)
     const group: Group = { branch, frame: visit.frame, state: "working" }
     const frame = visit.runtime.frame(visit.frame)
-    this.calls.set(frame, { group, seq: this.owner.seq })
+    this.calls.set(frame, { group, seq: this.execution.seq })
     return observeResult(perform(visit.within(frame)), (exit) => {
       if (Exit.isSuccess(exit)) {
         if (group.state === "working") group.state = exit.value === pending ? "pending" : "returned"
@@ -79,9 +66,11 @@ export class RunStream implements EventStream {
   }
 
   emitted({ frame, named, node }: Visit, event: string, payload: unknown): void {
-    const { host, owner, writer } = this
+    const { host, execution, writer } = this
     const call = frame && this.calls.get(frame)
-    const isLate = call ? call.group.state !== "working" || call.seq !== owner.seq : node.name !== owner.run.state
+    const isLate = call
+      ? call.group.state !== "working" || call.seq !== execution.seq
+      : node.name !== execution.run.state
     if (isLate) return
     if (writer.unwritten > mostUnwritten * host.options.payloadLimit)
       throw this.cannotStore(
@@ -96,7 +85,7 @@ export class RunStream implements EventStream {
   /** Returns the text of a payload. Throws if it cannot be stored. */
   encode(event: string, payload: unknown): string {
     const { code, journal, options } = this.host
-    const { accepted, run } = this.owner
+    const { accepted, run } = this.execution
     const { state, workflow } = run
     if (!stores(journal, "batches"))
       throw this.cannotStore(event, 'its journal has no streams. Use a journal of Sluice, or remove `keep: "all"`')
@@ -113,7 +102,7 @@ export class RunStream implements EventStream {
   }
 
   private cannotStore(event: string, why: string): Error {
-    const { id, state, workflow } = this.owner.run
+    const { id, state, workflow } = this.execution.run
     return refusal(
       new Error(`State '${state}' of run '${id}' (workflow '${workflow}') cannot store event '${event}': ${why}`)
     )

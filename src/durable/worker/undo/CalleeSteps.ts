@@ -58,12 +58,6 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
     for (let length = 1; length <= path.length; length++) this.left.add(nameOfCall(path.slice(0, length), branch))
   }
 
-  /** Whether another process can undo all steps. */
-  private areWhole(): boolean {
-    for (const step of this.unwritten) this.partOf(step)
-    return this.incomplete.size === 0
-  }
-
   /** Whether an earlier process has left steps of the last workflow of a path of calls. */
   hasEarlier(path: ReadonlyArray<string>, branch: Named | undefined): boolean {
     return this.left.size > 0 && this.left.has(nameOfCall(path, branch))
@@ -82,7 +76,10 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
 
   get areLeft(): boolean {
     const { stop } = this.execution
-    return stop.reason === "terminated" || (stop.isSuspended && this.areWhole())
+    if (!stop.isSuspended) return stop.reason === "terminated"
+    // Another process can undo the steps only if the journal can store all their values, which `partOf` finds out.
+    for (const step of this.unwritten) this.partOf(step)
+    return this.incomplete.size === 0
   }
 
   /** Returns the idempotency key of the compensation of a step. It has to be written before its use. */

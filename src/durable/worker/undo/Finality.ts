@@ -1,8 +1,8 @@
 /**
- * Final places of a durable run. When the run enters one, the journal forgets the steps that a rollback would have undone.
+ * Final states and exits of a durable run. When the run enters one, the journal forgets the steps that a rollback would have undone.
  *
  * That usually happens in the write of the transition. It happens later if the transition is delayed, or if no process with this definition
- * has made it: the run was moved by an operator or a migration, or the place has become final in a deploy.
+ * has made it: the run was moved by an operator or a migration, or the state has become final in a deploy.
  *
  * The journal also stores which callees of the run have final steps.
  */
@@ -17,11 +17,11 @@ import { partNumbers } from "../../records/parts.ts"
 import { ExecutionHelper, type Forgotten } from "../execution/ExecutionCore.ts"
 
 export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: number | undefined } }> {
-  /** Whether a retry may go behind a visit of the run, or a new callee may repeat the run. */
+  /** Whether a retry may repeat a visit of the run, or a new callee may repeat the run. */
   readonly mayBeRepeated: boolean = this.host.code.compensates || isCallee(this.execution.loaded)
   /** Number of the last visit before which the journal has no step to undo. */
   since: number = readSince(this.execution.loaded)
-  /** Number of the visit in which the run was loaded, if its place is final. Later visits to final places need only their transitions. */
+  /** Number of the visit in which the run was loaded, if its state or exit is final. Later such visits need only their transitions. */
   private readonly loadedAtFinal = this.execution.run.node.isFinal ? this.execution.seq : undefined
 
   /** Recovers the callees with final steps. The execution calls it after it has set its `finality`. */
@@ -50,14 +50,14 @@ export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: n
     return this.read(this.execution.visit.seq + 1, true)
   }
 
-  /** Reads the steps to forget if the run is at a final place, and the journal may still have earlier steps. */
+  /** Reads the steps to forget if the run is in a final state or exit, and the journal may still have earlier steps. */
   get overdue(): Effect.Effect<Forgotten> | undefined {
     const { seq } = this.execution.visit
     return seq === this.loadedAtFinal && this.since < seq ? this.read(seq, !this.hasEntered) : undefined
   }
 
   /** Whether the transition to the present visit has taken effect. A cancellation or a deadline after its date does not prevent that. */
-  private get hasEntered(): boolean {
+  get hasEntered(): boolean {
     const { inbox, loaded, visit } = this.execution
     const passed = loaded.deadline !== undefined && loaded.deadline <= this.host.now() ? [loaded.deadline] : []
     const ends = inbox.cancelledAt === undefined ? passed : [inbox.cancelledAt, ...passed]
@@ -65,15 +65,10 @@ export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: n
     return visit.hasBegun || (date !== undefined && ends.length > 0 && date <= Math.min(...ends))
   }
 
-  /** Forgets the overdue steps before the work of a state starts. */
+  /** Forgets the overdue steps before the work of a state, or a rollback, starts. */
   get beforeWork(): Effect.Effect<void> | undefined {
     const { execution, overdue } = this
     return overdue && Effect.flatMap(overdue, (forgotten) => execution.write({ forgotten }))
-  }
-
-  /** Does the same before a rollback starts, unless the run is still on its way to the place. */
-  get beforeRollback(): Effect.Effect<void> | undefined {
-    return this.hasEntered ? this.beforeWork : undefined
   }
 
   /** Notes that the journal has forgotten steps. */

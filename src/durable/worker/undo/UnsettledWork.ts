@@ -14,11 +14,11 @@ import { ExecutionHelper } from "../execution/ExecutionCore.ts"
 export class UnsettledWork extends ExecutionHelper {
   private open: ReadonlyArray<Unsettled & { readonly storedAs: PartKey }> = []
   private readonly unwritten: Array<Part> = []
-  /** Late work of the present visit that no repetition has settled, and the metadata that have it. */
-  private late: { readonly open: Set<LateWork>; readonly metadata: Map<string, number> } | undefined
+  /** Late work of the present visit that no repetition has settled. */
+  private late: ReadonlyArray<LateWork> = []
 
   get isEmpty(): boolean {
-    return this.open.length === 0 && this.late === undefined
+    return this.open.length === 0 && this.late.length === 0
   }
 
   recover(work: Unsettled, { n, seq }: PartKey): void {
@@ -26,19 +26,19 @@ export class UnsettledWork extends ExecutionHelper {
   }
 
   recoverLate(metadata: Map<string, number>, seq: number): void {
-    const open = new Set(lateWorkIn(metadata).filter((work) => work.seq === seq))
-    if (open.size > 0) this.late = { open, metadata }
+    this.late = lateWorkIn(metadata).filter((work) => work.seq === seq)
   }
 
   /** Warns of the late work of a visit that has ended; `undefined` if there is none. */
   reportLate({ id, workflow }: Run): Effect.Effect<void> | undefined {
     const { late } = this
-    this.late = undefined
+    if (late.length === 0) return undefined
+    this.late = []
     const warn = ({ state, workKey }: LateWork): Effect.Effect<void> =>
       Effect.logWarning(
         `Run '${id}' of workflow '${workflow}' keeps a step of state '${state}' in \`toUndo\`: its process stopped before its Promise settled, so it may take effect after \`unfinished\`. Check the work '${workKey}', and undo by hand what is left`
       )
-    return late && Effect.forEach(late.open, warn, { discard: true })
+    return Effect.forEach(late, warn, { discard: true })
   }
 
   /** Adds the part for a call, unless it has one, or `partOf` finds that it needs none. */
@@ -56,11 +56,8 @@ export class UnsettledWork extends ExecutionHelper {
     const work = workOf(call)
     for (const open of this.open) if (standsFor(work, open)) this.execution.pending.settle(open.storedAs)
     this.open = this.open.filter((open) => !standsFor(work, open))
-    for (const late of this.late?.open ?? []) {
-      if (!standsFor(work, late)) continue
-      this.late?.open.delete(late)
-      this.late?.metadata.delete(lateWorkName(late))
-    }
+    for (const late of this.late) if (standsFor(work, late)) this.execution.cells.metadata.delete(lateWorkName(late))
+    this.late = this.late.filter((late) => !standsFor(work, late))
   }
 
   takeUnwritten(): ReadonlyArray<Part> {

@@ -2,18 +2,18 @@
 
 import { Effect } from "effect"
 import type { CompletedStep } from "../../../core/engine/model.ts"
-import type { Run } from "../../../core/engine/run/Run.ts"
 import { calledRunOf } from "../../encoding/calleeSteps.ts"
 import type { Step } from "../../journal/Journal.ts"
 import { workflowOf } from "../../records/parts.ts"
 import { unconvertedIn } from "../../versions/deletedMigrations.ts"
+import type { ExecutionCore } from "../execution/ExecutionCore.ts"
 import type { Host } from "../Host.ts"
 
 /** Largest number of steps that are read at once. */
 const page = 256
 
 /** Reads the completed steps of a run that a rollback has to undo, in order of completion. */
-export const stepsToUndo = (host: Host, key: number, run: Run): Effect.Effect<ReadonlyArray<CompletedStep>> => {
+export const stepsToUndo = ({ host, key, run }: ExecutionCore): Effect.Effect<ReadonlyArray<CompletedStep>> => {
   const { journal } = host
   const { graph, parts } = host.code
   return Effect.gen(function* () {

@@ -46,7 +46,7 @@ const stepsOf = (journal: Journal, { key }: LoadedRun): Effect.Effect<ReadonlyAr
     )
   )
 
-/** Returns the missing steps for retried callees, from the visit `since` on. A callee that has taken the place of one undoes its work. */
+/** Returns the missing steps for retried callees, from the visit `since` on. A callee that has replaced one undoes its work. */
 const stepsOfRetried = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun,
