@@ -56,7 +56,10 @@ export class PoisonRuns {
     return next
   }
 
-  /** Number of suspects that may start. Those on trial are at most as many as those that have survived theirs, or one. */
+  /**
+   * Number of suspects that may start. Those on trial are at most as many as those that have survived theirs, or one. So of suspects with
+   * long steps, 1 starts at once, 1 after 10 seconds, 2 after 20, and 4 after 30.
+   */
   private room(now: number): number {
     const tried = [...this.active.values()].filter((began) => now - began < trial).length
     return Math.max(0, Math.max(1, this.active.size - tried) - tried)

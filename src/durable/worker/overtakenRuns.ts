@@ -1,14 +1,14 @@
 /**
  * Runs with `latest` that a newer run has overtaken while they waited for their start. Their input is outdated, so they begin with that of
- * the newer run.
+ * the newer run. For example, a sync with the price 10 is planned for noon, and one with 12 is done at eleven: the first one gets 12.
  */
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Change, LoadedRun } from "../journal/Journal.ts"
 import { plannedStart } from "../journal/runStatus.ts"
 import { limitsOf, withEqualTags } from "../journal/tagLimits.ts"
-import type { Host } from "./Host.ts"
 import { statusRecord } from "./execution/nextStatus.ts"
+import type { Host } from "./Host.ts"
 import type { WorkflowCode } from "./WorkflowCode.ts"
 
 /** Whether a run with `latest` has its turn after it has waited for the time of its start. */

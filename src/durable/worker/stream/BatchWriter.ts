@@ -1,6 +1,6 @@
 /**
- * Numbers and writes the entries of one run. Each batch is part of a `commit`, which only the owner of the run can make. While one is being
- * written, later changes of the run wait in their order, so the numbers have no gaps.
+ * Numbers and writes the entries of a run's stream: its events, and the ends of their groups. Each batch is part of a `commit`, which only
+ * the owner of the run can make. While one is being written, later changes of the run wait in their order, so the numbers have no gaps.
  */
 import { Effect, Latch } from "effect"
 import type { Hooks } from "../../../core/engine/model.ts"
