@@ -1,7 +1,8 @@
 /** Reads which keys the work of a run had, and which of it was undone, so that repeated work keeps its keys. */
-import { Effect, Result } from "effect"
+import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
+import { tryOr } from "../../core/base/tryOr.ts"
 import { isEndedFact } from "../../core/engine/keys/CalleeKeys.ts"
 import { cancellationOf, withoutCancelled } from "../../core/engine/keys/CancelledCalls.ts"
 import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
@@ -14,7 +15,7 @@ import { readEarlier, repeatingFirst } from "../encoding/earlierVisits.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
 import { doubtedVisit, pieces, putBackSignal, unclaimedWait } from "../journal/names.ts"
-import { earlierEntry, type EarlierVisit, type EarlierWork, readLeft } from "../records/entries.ts"
+import { type EarlierVisit, type EarlierWork, earlierEntry, readLeft } from "../records/entries.ts"
 import { isLateWork, type Metadata, metadataIn, metadataMapIn, writeMetadata } from "../records/metadata.ts"
 import { readHandlers } from "../records/notes.ts"
 import { joinRecords, recordOf } from "../records/once.ts"
@@ -261,10 +262,7 @@ export const mayRepeatWork = (handler: GraphWork | undefined): boolean =>
 
 /** Returns the present name of the state of a visit. */
 export const placeOf = ({ migrations }: Starter, visit: Pick<Visit, "place" | "payload" | "version">): string =>
-  Result.getOrElse(
-    Result.try(() => migrations.visit({ ...visit, seq: 0, at: 0 }).place),
-    () => visit.place
-  )
+  tryOr(() => migrations.visit({ ...visit, seq: 0, at: 0 }).place, visit.place)
 
 /** Returns the pieces of a state that have a compensation, on any way or on that to `target`. Without a handler, all of them may have one. */
 const compensatedOf = (handler: GraphWork | undefined, target?: string): ReadonlyArray<string> => {

@@ -1,9 +1,10 @@
 /** Decides whether a start repeats the start of a stored run with the same id. */
 
-import { Effect, Predicate, Result } from "effect"
+import { Effect, Predicate } from "effect"
 import { hash } from "../../core/base/hash.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { identityOf } from "../../core/base/sameValue.ts"
+import { tryOr } from "../../core/base/tryOr.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { requestOf } from "../../core/graph/requests.ts"
 import type { Codecs, TextCodec } from "../encoding/codecs.ts"
@@ -54,11 +55,7 @@ export const wasStartedWith = (
   if (run.input === input || (request !== undefined && request === run.cells[requestCell])) return Effect.succeed(true)
   const codec = codecs.payload(graph.start)
   // A text that cannot be read or converted is another input.
-  const isSame = (stored: () => string) =>
-    Result.getOrElse(
-      Result.try(() => areEqual(codec, stored(), input)),
-      () => false
-    )
+  const isSame = (stored: () => string) => tryOr(() => areEqual(codec, stored(), input), false)
   // Without a migration, the present schema may still read the input, and add its defaults.
   const converted = () =>
     migrations.versions.includes(run.version)

@@ -1,7 +1,8 @@
 /** Walks the objects within a value, alone or beside those of its copy. */
-import { Predicate, Result } from "effect"
+import { Predicate } from "effect"
 import { itemDepth, type Reuse } from "../../core/base/copyOf.ts"
 import { identityOf } from "../../core/base/sameValue.ts"
+import { tryOr } from "../../core/base/tryOr.ts"
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null
 
@@ -65,10 +66,7 @@ export const isAlike = (copy: unknown, value: unknown, passes: Test, depth = 0):
   if (copy instanceof Date && value instanceof Date) return copy.getTime() === value.getTime()
   // A DateTime of Effect, say, changes its properties when it is read.
   if (ArrayBuffer.isView(value) || Predicate.isFunction(value.toJSON))
-    return Result.getOrElse(
-      Result.try(() => identityOf(copy) === identityOf(value)),
-      () => false
-    )
+    return tryOr(() => identityOf(copy) === identityOf(value), false)
   if (isCollection(value)) {
     const [copied, given] = [partsOf(copy), partsOf(value)]
     return copied.length === given.length && given.every((part, at) => isAlike(copied[at], part, passes, depth + 1))

@@ -3,6 +3,7 @@
  */
 
 import { Array, Predicate, Record, Result } from "effect"
+import { tryOr } from "../../core/base/tryOr.ts"
 import type { CompletedBranch } from "../../core/engine/model.ts"
 import { timerOf } from "../../core/engine/storedNames.ts"
 import { orUnreadable } from "../../core/engine/undo/unreadable.ts"
@@ -14,7 +15,7 @@ import { hasValue, readItem, textOf } from "../encoding/keptItems.ts"
 import { type InVisit, separateOf } from "../encoding/migratedRun.ts"
 import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
-import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
+import { isReservedCell, metadataCell, onceEvents, separateCell } from "../journal/names.ts"
 import { metadataIn, writeMetadata } from "../records/metadata.ts"
 import { readChanges, type StoredResult } from "../records/once.ts"
 import type { AnyMigration } from "./Migration.ts"
@@ -158,7 +159,7 @@ export class Migrations {
       return { ...stored, target: place, payload, cells, version: this.versions[0] }
     }
     // No migration converts the payload of an exit.
-    return Result.getOrElse(Result.try(convert), () => stored)
+    return tryOr(convert, stored)
   }
 
   /** Converts the `cells` of a result of `once` from a version to the present one. Throws as `run` does. */
@@ -184,10 +185,7 @@ export class Migrations {
   presentName(visit: Visit): string {
     const old = this.definitionOf(visit.version)
     if (old === undefined || this.places.has(visit.place)) return visit.place
-    const { place } = Result.getOrElse(
-      Result.try(() => this.visit(visit)),
-      () => visit
-    )
+    const { place } = tryOr(() => this.visit(visit), visit)
     return old.places.some(({ name }) => name === place) ? visit.place : place
   }
 

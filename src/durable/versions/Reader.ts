@@ -37,15 +37,6 @@ export class Reader {
     this.migrations = migrations
   }
 
-  get workflow(): string {
-    return this.graph.name
-  }
-
-  /** The versions whose runs can continue. */
-  get versions(): ReadonlyArray<number> {
-    return this.migrations.versions
-  }
-
   /** Reads a run, or returns the reason why it cannot continue. */
   read(loaded: LoadedRun, given?: DecodedRun): Result.Result<ReadableRun, string> {
     return Result.try({ try: () => this.decode(loaded, given), catch: describe })

@@ -3,9 +3,10 @@
  * these do not show whether a compensation applies, the step is one that fails and asks an operator. So it is in a visit that a retry
  * has gone behind: after an undo there, the next retry would begin in the middle of the earlier path, with the key of the undone work.
  */
-import { Array, Effect, Result } from "effect"
+import { Array, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { reaches } from "../../core/base/reaches.ts"
+import { tryOr } from "../../core/base/tryOr.ts"
 import { first, Generations, type WorkId } from "../../core/engine/keys/idempotencyKeys.ts"
 import { isOfBranch, pieceOf } from "../../core/engine/keys/keyUses.ts"
 import { type Graph, targetsOf } from "../../core/graph/Graph.ts"
@@ -269,7 +270,4 @@ const inDeletedVisits = (
 }
 
 const placeOf = (migrations: Migrations, visit: Visit, way: Way): string =>
-  Result.getOrElse(
-    Result.try(() => migrations.visit(visit, way).place),
-    () => visit.place
-  )
+  tryOr(() => migrations.visit(visit, way).place, visit.place)

@@ -1,5 +1,6 @@
 /** Converts the stored text of one schema to that of another. */
 import { Predicate, Result } from "effect"
+import { tryOr } from "../../core/base/tryOr.ts"
 import { asKnown, asNew, type ValueCodec, type Write } from "../encoding/codecs.ts"
 import { differs, givesEncoded, hasStandIn } from "./standIns.ts"
 
@@ -43,10 +44,7 @@ export const refit = (
   if (written !== undefined && !keepsText(from, to, text, written)) return written
   const read = from.hasRules() ? to.decode(text) : to.admit(text)
   // The new text has the defaults, which would otherwise be computed at each reading.
-  return Result.getOrElse(
-    Result.try(() => to.rewrite(read)),
-    () => text
-  )
+  return tryOr(() => to.rewrite(read), text)
 }
 
 /** Whether the new schema reads some part of an encoded value as it is, and none as another value of its type. */
@@ -138,10 +136,7 @@ const unknownForm = ({ path }: Change): Error =>
 
 /** Whether a codec exists, and reads a text without ignoring one of its fields. */
 export const readsWhole = (codec: () => ValueCodec, text: string): boolean =>
-  Result.getOrElse(
-    Result.try(() => hasFieldsOf(JSON.parse(codec().rewrite(codec().decode(text))), JSON.parse(text))),
-    () => false
-  )
+  tryOr(() => hasFieldsOf(JSON.parse(codec().rewrite(codec().decode(text))), JSON.parse(text)), false)
 
 const hasFieldsOf = (copy: unknown, json: unknown): boolean =>
   !Predicate.isObjectKeyword(json) ||

@@ -1,5 +1,6 @@
 /** Marks of a published schema, where it lacks functions of the program. */
-import { Function, Predicate, Result, Schema, SchemaAST } from "effect"
+import { Function, Predicate, Schema, SchemaAST } from "effect"
+import { tryOr } from "../../core/base/tryOr.ts"
 
 /** Check in place of a function of the program, be it a rule or a codec. */
 export const standIn = (): SchemaAST.Filter<unknown> => Schema.makeFilter(() => true, { standIn: true })
@@ -12,10 +13,7 @@ const ignoresValue = Function.memoize((check: SchemaAST.Check<unknown>): boolean
   const { proxy, revoke } = Proxy.revocable({}, {})
   revoke()
   const accepts = (value: unknown) => check._tag === "Filter" && check.run(value, SchemaAST.unknown, {}) === undefined
-  return Result.getOrElse(
-    Result.try(() => [proxy, undefined, null, "", 0, -1, Number.NaN].every(accepts)),
-    Function.constFalse
-  )
+  return tryOr(() => [proxy, undefined, null, "", 0, -1, Number.NaN].every(accepts), false)
 })
 
 /** Whether a published schema gives encoded values that have the type of the decoded ones, such as euros for cents. */

@@ -2,7 +2,7 @@
  * Async functions that runs with a slot have left behind. Such a function still works. After a timeout or a cancellation, its run keeps the
  * slot, and ends only when the Promise has settled. A lost race or a handler does not delay the run: its result or reply is awaited.
  */
-import { Duration, Effect, Function } from "effect"
+import { Effect } from "effect"
 import type { Run } from "../../core/engine/model.ts"
 
 /** Longest time for which a function holds the slot after it was aborted, in milliseconds. A Promise may never settle. */
@@ -61,10 +61,7 @@ export class LeftFunctions {
     if (last === undefined) return undefined
     const settled = Effect.asVoid(Effect.promise(() => Promise.all(own.map((left) => left.settled))))
     const within = (millis: number, orElse: Effect.Effect<void>) =>
-      Effect.timeoutOrElse(settled, {
-        duration: Duration.millis(Math.max(0, millis)),
-        orElse: Function.constant(orElse)
-      })
+      Effect.timeoutOrElse(settled, { duration: Math.max(0, millis), orElse: () => orElse })
     const run = `Run '${id}' of workflow '${workflow}'`
     const states = [...new Set(own.map(({ state }) => `'${state}'`))].join(", ")
     const waiting = Effect.logWarning(

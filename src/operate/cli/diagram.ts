@@ -54,19 +54,13 @@ export const diagram = Command.make(
   },
   Effect.fnUntraced(function* ({ format, name, out, ...source }) {
     const path = yield* Path.Path
-    const file = Option.filter(out, (file) => file !== path.resolve("-"))
-    const chosen = yield* Option.match(
-      Option.orElse(format, () => formatOf(path, file)),
-      {
-        onSome: Effect.succeed,
-        onNone: () => unknownEnding(file)
-      }
-    )
+    const file = Option.getOrUndefined(Option.filter(out, (file) => file !== path.resolve("-")))
+    const chosen = Option.getOrUndefined(format) ?? (file === undefined ? "mermaid" : yield* formatOf(path, file))
     const { graph } = yield* choose(yield* findIn(source), name)
     const drawn = yield* draw(graph, chosen)
-    if (Option.isNone(file)) return yield* Console.log(drawn.trimEnd())
+    if (file === undefined) return yield* Console.log(drawn.trimEnd())
     const fs = yield* FileSystem.FileSystem
-    yield* Effect.mapError(fs.writeFileString(file.value, drawn), (cause) => refusal.writeFailed(file.value, cause))
+    yield* Effect.mapError(fs.writeFileString(file, drawn), (cause) => refusal.writeFailed(file, cause))
   }, userErrors)
 ).pipe(
   Command.withDescription("Draws a definition or a workflow of a module, or writes its graph as JSON"),
@@ -76,19 +70,12 @@ export const diagram = Command.make(
   ])
 )
 
-/** Returns the format for the extension of the output file, if there is one. */
-const formatOf = (path: Path.Path, out: Option.Option<string>): Option.Option<Format> =>
-  Option.match(out, {
-    onNone: () => Option.some("mermaid"),
-    onSome: (file) => {
-      const ending = path.extname(file).toLowerCase()
-      return Option.fromUndefinedOr(formats.find((format) => extensions[format].some((known) => known === ending)))
-    }
-  })
-
-const unknownEnding = (out: Option.Option<string>) => {
+/** Returns the format that the extension of a file names. */
+const formatOf = (path: Path.Path, file: string): Effect.Effect<Format, CliError.ShowHelp> => {
+  const ending = path.extname(file).toLowerCase()
+  const format = formats.find((format) => extensions[format].some((known) => known === ending))
+  if (format !== undefined) return Effect.succeed(format)
   const expected = `a file that ends in ${formats.flatMap((format) => extensions[format]).join(", ")}, or --format`
-  const value = Option.getOrElse(out, () => "")
-  const error = new CliError.InvalidValue({ option: "out", value: visible(value), expected, kind: "flag" })
+  const error = new CliError.InvalidValue({ option: "out", value: visible(file), expected, kind: "flag" })
   return Effect.fail(new CliError.ShowHelp({ commandPath: ["sluice", "diagram"], errors: [error] }))
 }

@@ -1,8 +1,9 @@
 /** Comparison of past decisions of runs with those of the present code. */
 
-import { Array, Effect, Record, Result } from "effect"
+import { Array, Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { endedStatuses } from "../../core/base/status.ts"
+import { tryOr } from "../../core/base/tryOr.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
 import type { Journal, LoadedRun, Past } from "../../durable/journal/Journal.ts"
 import { readSetAside } from "../../durable/journal/setAside.ts"
@@ -116,10 +117,7 @@ class Comparison {
         const answer = yield* decide
         for (const n of this.decider.taken) used.add(n)
         // No migration converts the payload of an exit.
-        const { payload, place } = Result.getOrElse(
-          Result.try(() => this.migrations.visit(next)),
-          () => next
-        )
+        const { payload, place } = tryOr(() => this.migrations.visit(next), next)
         // Without a migration, the present name of the chosen state is unknown.
         if (!this.deployed.graph.places.some(({ name }) => name === place)) return
         const open = this.decider.hasLeftOut ? this.notCalled : this.notAsked

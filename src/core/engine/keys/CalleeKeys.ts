@@ -3,9 +3,10 @@
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
  */
 
-import { Effect, Function, Result } from "effect"
+import { Effect, Function } from "effect"
 import { hash } from "../../base/hash.ts"
 import { fingerprintOf } from "../../base/sameValue.ts"
+import { tryOr } from "../../base/tryOr.ts"
 import { factKinds, factPrefix } from "../storedNames.ts"
 import { Generations, originOf, type WorkId } from "./idempotencyKeys.ts"
 import { ItemTexts, type Naming } from "./itemNames.ts"
@@ -136,10 +137,7 @@ export class CalledVisits {
    * input count only if the call `isRepeated`.
    */
   begin(origin: string, input: unknown, isRepeated: boolean): Map<number, string> {
-    const fingerprint = Result.getOrElse(
-      Result.try(() => fingerprintOf(input, this.texts)),
-      () => 0
-    )
+    const fingerprint = tryOr(() => fingerprintOf(input, this.texts), 0)
     const fact = [factKinds.input, origin, fingerprint] as const
     const visits = isRepeated || this.facts.has(JSON.stringify(fact)) ? [...(this.states.get(origin) ?? [])] : []
     this.noteFirst(fact, 1)

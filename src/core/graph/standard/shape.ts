@@ -1,5 +1,6 @@
 /** Schemas of Effect that show the structure of the input of a Standard Schema. Only its library says what is valid. */
 import { Arbitrary, JsonSchema, Predicate, Record, Result, Schema, SchemaRepresentation } from "effect"
+import { tryOr } from "../../base/tryOr.ts"
 import { documentOf, mapChildren, withoutReferences } from "./description.ts"
 import type { Foreign } from "./library.ts"
 import { read } from "./storedJson.ts"
@@ -19,10 +20,7 @@ export const shapeOf = (schema: Foreign): Schema.Top => {
     }
     return keepsOthers ? wide : closed(wide)
   }
-  return Result.getOrElse(
-    Result.try(() => imported(widened(withoutReferences(schema)))),
-    () => Schema.Json
-  )
+  return tryOr(() => imported(widened(withoutReferences(schema))), Schema.Json)
 }
 
 /** Generates output of a schema, from input that its library accepts. Throws if the library has no JSON Schema. */

@@ -7,7 +7,7 @@
  * the heartbeats.
  */
 
-import { Effect, Latch, Schedule, type Scope } from "effect"
+import { Effect, Schedule, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Served } from "../../journal/Journal.ts"
@@ -45,8 +45,6 @@ interface Polled {
 }
 
 export class LeaseOwner extends Membership {
-  /** Open when the membership has ended. */
-  private readonly over = Latch.makeUnsafe()
   private readonly served = new Map<string, readonly [workflow: string, version: number]>()
   private messages: ReadonlySet<number> = new Set()
   private news: ReadonlySet<string> = new Set()
@@ -74,10 +72,6 @@ export class LeaseOwner extends Membership {
       yield* Effect.ignore(this.poll)
       yield* Effect.forkScoped(Effect.schedule(Effect.ignore(this.poll), Schedule.spaced(pollEvery)))
     })
-  }
-
-  protected ended(): void {
-    this.over.openUnsafe()
   }
 
   /** `Row` describes the columns, and the statement has to return them. */

@@ -5,7 +5,7 @@
  * Each write of an owner leaves a numbered receipt, and needs that of the last confirmed one. After a failover or a restored backup, a
  * server has the writes up to some moment. So it has all writes of a process if it has the last receipt.
  */
-import { Clock, Effect, Function, Schedule, type Scope } from "effect"
+import { Clock, Effect, Function, Latch, Schedule, type Scope } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { count } from "../../../core/base/words.ts"
 import type { Served } from "../../journal/Journal.ts"
@@ -84,6 +84,8 @@ export abstract class Membership {
   protected readonly listener: Listener
   /** Time between two heartbeats, in milliseconds. Its column has 32 bits. */
   protected readonly interval: number
+  /** Open when the membership has ended. */
+  protected readonly over: Latch.Latch = Latch.makeUnsafe()
   /** `undefined` while this process does not execute runs. */
   stay: Stay | undefined
   /** Number of a membership that the server still has, although it has lost writes of it. */
@@ -190,7 +192,9 @@ export abstract class Membership {
   }
 
   /** Called when a membership has ended, and the process has to join again. */
-  protected abstract ended(): void
+  protected ended(): void {
+    this.over.openUnsafe()
+  }
 
   /** Leaves the runs of this process to the others. If the server cannot be reached, they notice the end of this process themselves. */
   private get leave(): Effect.Effect<void> {

@@ -84,8 +84,6 @@ const lookAgain = (peer: Peer, last: Watched | undefined): Watched => {
 export class SessionOwner extends Membership {
   /** Open when there may be another process. */
   private readonly company = Latch.makeUnsafe()
-  /** Open when the membership has ended. */
-  private readonly over = Latch.makeUnsafe()
   /** Number of notifications about tasks since this process started to execute them. */
   private todos = 0
   /** Highest message number in a notification or a read so far. A read may come first. */
@@ -125,8 +123,8 @@ export class SessionOwner extends Membership {
     })
   }
 
-  protected ended(): void {
-    this.over.openUnsafe()
+  protected override ended(): void {
+    super.ended()
     // The second lock belongs to the old row: `watch` has to take a new one.
     this.company.openUnsafe()
   }

@@ -2,7 +2,8 @@
  * Results of `Durable.once` in the journal. The entry `onceCell` has those of one visit, and is written with its transition. A retry
  * that repeats the visit finds them there, when their rows are deleted. A result that the entry lacks keeps its row.
  */
-import { Option, Record, Result } from "effect"
+import { Option, Record } from "effect"
+import { tryOr } from "../../../core/base/tryOr.ts"
 import { type Draft, putValue, type Update, valueIn } from "../../../core/graph/storeChanges.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
 import { DraftBesideWork } from "../../encoding/unwrittenChanges.ts"
@@ -14,8 +15,8 @@ import {
   isRecordedSoFar,
   type NotedResult,
   onceEntry,
-  readChanges,
   type Replaceable,
+  readChanges,
   type StoredResult
 } from "../../records/once.ts"
 import type { Entries } from "../../records/Stored.ts"
@@ -108,10 +109,7 @@ export class OnceResults {
   }
 
   private changesFrom(version: number, text: string): string {
-    return Result.getOrElse(
-      Result.try(() => this.run.host.code.migrations.changes(text, version)),
-      () => text
-    )
+    return tryOr(() => this.run.host.code.migrations.changes(text, version), text)
   }
 
   get(key: string): NotedResult | undefined {
