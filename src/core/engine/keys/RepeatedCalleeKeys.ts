@@ -1,6 +1,6 @@
 /** Keys of a callee in memory whose call may be repeated. A visit that repeats one of an earlier callee has the keys of that one. */
 
-import type { Call, ItemList, ItemLog } from "../model.ts"
+import type { Call, ItemList, ItemLog, RunData } from "../model.ts"
 import { isCallOfSignal } from "../storedNames.ts"
 import type { Frame } from "../undo/frame.ts"
 import { CalleeItems } from "./CalleeItems.ts"
@@ -15,14 +15,14 @@ import {
 import { calleeIdOf, first, type Generations, keyOf, type Named, type WorkId } from "./idempotencyKeys.ts"
 import type { ItemTexts } from "./itemNames.ts"
 import type { KeyUse } from "./keyUses.ts"
-import { type GivenIdentity, type Keyed, RunKeys } from "./RunKeys.ts"
+import { type GivenIdentity, RunKeys } from "./RunKeys.ts"
 
 export class RepeatedCalleeKeys extends RunKeys {
   private readonly callee: CalleeKeys
   /** Items of the latest attempt of the present visit. */
   private items: CalleeItems | undefined
 
-  constructor(run: Keyed, given: GivenIdentity, callee: CalleeKeys) {
+  constructor(run: RunData, given: GivenIdentity, callee: CalleeKeys) {
     super(run, given)
     this.callee = callee
   }

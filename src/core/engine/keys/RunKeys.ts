@@ -6,8 +6,10 @@
  */
 import { type Cause, type Effect, Function } from "effect"
 import type { OtherCallee } from "../../graph/Spec.ts"
-import type { Call, CompletedStep, ItemList, ItemLog, Keys, Node, Signals } from "../model.ts"
-import { isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
+import type { ItemList, ItemLog } from "../model/journal.ts"
+import type { RunData } from "../model/RunData.ts"
+import type { Call } from "../model/work.ts"
+import { isCallOfSignal } from "../storedNames.ts"
 import { type Frame, guardStartOf } from "../undo/frame.ts"
 import { CalledVisits, type CalleeHooks, CalleeKeys, type KeptWork } from "./CalleeKeys.ts"
 import { type CancelledCall, CancelledCalls, type Fate } from "./CancelledCalls.ts"
@@ -27,19 +29,6 @@ import { type KeyUse, pieceOf } from "./keyUses.ts"
 import { presentFormat, type RunFormat } from "./RunFormat.ts"
 import { makeRunId } from "./runId.ts"
 
-/** A run, as far as its keys need it. */
-export interface Keyed {
-  readonly seq: number
-  readonly node: Node
-  readonly signals: Pick<Signals, "waitNotes">
-  readonly metadata: Map<string, number>
-  undoing(
-    steps: ReadonlyArray<CompletedStep>,
-    generations: ReadonlyArray<WorkId>,
-    cause: Cause.Cause<unknown>
-  ): Effect.Effect<void> | undefined
-}
-
 /** Identity that a run was given at its start. */
 export interface GivenIdentity {
   readonly id?: string | undefined
@@ -47,8 +36,8 @@ export interface GivenIdentity {
   readonly madeFinal?: (() => void) | undefined
 }
 
-export class RunKeys implements Keys {
-  protected readonly run: Keyed
+export class RunKeys {
+  protected readonly run: RunData
   private readonly given: GivenIdentity | undefined
   private ownId: string | undefined
   private ownOrigin: string | undefined = undefined
@@ -56,9 +45,10 @@ export class RunKeys implements Keys {
   protected called: CalledVisits | undefined = undefined
   protected cancelled: CancelledCalls | undefined = undefined
   private ownItemTexts: ItemTexts | undefined = undefined
+  /** Callees that have final steps; `undefined` until there is one. */
   finalCalls: FinalCalls | undefined = undefined
 
-  constructor(run: Keyed, given: GivenIdentity | undefined) {
+  constructor(run: RunData, given: GivenIdentity | undefined) {
     this.run = run
     this.given = given
     this.ownId = given?.id
@@ -69,10 +59,12 @@ export class RunKeys implements Keys {
     return this.ownId
   }
 
+  /** Makes the origin of the run its id, so that signals find the run. Two callees may have the same id. */
   takeOriginAsId(): void {
     this.ownId = this.origin
   }
 
+  /** Text with which all idempotency keys of the run begin. It is unique among all runs, of any workflow and any time. */
   get origin(): string {
     const { given } = this
     // A random id is unique by itself.
@@ -94,22 +86,27 @@ export class RunKeys implements Keys {
     return this.origin
   }
 
+  /** Number of the present visit in its keys. */
   get seq(): number {
     return this.run.seq
   }
 
+  /** Whether the present visit has to know when its work reads a key. */
   get isWatched(): boolean {
     return false
   }
 
+  /** Whether a later run continues the generations of this one. */
   get outlastsVisits(): boolean {
     return false
   }
 
+  /** Rules of the stored format in which the run was started. */
   get format(): RunFormat {
     return presentFormat
   }
 
+  /** Generations of the work of the present visit. */
   get generations(): Generations {
     this.ownGenerations ??= this.earlierGenerations ?? new Generations()
     return this.ownGenerations
@@ -120,6 +117,7 @@ export class RunKeys implements Keys {
     return undefined
   }
 
+  /** Texts that have named the items of the present visit. */
   get itemTexts(): ItemTexts {
     this.ownItemTexts ??= this.makeItemTexts()
     return this.ownItemTexts
@@ -129,6 +127,7 @@ export class RunKeys implements Keys {
     return new ItemTexts()
   }
 
+  /** Returns what earlier attempts and processes have begun of a forEach; `undefined` if the run has no record of that. */
   itemLog(_list: ItemList): ItemLog | undefined {
     return undefined
   }
@@ -141,10 +140,12 @@ export class RunKeys implements Keys {
     this.ownItemTexts = undefined
   }
 
+  /** Returns the call of a branch, or of the state, that a cancellation has failed in the present visit, or in one that it repeats. */
   cancelledCall(branch: Named | undefined): CancelledCall | undefined {
     return this.cancelled?.of(branch)
   }
 
+  /** Notes the fate of such a call. Returns its write, if the journal lacks it. */
   noteCancelled(branch: Named | undefined, id: string, fate: Fate): Effect.Effect<void> | undefined {
     this.cancelled ??= new CancelledCalls()
     this.cancelled.set(branch?.name ?? null, id, fate)
@@ -156,11 +157,13 @@ export class RunKeys implements Keys {
     return this.ownGenerations === undefined
   }
 
+  /** Returns the present generation of a branch, or of the work of the state. `undefined` means the first one of the work of the state. */
   generationOf(named: Named | undefined, frame: Frame | undefined): WorkId | undefined {
     const generation = this.generationOfCall(named, frame)
     return generation && named === undefined ? this.generations.firstOf(generation) : generation
   }
 
+  /** Returns the generation for a call. It is a later one than that of the work, if earlier callees have failed or were undone. */
   generationOfCall(named: Named | undefined, frame: Frame | undefined): WorkId | undefined {
     const call = frame?.call?.name
     if (call !== undefined) {
@@ -180,24 +183,29 @@ export class RunKeys implements Keys {
       : this.generations.firstOf(generation)
   }
 
+  /** Returns the idempotency key of the present visit, or of one of its branches. */
   keyOf(named: Named | undefined, frame: Frame | undefined): string {
     return this.keyAt(this.run.seq, this.generationOfKey(named, frame))
   }
 
+  /** Returns a function that gives the key of the present visit, or of one of its branches, and notes its use. */
   keyFor(_use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
     const { seq } = this.run
     const generation = this.generationOfKey(named, frame)
     return () => this.keyAt(seq, generation)
   }
 
+  /** Returns the idempotency key of a generation in a visit. */
   keyAt(seq: number, generation: WorkId | undefined): string {
     return keyOf(this.origin, seq, generation)
   }
 
+  /** Returns the write of the input of a join or an outcome, if `unfinished` needs it to know the key after a crash. */
   writeInput(_input: unknown, _frame: Frame | undefined): Effect.Effect<void> | undefined {
     return undefined
   }
 
+  /** Returns the keys for a callee in memory; `undefined` if nothing can repeat the call. `acts` is called when it reads a key. */
   keysOfCallee(call: Call, hooks: CalleeHooks): CalleeKeys | undefined {
     if (!this.mayRepeatCalls) return undefined
     const { generation, input } = call
@@ -222,6 +230,7 @@ export class RunKeys implements Keys {
     return ""
   }
 
+  /** Called before a durable callee starts. Returns earlier callees whose work it may repeat, although they had another input. */
   beforeRun(_call: Call): ReadonlyArray<OtherCallee> {
     return []
   }
@@ -241,6 +250,7 @@ export class RunKeys implements Keys {
     return this.called
   }
 
+  /** Returns the ids that earlier callees of the same work may have had, the latest first; `undefined` if it has had none. */
   earlierCallees(named: Named | undefined, generation: WorkId = first): (() => Iterable<string>) | undefined {
     return isFirstGeneration(generation) ? undefined : () => this.calleesBefore(named, generation)
   }
@@ -253,30 +263,28 @@ export class RunKeys implements Keys {
     return isFirstGeneration(oldest)
   }
 
+  /** Returns a generation of a callee in memory as its caller knows it; `undefined` if no later callee repeats it. */
   keptWork(_seq: number, _generation: WorkId | undefined): KeptWork | undefined {
     return undefined
   }
 
+  /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */
   mayClaimKey(_signal: number | undefined, _generation: number): boolean {
     return true
   }
 
-  keyOfUnfinished(seq: number, generation: WorkId = first): string {
-    const key = this.keyAt(seq, generation)
-    if (seq !== this.run.seq || generation.call !== undefined || generation.branch !== undefined) return key
-    const { firstCall } = this.run.signals.waitNotes
-    return firstCall?.hasStayed && firstCall.life === generation.state ? keyOfWaiting(key) : key
-  }
-
+  /** Returns the id of the run that a generation calls. */
   calleeIdOf(generation: WorkId = first): string {
     return calleeIdOf(this.origin, this.run.seq, generation)
   }
 
+  /** Returns a function that gives the same id later. An async function of the callee may ask after the present visit has ended. */
   laterCalleeIdOf(generation: WorkId = first): () => string {
     const { seq } = this.run
     return () => (seq === this.run.seq ? this.calleeIdOf(generation) : calleeIdOf(this.origin, seq, generation))
   }
 
+  /** Ends a generation of a visit, because its work or only its callee is about to be undone. Returns what has ended, for a journal. */
   end(seq: number, generation: WorkId = first, isOfCallee: boolean): ReadonlyArray<WorkId> {
     if (seq !== this.run.seq) return []
     const { call, number } = generation
@@ -287,10 +295,12 @@ export class RunKeys implements Keys {
     return isOfCallee ? this.generations.endCall(generation) : this.generations.endWork(generation)
   }
 
+  /** Ends a generation, because its callee is about to be undone. The journal has that end before the undo starts. */
   endGeneration(generation: WorkId | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
     return this.run.undoing([], this.end(this.run.seq, generation, true), cause)
   }
 
+  /** Notes that a callee has final steps. For the caller of this run, they are final steps of this run. */
   addFinalCall(id: string): void {
     this.finalCalls ??= new FinalCalls()
     const replaced = this.finalCalls.add(id)
@@ -301,6 +311,7 @@ export class RunKeys implements Keys {
 
   protected noteFinalCall(_id: string, _replaced: ReadonlyArray<string>): void {}
 
+  /** Ends a generation, because its callee has failed. A retry calls another run. */
   failGeneration(generation: WorkId | undefined): void {
     this.end(this.run.seq, generation, true)
   }

@@ -2,26 +2,24 @@
 import { Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { warnOfChild } from "../discouragedForms.ts"
-import type { Run as AnyRun } from "../model.ts"
+import type { Run } from "../model.ts"
 import { logWith, warnOnce } from "../warnOnce.ts"
-import type { Run } from "./Run.ts"
 
 /** Returns the run that can repeat the steps of a run: the nearest one with a journal, or else the outermost caller. */
-export const repeaterOf = (run: Run): Run => {
-  // A call passes the run that makes it.
-  const caller = run.settings?.callingRun as Run | undefined
+export const repeaterOf = <R extends Run>(run: R): R => {
+  // A call passes the run that makes it, and all runs are of one class.
+  const caller = run.settings?.callingRun as R | undefined
   return run.journal !== undefined || caller === undefined ? run : repeaterOf(caller)
 }
 
 /** Returns the durable run within which a run lives in memory, if there is one. */
-const durableCallerOf = (run: AnyRun): Run | undefined => {
-  // Every run of the engine is a `Run`.
-  const caller = repeaterOf(run as Run)
+const durableCallerOf = (run: Run): Run | undefined => {
+  const caller = repeaterOf(run)
   return run.journal === undefined && caller.journal !== undefined ? caller : undefined
 }
 
 /** Warns of a run that may get steps to undo, if it lives in memory within a durable run; otherwise `undefined`. */
-export const warnOfStepsInMemory = (run: AnyRun): Effect.Effect<void> | undefined => {
+export const warnOfStepsInMemory = (run: Run): Effect.Effect<void> | undefined => {
   const caller = durableCallerOf(run)
   return caller && warnOfChild(caller, run.workflow, "has steps to undo")
 }
@@ -39,7 +37,7 @@ export const warnOfEffectsInMemory = (run: Run): AnyEffect | undefined => {
 }
 
 /** Warns of such a run when it emits an event with `keep: "all"`. */
-export const warnOfNoStream = (run: AnyRun, event: string): void => {
+export const warnOfNoStream = (run: Run, event: string): void => {
   const caller = durableCallerOf(run)
   if (caller === undefined) return
   const text = `Durable workflow '${caller.workflow}' calls '${run.workflow}' in state '${caller.state}'. That child lives in memory, so no stream has its event '${event}': emit it in the parent, or make the child durable and read its own stream`

@@ -55,7 +55,7 @@ const limit = (run: Run, advance: AnyEffect, duration: Duration.Duration): AnyEf
 /** Undoes the completed steps of a run at an exit that rolls back. */
 const rollBackAtExit = (run: Run, outcome: unknown): AnyEffect => {
   if (!run.node.rollsBack) return Effect.succeed(outcome)
-  const undo = Effect.suspend(() => (run.rollback === undefined ? Effect.void : undoAtExit(run, run.rollback)))
+  const undo = Effect.suspend(() => (run.rollback === undefined ? Effect.void : undoAtExit(run.rollback)))
   return Effect.as(run.journal === undefined ? undo : Effect.andThen(run.journal.unwind(Cause.empty), undo), outcome)
 }
 
@@ -140,7 +140,7 @@ const unwound = (run: Run, rollback: Rollback | undefined, cause: Cause.Cause<un
   rollback.includeMissing(cause)
   // An earlier failed compensation has ended the run. The reason for that compensation is also the reason for the rest of the rollback.
   const why = rollback.failure?.cause ?? cause
-  return Effect.flatMap(Effect.exit(undoFailed(run, rollback, why)), (undone) => {
+  return Effect.flatMap(Effect.exit(undoFailed(rollback, why)), (undone) => {
     if (run.undoLog?.steps?.areLeft() !== true) leaveSpared(run, rollback, cause)
     const all = Exit.isSuccess(undone) ? cause : Cause.combine(cause, run.annotate(undone.cause))
     return rollback.failure === undefined ? failed(run, all) : notUndone(run, rollback.failure, all)

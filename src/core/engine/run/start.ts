@@ -34,7 +34,7 @@ const startWatched = (run: Run, payload: unknown): AnyEffect =>
 
 /** Reports the start or continuation of a run, and its end, to its hooks. */
 const watched = (run: Run, all: AnyEffect): AnyEffect =>
-  run.hooks?.run(all, { input: run.givenInput, caller: run.settings?.caller, resumed: run.journal?.resumed }) ?? all
+  run.hooks?.run(all, run.givenInput, run.settings?.caller) ?? all
 
 const startBare = (run: Run, payload: unknown): AnyEffect => {
   const { machine, node, settings } = run

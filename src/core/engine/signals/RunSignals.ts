@@ -1,29 +1,22 @@
 /** Signals and times of a run: which signals it keeps, and what its present visit remembers of them. */
 
 import { Option } from "effect"
-import type { Keys, Machine, Node, RunJournal, Signals } from "../model.ts"
+import type { RunKeys } from "../keys/RunKeys.ts"
+import type { NodeData, RunData } from "../model/RunData.ts"
 import { callOfSignal } from "../storedNames.ts"
 import type { Frame } from "../undo/frame.ts"
 import type { WaitNotes } from "../waits/notes.ts"
 import type { Mailbox, Received } from "./mailbox.ts"
 import { SignalQueue, type Turn } from "./SignalQueue.ts"
 
-/** A run, as far as its signals need it. */
-interface Recipient {
-  readonly machine: Machine
-  readonly node: Node
-  readonly seq: number
-  readonly keys: Keys
-  readonly journal: RunJournal | undefined
-}
-
-export class RunSignals implements Signals {
-  private readonly run: Recipient
+export class RunSignals {
+  private readonly run: RunData & { readonly keys: RunKeys }
   readonly queue: SignalQueue = new SignalQueue((happening) => this.run.journal?.inbox.loadBefore(happening))
   readonly mailbox: Mailbox = this.queue.mailbox
+  /** Start of the work of the present state, in milliseconds since the epoch. `undefined` unless the work starts later than the visit. */
   beginsAt: number | undefined = undefined
   /** Target of a delayed transition, until the run enters it. */
-  private next: Node | undefined = undefined
+  private next: NodeData | undefined = undefined
   /** Whether the run has ended, and takes no signals. */
   private isDeaf = false
   private ownMetadata: Map<string, number> | undefined = undefined
@@ -32,7 +25,7 @@ export class RunSignals implements Signals {
   /** Signals that the branches of the last visit have taken, with the number of that visit. */
   private claimed: { readonly seq: number; readonly signals: Map<string, Received> } | undefined = undefined
 
-  constructor(run: Recipient) {
+  constructor(run: RunData & { readonly keys: RunKeys }) {
     this.run = run
   }
 
@@ -43,10 +36,11 @@ export class RunSignals implements Signals {
   }
 
   /** Drops the signals that a state does not hear, as the run enters it. */
-  enter(node: Node): void {
+  enter(node: NodeData): void {
     this.forget(node, this.beginsAt === undefined ? node.acceptedSignals : node.policySignals)
   }
 
+  /** Whether the run takes a signal that comes now, in the present state or in a later one. */
   keeps(signal: string): boolean {
     const { answered, droppedSignals } = this.run.machine
     if (this.isDeaf) return !answered.has(signal) && !droppedSignals.has(signal)
@@ -61,21 +55,21 @@ export class RunSignals implements Signals {
   }
 
   /** Notes the target of a delayed transition, and drops the signals that the policies of the target do not hear. */
-  headFor(next: Node): void {
+  headFor(next: NodeData): void {
     this.next = next
     this.forget(next, next.policySignals)
   }
 
   /** Ends the delay of a transition. The signals that came during the delay came in no state. */
-  arrive(next: Node): void {
+  arrive(next: NodeData): void {
     // A target whose policies hear signals was entered before the delay.
     this.next = next.policySignals.size === 0 ? next : undefined
     this.forget(next, next.acceptedSignals)
     this.next = undefined
   }
 
-  /** Drops the signals that a place does not hear, unless they are kept for a later one. Returns the dropped signals. */
-  forget(next: Node, heard: ReadonlySet<string>): ReadonlyArray<Received> {
+  /** Drops the signals that a state does not hear, unless they are kept for a later one. Returns the dropped signals. */
+  forget(next: NodeData, heard: ReadonlySet<string>): ReadonlyArray<Received> {
     const { droppedSignals } = this.run.machine
     const early = next === this.run.node && next !== this.next ? undefined : next.early
     const names = this.mailbox.names.filter(
@@ -90,17 +84,20 @@ export class RunSignals implements Signals {
     return dropped
   }
 
+  /** Drops a signal that no function has received. */
   drop(signal: Received): void {
     this.run.journal?.inbox.settle(signal, Option.none(), undefined)
     signal.answer?.(Option.none())
   }
 
+  /** Signals that branches of the present visit have taken, by name of the branch. Each stays the value of its branch in every attempt. */
   get ofBranches(): Map<string, Received> {
     const { seq } = this.run
     if (this.claimed?.seq !== seq) this.claimed = { seq, signals: new Map() }
     return this.claimed.signals
   }
 
+  /** Notes of the wait of the present visit. */
   get waitNotes(): WaitNotes {
     const { journal, seq } = this.run
     if (journal !== undefined) return journal.visit.notes
@@ -108,6 +105,10 @@ export class RunSignals implements Signals {
     return this.wait
   }
 
+  /**
+   * Notes that a wait calls the function for a signal, or for its deadline if `signal` is `undefined`. Returns whether that function has
+   * the idempotency key of the visit. The first function has it, and the others have keys of their own.
+   */
   claimKey(signal: number | undefined, frame: Frame | undefined): boolean {
     const { waitNotes } = this
     const { firstCall, keyHolder } = waitNotes
@@ -119,6 +120,7 @@ export class RunSignals implements Signals {
     return true
   }
 
+  /** Whether the function with the key of the visit has not finished, and its signal is gone, so that it is never called again. */
   hasLostFirstCall(frame: Frame | undefined): boolean {
     const { hasStayed, life, signal } = this.waitNotes.firstCall ?? {}
     if (signal === undefined || hasStayed || this.mailbox.includes(signal)) return false
@@ -134,6 +136,7 @@ export class RunSignals implements Signals {
     if (oldest !== undefined) this.claimKey(oldest.number, undefined)
   }
 
+  /** Sends the reply of a turn whose result is final. */
   reply({ reply, signal }: Turn): void {
     if (signal === undefined) return
     this.ownMetadata?.delete(callOfSignal(signal.number))

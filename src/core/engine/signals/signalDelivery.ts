@@ -5,22 +5,18 @@ import { NotWaiting, RunIdInUse, RunNotFound, WorkflowDefinitionError } from "..
 import { ownValue } from "../../graph/ownValue.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Machine, Run } from "../model.ts"
-import type { RunSettings } from "../run/Run.ts"
 import type { Sent } from "./mailbox.ts"
-
-/** A run with the options that it was started with. */
-type Startable = Run & { readonly settings: RunSettings | undefined }
 
 /**
  * Whether a run is found here by its id. This is so if the run can be sent signals, or if a program has chosen its id. The id of any other
  * run is random, and unknown outside. A run with a journal is found in its journal instead.
  */
-export const isFound = ({ machine, settings }: Startable): boolean =>
+export const isFound = ({ machine, settings }: Run): boolean =>
   settings?.journal === undefined &&
   (machine.graph.signals.length > 0 || (settings?.id !== undefined && settings.caller === undefined))
 
 /** Lists a run by its id as long as it lasts. `ended` is called when no signal can find it any more. */
-export const listed = (run: Startable, effect: AnyEffect, ended?: () => Effect.Effect<void> | undefined): AnyEffect => {
+export const listed = (run: Run, effect: AnyEffect, ended?: () => Effect.Effect<void> | undefined): AnyEffect => {
   const { runs } = run.machine
   const listed = Effect.suspend(() => {
     if (runs.has(run.id)) {

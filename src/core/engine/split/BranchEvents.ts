@@ -1,5 +1,5 @@
 /** Reports the branches of one visit, and the decision of their join rule, to the hooks of the run. */
-import { Exit } from "effect"
+import { Cause, Exit } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { RuleName } from "../../types/JoinRule.ts"
 import type { Hooks } from "../model.ts"
@@ -22,27 +22,33 @@ export class BranchEvents {
 
   start(branch: Branch, begin: () => AnyEffect): AnyEffect {
     const inEvents = nameInEvents(branch)
-    const began = this.hooks.branchStarted(this.attempt, inEvents)
+    this.hooks.emit(this.attempt, { _tag: "BranchStarted", ...inEvents })
+    const began = this.hooks.now()
     this.began ??= began
     this.starts.set(branch, began)
     return this.hooks.branch(inEvents, begin)
   }
 
   ended(branch: Branch, exit: Exit.Exit<unknown, unknown>): void {
-    const began = this.starts.get(branch)!
+    const { attempt, hooks } = this
+    const what = { ...nameInEvents(branch), duration: hooks.now() - this.starts.get(branch)! }
     this.starts.delete(branch)
     if (Exit.hasDies(exit)) this.died++
-    this.hooks.branchEnded(this.attempt, nameInEvents(branch), began, exit)
+    if (Exit.isSuccess(exit)) hooks.emit(attempt, { _tag: "BranchSucceeded", ...what })
+    else if (Cause.hasInterruptsOnly(exit.cause)) hooks.emit(attempt, { _tag: "BranchInterrupted", ...what })
+    else hooks.emit(attempt, { _tag: "BranchFailed", ...what, cause: exit.cause })
   }
 
   /** `begun` is the number of branches that have started. */
   joined(strategy: RuleName, proceeds: boolean, tally: Tally, begun: number): void {
-    this.hooks.joined(this.attempt, this.began, {
+    this.hooks.emit(this.attempt, {
+      _tag: "Joined",
       strategy,
       proceeds,
       successes: tally.successes.length,
       failures: tally.failures.length + this.died,
-      interrupted: (tally.total ?? begun) - tally.settled - this.died
+      interrupted: (tally.total ?? begun) - tally.settled - this.died,
+      duration: this.began === undefined ? 0 : this.hooks.now() - this.began
     })
   }
 }

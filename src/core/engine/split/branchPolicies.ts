@@ -2,7 +2,7 @@
  * Policies of a single branch. They do not affect the other branches. A catch of a branch returns a value, whereas a catch of a state
  * chooses a transition.
  */
-import { Effect, Exit } from "effect"
+import { Cause, Effect, Exit } from "effect"
 import { BranchTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { withinUnfinished } from "../call/Awaiting.ts"
@@ -41,7 +41,11 @@ export const withinPolicies = (
           isAgain = true
           return attempts
         })
-        return run.hooks === undefined ? retry(counted) : run.hooks.branchRetries(attempt, inEvents, counted, retry)
+        const { hooks } = run
+        if (hooks === undefined) return retry(counted)
+        return hooks.retrying(counted, retry, (why) =>
+          hooks.emit(attempt, { _tag: "BranchRetried", ...inEvents, ...why })
+        )
       }),
     timedOut: (duration) => new BranchTimeout({ state: node.name, branch: inEvents.branch, duration }),
     recover: (handle) => (visit, error) => {
@@ -58,7 +62,7 @@ export const withinPolicies = (
       return tapEffect(withinUnfinished(visit, result), (value) => {
         const isDefault = Object.is(result, value) || Exit.isExit(result)
         if (!isDefault || usesRun) caught?.(value)
-        return run.hooks?.branchRecovered(attempt, inEvents, error)
+        return run.hooks?.emit(attempt, { _tag: "BranchRecovered", ...inEvents, cause: Cause.fail(error) })
       })
     }
   }

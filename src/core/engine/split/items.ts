@@ -10,9 +10,10 @@ import { isAsyncIterable, type Source } from "../call/performing.ts"
 import { giving } from "../contexts.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import { ItemNames } from "../keys/itemNames.ts"
-import type { BranchOfEvent, CompletedBranch, Label, Undo, Visit } from "../model.ts"
+import type { CompletedBranch, Label, Undo, Visit } from "../model.ts"
 import type { Surrounding } from "../policies.ts"
 import { invalidResult } from "../result.ts"
+import type { BranchOfEvent } from "../watch/Observation.ts"
 import type { Claims, Produced } from "./branchSignals.ts"
 
 /** Branch that may start. */

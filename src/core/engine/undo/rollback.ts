@@ -5,11 +5,11 @@
  * A `Rollback` has the steps in memory. The `UndoLog` of a durable run has them, too, so another process can finish the rollback.
  */
 
-import { Cause, type Duration, Effect, Exit, Option } from "effect"
+import { Cause, Effect, Exit, Option } from "effect"
 import { CompensationFailed, CompensationTimeout } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
 import { storeOf, withInput } from "../contexts.ts"
-import type { WorkId } from "../keys/idempotencyKeys.ts"
+import { first, type WorkId } from "../keys/idempotencyKeys.ts"
 import type {
   BegunStep,
   CalledRun,
@@ -22,23 +22,13 @@ import type {
   Undo,
   Undone
 } from "../model.ts"
-import { keyOfUndo } from "../storedNames.ts"
+import { keyOfUndo, keyOfWaiting } from "../storedNames.ts"
 import { showAdded } from "./addedProperties.ts"
 import { type Fields, fieldsFor, warnOfChange } from "./changedPayload.ts"
 import { compensating } from "./compensating.ts"
-import type { Discarded, Frame } from "./frame.ts"
-import { isDiscarded } from "./frame.ts"
+import { type Discarded, type Frame, isDiscarded } from "./frame.ts"
 import { StepList } from "./StepList.ts"
 import { failingOnRead, unlessUnreadable } from "./unreadable.ts"
-
-/** Run with completed steps. */
-interface Origin extends Run {
-  undoing(
-    steps: ReadonlyArray<CompletedStep>,
-    generations: ReadonlyArray<WorkId>,
-    cause: Cause.Cause<unknown>
-  ): Effect.Effect<void> | undefined
-}
 
 class Completed implements CompletedStep {
   readonly undo: Undo
@@ -116,7 +106,7 @@ const noFrames: ReadonlyArray<Discarded> = []
 
 /** Completed steps of a run, and the steps whose compensation has failed. */
 export class Rollback implements Steps {
-  private readonly origin: Origin
+  readonly run: Run
   private list = new StepList<ListedStep>()
   private readonly failures: Array<CompensationFailed["failures"][number]> = []
   private readonly untried: Array<CompensationFailed["untried"][number]> = []
@@ -130,8 +120,8 @@ export class Rollback implements Steps {
   /** Error of the run as soon as a compensation has failed. No policy retries or catches it. */
   failure: CompensationFailed | undefined
 
-  constructor(origin: Origin) {
-    this.origin = origin
+  constructor(run: Run) {
+    this.run = run
   }
 
   get size(): number {
@@ -139,15 +129,15 @@ export class Rollback implements Steps {
   }
 
   complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: WorkId, storedAs?: StepKey): void {
-    const at = storedAs ?? this.origin.seq
-    const fields = this.origin.stored === undefined ? fieldsFor(undo, produced) : undefined
+    const at = storedAs ?? this.run.seq
+    const fields = this.run.stored === undefined ? fieldsFor(undo, produced) : undefined
     const step = new (fields ? Shared : Completed)(at, undo, produced, frame, generation)
     if (step instanceof Shared) step.fields = fields
     this.add(step)
   }
 
   private add(step: Completed): void {
-    if (this.origin.undoLog?.steps?.add(step, this.origin, step.seq) !== false) this.list.add(step)
+    if (this.run.undoLog?.steps?.add(step, this.run, step.seq) !== false) this.list.add(step)
   }
 
   begin(
@@ -157,7 +147,7 @@ export class Rollback implements Steps {
     generation?: WorkId,
     storedAs?: StepKey
   ): BegunStep {
-    const step = new Completed(storedAs ?? this.origin.seq, undo, begun, frame, generation)
+    const step = new Completed(storedAs ?? this.run.seq, undo, begun, frame, generation)
     this.add(step)
     return step
   }
@@ -165,7 +155,7 @@ export class Rollback implements Steps {
   finish(step: CompletedStep): void {
     // The caller that finishes work has its step from `begin`.
     this.list.remove(step as Completed)
-    this.origin.undoLog?.steps?.drop(step, "over")
+    this.run.undoLog?.steps?.drop(step, "over")
   }
 
   takeCompleted(): ReadonlyArray<CompletedStep> {
@@ -195,18 +185,18 @@ export class Rollback implements Steps {
   }
 
   /** Converts a step from a journal to a step of this run. */
-  private completed({ frame, storedAs, generation, produced, undo }: CompletedStep): Completed {
-    return new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation)
+  completed({ frame, storedAs, generation, produced, undo }: CompletedStep): Completed {
+    return new Completed(storedAs ?? this.run.seq, undo, produced, frame, generation)
   }
 
   adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, generation?: WorkId): void {
     // The `CompletedSteps` of another run are always a `Rollback`.
-    if (steps.size > 0) this.list.add(new Adopted(this.origin.seq, callee, steps as Rollback, frame, generation))
+    if (steps.size > 0) this.list.add(new Adopted(this.run.seq, callee, steps as Rollback, frame, generation))
   }
 
   /** Forgets the completed steps, so that they are never undone. */
   forget(why: Dropped = "final"): void {
-    const logged = this.origin.undoLog?.steps
+    const logged = this.run.undoLog?.steps
     if (logged !== undefined)
       for (const step of this.list.all) {
         if (step instanceof Adopted) step.rollback.forget(why)
@@ -239,17 +229,16 @@ export class Rollback implements Steps {
   }
 
   /**
-   * Undoes the steps that `take` returns, the last step first, within the time `limit`. The reason is a failure, or an exit that rolls
+   * Undoes the steps that `take` returns, the last step first, within `compensationTimeout`. The reason is a failure, or an exit that rolls
    * back. No interruption can come between `take` and the compensations. The Effect never fails: afterwards, `failure` has the failed
    * compensations. With `mayEndRun`, the steps that a failed callee has spared stay in the list.
    */
   unwind(
     take: () => Array<ListedStep>,
     cause: Cause.Cause<unknown>,
-    limit: Duration.Duration | undefined,
     { exit, mayEndRun = false }: { readonly exit?: string; readonly mayEndRun?: boolean } = {}
   ): Effect.Effect<void> {
-    const { undoLog } = this.origin
+    const { compensationTimeout: limit, undoLog } = this.run
     if (undoLog?.steps?.areLeft()) return Effect.void
     // Runs whose steps are being undone, the latest callee at the end.
     const open: Array<Undoing> = []
@@ -261,7 +250,7 @@ export class Rollback implements Steps {
     const undoNext = (undoing: Undoing): AnyEffect =>
       Effect.suspend(() => {
         const { of, steps } = undoing
-        const log = of.origin.undoLog
+        const log = of.run.undoLog
         const step = log?.isLeft ? undefined : steps.pop()
         if (step === undefined) return Effect.void
         const undoRest = () => undoNext(undoing)
@@ -301,9 +290,8 @@ export class Rollback implements Steps {
     const all = Effect.suspend(() => {
       const steps = mayEndRun ? this.withoutSpared(take()) : take()
       const written = this.endGenerations(steps, cause)
-      return written === undefined
-        ? undoAll({ of: this, steps })
-        : Effect.andThen(written, undoAll({ of: this, steps }))
+      const undone = undoAll({ of: this, steps })
+      return written === undefined ? undone : Effect.andThen(written, undone)
     }) as Effect.Effect<void>
     const undone =
       limit === undefined
@@ -331,32 +319,23 @@ export class Rollback implements Steps {
     steps: ReadonlyArray<ListedStep>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
-    const { origin } = this
-    const end = ({ keys }: Origin, step: ListedStep) =>
+    const { run } = this
+    const end = ({ keys }: Run, step: ListedStep) =>
       keys.end(step.seq, step.generation, step instanceof Adopted || step.undo.kind === "run")
-    const ended = steps.flatMap((step) => end(origin, step))
+    const ended = steps.flatMap((step) => end(run, step))
     const callees = steps.filter((step) => step instanceof Adopted)
     for (const { rollback } of callees) {
-      if (!rollback.origin.keys.outlastsVisits) continue
+      if (!rollback.run.keys.outlastsVisits) continue
       for (const step of rollback.list.all) {
-        end(rollback.origin, step)
+        end(rollback.run, step)
         if (step instanceof Adopted) callees.push(step)
       }
     }
-    return origin.undoing(
+    return run.undoing(
       steps.filter((step) => step instanceof Completed),
       ended,
       cause
     )
-  }
-
-  /** Undoes steps that an earlier process has left. */
-  undoLeft(
-    steps: ReadonlyArray<CompletedStep>,
-    cause: Cause.Cause<unknown>,
-    limit: Duration.Duration | undefined
-  ): Effect.Effect<void> {
-    return this.unwind(() => steps.map((step) => this.completed(step)), cause, limit)
   }
 
   keep(failure: CompensationFailed): void {
@@ -394,7 +373,7 @@ export class Rollback implements Steps {
   }
 
   private describe({ produced, undo: { kind, state, target } }: Completed): Undone {
-    const { workflow } = this.origin
+    const { workflow } = this.run
     if (target !== undefined) return { workflow, state, target, payload: unlessUnreadable(produced) }
     const { label, named, payload, value } = branchOf(produced)
     const branch = named === undefined ? {} : { branch: label.name ?? label.index ?? named.name }
@@ -405,34 +384,33 @@ export class Rollback implements Steps {
 
   /** Idempotency key of the compensation of a step. */
   private keyOf(completed: Completed): string {
-    const { keys, undoLog } = this.origin
+    const { keys, undoLog } = this.run
     return undoLog?.keyOfUndo(completed) ?? keyOfUndo(keys.origin, completed.seq, this.count++)
   }
 
   private undo(completed: Completed, key: string, step: Undone, cause: Cause.Cause<unknown>): AnyEffect {
     const { produced, undo } = completed
     const { target } = undo
-    const { origin } = this
+    const { run } = this
     const branch = target === undefined ? branchOf(produced) : undefined
     const { generation, seq } = completed
-    const workKey =
-      undo.kind === "unfinished" ? origin.keys.keyOfUnfinished(seq, generation) : origin.keys.keyAt(seq, generation)
+    const workKey = undo.kind === "unfinished" ? keyOfUnfinished(run, seq, generation) : run.keys.keyAt(seq, generation)
     if (branch?.added !== undefined) showAdded(branch.label.item, branch.added)
     const contextOf = () =>
       withInput(
-        origin,
+        run,
         failingOnRead({
-          run: { id: origin.id, idempotencyKey: key, key, workKey },
+          run: { id: run.id, idempotencyKey: key, key, workKey },
           payload: branch === undefined ? produced : branch.payload,
           cause,
-          store: completed.frame?.call?.store ?? storeOf(origin, branch?.named, branch && origin.stored?.ofHandler()),
+          store: completed.frame?.call?.store ?? storeOf(run, branch?.named, branch && run.stored?.ofHandler()),
           ...(branch && { value: branch.value, ...branch.label }),
           ...(undo.kind === "unfinished" && { workKey })
         })
       )
-    const undone = compensating(undo, step, contextOf, origin, origin.undoLog?.retrying(key, generation?.branch))
-    const observed = origin.hooks?.compensation(step, undone) ?? undone
-    const warning = completed instanceof Shared ? warnOfChange(origin, undo, completed.fields!) : undefined
+    const undone = compensating(undo, step, contextOf, run, run.undoLog?.retrying(key, generation?.branch))
+    const observed = run.hooks?.compensation(step, undone) ?? undone
+    const warning = completed instanceof Shared ? warnOfChange(run, undo, completed.fields!) : undefined
     return warning === undefined ? observed : Effect.andThen(warning, observed)
   }
 
@@ -440,7 +418,7 @@ export class Rollback implements Steps {
   private noteFailure(cause: Cause.Cause<unknown>, exit?: string): void {
     const { failures, untried } = this
     if (failures.length === 0 && untried.length === 0) return
-    const { id: runId, workflow } = this.origin
+    const { id: runId, workflow } = this.run
     this.why ??= { cause, ...(exit === undefined ? {} : { exit }) }
     const lists = { failures: [...failures], untried: [...untried] }
     this.failure = new CompensationFailed({ workflow, runId, ...this.why, ...lists })
@@ -452,3 +430,14 @@ const branchOf = (produced: unknown): CompletedBranch => produced as CompletedBr
 
 /** Run that a step has called. Every step with a `callee` has such a value. */
 const calledRunOf = ({ produced }: Completed): CalledRun => branchOf(produced).value as CalledRun
+
+/**
+ * Returns the key of unfinished work. If a function of a wait has used the key of its visit and has stayed, that work is not unfinished.
+ * The rest of the wait then has a key that no external service knows.
+ */
+const keyOfUnfinished = (run: Run, seq: number, generation: WorkId = first): string => {
+  const key = run.keys.keyAt(seq, generation)
+  if (seq !== run.seq || generation.call !== undefined || generation.branch !== undefined) return key
+  const { firstCall } = run.signals.waitNotes
+  return firstCall?.hasStayed && firstCall.life === generation.state ? keyOfWaiting(key) : key
+}

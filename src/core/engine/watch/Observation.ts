@@ -3,20 +3,11 @@
 import { Cause, Clock, Effect, Exit, type Fiber, Predicate, Record } from "effect"
 import type { DistributedOmit } from "type-fest"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import type { Heard, Retried, RunEvent } from "../../types/Event.ts"
+import type { BranchStarted, Caller, Heard, Retried, RunEvent } from "../../types/Event.ts"
 import { isTraced } from "../effectInternals.ts"
-import type {
-  BranchOfEvent,
-  Decided,
-  Hooks,
-  Machine,
-  RunJournal,
-  Start,
-  Transition,
-  Undone,
-  VisitPast,
-  Wait
-} from "../model.ts"
+import type { VisitPast } from "../model/journal.ts"
+import type { RunData } from "../model/RunData.ts"
+import type { Transition, Undone } from "../model/work.ts"
 import { type Park, Parked } from "../waits/notes.ts"
 import { attribute, errorTypeOf } from "./attributeNames.ts"
 import { hasObservers, type Observe, observersIn } from "./observers.ts"
@@ -43,15 +34,13 @@ export const watchOf = (fiber: Fiber.Fiber<unknown, unknown>, holder?: Observe):
   }
 }
 
-/** The run that is watched. */
-interface Watched {
-  readonly id: string
-  readonly workflow: string
-  readonly state: string
-  readonly attempt: number
-  readonly machine: Pick<Machine, "graph">
-  readonly journal: Pick<RunJournal, "stop" | "visit"> | undefined
+/** Wait of a run, with its start in milliseconds since the epoch. */
+export interface Wait extends Park {
+  readonly since: number
 }
+
+/** Name of a branch in events, and its index if it is an item. */
+export type BranchOfEvent = Pick<BranchStarted, "branch" | "index">
 
 /** Event without the fields that identify the run. */
 type Happening = DistributedOmit<RunEvent, "workflow" | "runId" | "time" | "state">
@@ -61,9 +50,9 @@ type VisitHappening = DistributedOmit<Extract<Happening, { readonly attempt: num
 
 type Attributes = Readonly<Record<string, unknown>>
 
-/** Observes one run. */
-export class Observation implements Hooks {
-  private readonly watched: Watched
+/** Hooks that the engine calls at each event of a run. A run without observers has none, and its transitions cost nothing extra. */
+export class Observation {
+  private readonly watched: RunData
   private readonly observers: ReadonlyArray<Observe>
   private readonly traced: boolean
   private readonly clock: Clock.Clock
@@ -77,9 +66,10 @@ export class Observation implements Hooks {
   private readonly waits = new Map<number, Wait>()
   /** The signal or the time whose function has ended the present state. */
   private endedBy: string | undefined
+  /** End of the last wait, in milliseconds since the epoch. */
   wokenAt = 0
 
-  constructor(run: Watched, { clock, observers, traced }: Watch) {
+  constructor(run: RunData, { clock, observers, traced }: Watch) {
     this.watched = run
     this.observers = observers
     this.traced = traced
@@ -92,7 +82,7 @@ export class Observation implements Hooks {
   }
 
   /** Emits an event of an attempt of the present visit. A guard may run several attempts at once. */
-  private emit(attempt: number, happening: VisitHappening): void {
+  emit(attempt: number, happening: VisitHappening): void {
     this.sign({ ...happening, attempt })
   }
 
@@ -107,7 +97,9 @@ export class Observation implements Hooks {
     for (const observe of this.observers) observe(event, machine.graph, this.past)
   }
 
-  run(run: AnyEffect, { caller, input, resumed }: Start): AnyEffect {
+  /** Wraps the whole run. `caller` is its parent, if it has one. */
+  run(run: AnyEffect, input: unknown, caller: Caller | undefined): AnyEffect {
+    const resumed = this.watched.journal?.resumed
     const traced = this.span(`run ${this.watched.workflow}`, {}, run, attribute.exit)
     return Effect.suspend(() => {
       const started = this.now()
@@ -129,6 +121,7 @@ export class Observation implements Hooks {
     })
   }
 
+  /** Called when a state is entered. */
   entered(payload: unknown): void {
     this.endedBy = undefined
     this.enteredAt = this.now()
@@ -137,11 +130,13 @@ export class Observation implements Hooks {
     this.sign({ _tag: "StateEntered", payload })
   }
 
+  /** Wraps a visit, until it has chosen its transition and released its resources. */
   visit(visit: AnyEffect): AnyEffect {
     const { state } = this.watched
     return this.span(`state ${state}`, { [attribute.state]: state }, visit, attribute.target)
   }
 
+  /** Called when the visit has ended with a transition. */
   left({ _tag, payload }: Transition): void {
     this.emit(this.lastAttempt, {
       _tag: "TransitionTaken",
@@ -152,6 +147,7 @@ export class Observation implements Hooks {
     })
   }
 
+  /** Wraps an attempt. */
   attempt(attempt: AnyEffect): AnyEffect {
     const { state } = this.watched
     const nth = this.lastAttempt
@@ -172,6 +168,7 @@ export class Observation implements Hooks {
     })
   }
 
+  /** Wraps the attempts of a retry. */
   retries(attempts: AnyEffect, retry: (attempts: AnyEffect) => AnyEffect): AnyEffect {
     const again = Effect.suspend(() => {
       this.woken()
@@ -180,23 +177,11 @@ export class Observation implements Hooks {
     const retried = this.retrying(again, retry, (why) =>
       this.emit(this.watched.attempt + 1, { _tag: "Retried", ...why })
     )
-    return Effect.onExitPrimitive(retried, () => {
-      this.woken()
-      return undefined
-    })
-  }
-
-  branchRetries(
-    attempt: number,
-    branch: BranchOfEvent,
-    attempts: AnyEffect,
-    retry: (attempts: AnyEffect) => AnyEffect
-  ): AnyEffect {
-    return this.retrying(attempts, retry, (why) => this.emit(attempt, { _tag: "BranchRetried", ...branch, ...why }))
+    return Effect.onExitPrimitive(retried, () => void this.woken())
   }
 
   /** Reports the reason for each attempt except the first, and the wait before it. */
-  private retrying(
+  retrying(
     attempts: AnyEffect,
     retry: (attempts: AnyEffect) => AnyEffect,
     emit: (why: Pick<Retried, "cause" | "duration">) => void
@@ -214,27 +199,7 @@ export class Observation implements Hooks {
     })
   }
 
-  branchStarted(attempt: number, branch: BranchOfEvent): number {
-    this.emit(attempt, { _tag: "BranchStarted", ...branch })
-    return this.now()
-  }
-
-  branchRecovered(attempt: number, branch: BranchOfEvent, error: unknown): void {
-    this.emit(attempt, { _tag: "BranchRecovered", ...branch, cause: Cause.fail(error) })
-  }
-
-  branchEnded(attempt: number, branch: BranchOfEvent, began: number, exit: Exit.Exit<unknown, unknown>): void {
-    const what = { ...branch, duration: this.now() - began }
-    if (Exit.isSuccess(exit)) this.emit(attempt, { _tag: "BranchSucceeded", ...what })
-    else if (Cause.hasInterruptsOnly(exit.cause)) this.emit(attempt, { _tag: "BranchInterrupted", ...what })
-    else this.emit(attempt, { _tag: "BranchFailed", ...what, cause: exit.cause })
-  }
-
-  joined(attempt: number, began: number | undefined, decided: Decided): void {
-    this.emit(attempt, { _tag: "Joined", ...decided, duration: began === undefined ? 0 : this.now() - began })
-  }
-
-  /** Returns a finished Effect unchanged, unless there is a tracer. */
+  /** Wraps a branch. Returns a finished Effect unchanged, unless there is a tracer. */
   branch({ branch, index }: BranchOfEvent, begin: () => AnyEffect): AnyEffect {
     if (!this.traced) return begin()
     const { state } = this.watched
@@ -242,6 +207,7 @@ export class Observation implements Hooks {
     return this.span(`branch ${index === undefined ? branch : state}`, attributes, Effect.suspend(begin))
   }
 
+  /** Wraps a compensation. */
   compensation({ payload, state, workflow, ...what }: Undone, compensation: AnyEffect): AnyEffect {
     const { branch, target } = what
     const names = { [attribute.state]: state, [attribute.target]: target, [attribute.branch]: branch?.toString() }
@@ -260,12 +226,14 @@ export class Observation implements Hooks {
     })
   }
 
+  /** Called when the run has received a signal. */
   signalled(signal: string, payload: unknown): void {
     const signalled = { _tag: "Signalled", signal, payload } as const
     if (this.isUnderWay) this.sign(signalled)
     else this.early = [...this.early, signalled]
   }
 
+  /** Called after a function for a signal or a time that the state hears. `stays` says whether the run stays in its state. */
   heard(what: Pick<Heard, "signal" | "after">, stays: boolean): void {
     const { id: runId, state, workflow } = this.watched
     const heard = { workflow, runId, time: this.time(), state, ...what, stays }
@@ -279,10 +247,12 @@ export class Observation implements Hooks {
     this.emit(Math.max(1, attempt), { _tag: "Emitted", event, payload })
   }
 
+  /** Called when the journal of the run is not available, and the run waits for it. */
   stalled(reason: string): void {
     if (this.isUnderWay) this.sign({ _tag: "RunStalled", reason })
   }
 
+  /** Called when the run waits. A wait that is already over does not count. */
   parked({ until, ...what }: Park, attempt = this.lastAttempt): void {
     const since = this.time()
     if (until !== undefined && until <= since) return
@@ -291,15 +261,21 @@ export class Observation implements Hooks {
     this.emit(attempt, { _tag: "Waiting", ...wait })
   }
 
+  /**
+   * Called when the run waits for the next attempt of a retry. Observers receive no event at this moment: `Retried` has the duration
+   * afterwards.
+   */
   retriesAt(until: number): void {
     const since = this.time()
     if (until > since) this.waits.set(this.lastAttempt, { for: "retry", until, since })
   }
 
+  /** Called when a wait of an attempt is over. */
   woken(attempt = this.lastAttempt): void {
     if (this.waits.delete(attempt)) this.wokenAt = this.time()
   }
 
+  /** The present wait of the run, if it has one. */
   get waiting(): Wait | undefined {
     return [...this.waits.values()].at(-1)
   }
@@ -309,7 +285,7 @@ export class Observation implements Hooks {
     return toMillis(this.clock.currentTimeNanosUnsafe())
   }
 
-  /** Wraps an Effect in a span. `goesTo` is the attribute for the place to which the transition leads. */
+  /** Wraps an Effect in a span. `goesTo` is the attribute for the target of the transition. */
   private span(name: string, attributes: Attributes, effect: AnyEffect, goesTo?: string): AnyEffect {
     if (!this.traced) return effect
     const { id, workflow } = this.watched
@@ -320,7 +296,7 @@ export class Observation implements Hooks {
           const errorType = errorTypeOf(exit.cause)
           if (errorType !== undefined) span.attribute(attribute.errorType, errorType)
         } else if (goesTo !== undefined) {
-          // A visit or a run succeeds with the transition to a place.
+          // A visit or a run succeeds with a transition.
           span.attribute(goesTo, (exit.value as Transition)._tag)
         }
         return undefined

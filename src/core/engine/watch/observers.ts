@@ -7,7 +7,7 @@ import { Context, Effect, Layer, Option, type Scope } from "effect"
 import { uniqueKey } from "../../base/uniqueKey.ts"
 import type { Graph } from "../../graph/Graph.ts"
 import type { Heard, RunEvent } from "../../types/Event.ts"
-import type { VisitPast } from "../model.ts"
+import type { VisitPast } from "../model/journal.ts"
 
 /**
  * Receives each event at the moment when it happens, and the graph that identifies its definition. It must neither throw nor take long.
