@@ -6,16 +6,19 @@ export class Contents {
   private groups: Array<{ readonly parts: ReadonlyArray<unknown>; readonly before: ReadonlyArray<unknown> }> = []
   /** Noted objects that have others within them. To note a flat row twice costs less than to look it up. */
   private readonly nested = new Set<object>()
+  private notes = 0
 
   /** Notes the objects of a value that are not noted yet. `isData` chooses instances of classes that count as plain objects. */
   note(value: unknown, isData?: (instance: object) => boolean): void {
+    // A loop of updates brings the same rows each time, in a new list. Then all objects are looked up.
+    const isLoop = ++this.notes > fewNotes
     const open: Array<ReadonlyArray<unknown>> = [[value]]
     for (const parts of open) {
       const before = new Array<unknown>(parts.length)
       for (let at = 0; at < parts.length; at++) {
         const part = parts[at]
-        if (!isObject(part)) continue
-        if (part !== value && isFlatRow(part)) before[at] = { ...part }
+        if (!isObject(part) || (isLoop && this.nested.has(part))) continue
+        if (!isLoop && part !== value && isFlatRow(part)) before[at] = { ...part }
         else if (part instanceof Date) before[at] = part.getTime()
         else if (!this.nested.has(part) && (plain.includes(Object.getPrototypeOf(part)) || isData?.(part))) {
           this.nested.add(part)
@@ -40,6 +43,8 @@ export class Contents {
     this.nested.clear()
   }
 }
+
+const fewNotes = 8
 
 const plain = [Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]
 

@@ -3,6 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
+import { Contents } from "../../../src/core/base/Contents.ts"
 
 const empty = () => ({ lines: [{ count: 0 }], totals: new Map([["sum", 0]]), seen: new Set<number>(), at: new Date(0) })
 
@@ -75,3 +76,24 @@ it.effect(
     })
   }
 )
+
+it("a loop of updates does not copy a row for each one, and takes all their changes back", () => {
+  const copiesFor = (updates: number) => {
+    let copies = 0
+    const ownKeys = (row: object) => {
+      copies++
+      return Reflect.ownKeys(row)
+    }
+    const rows = [new Proxy<{ n: number }>({ n: 0 }, { ownKeys })]
+    const contents = new Contents()
+    while (rows.length <= updates) {
+      contents.note([...rows])
+      for (const row of rows) row.n++
+      rows.push({ n: 0 })
+    }
+    contents.restore()
+    expect(rows.filter(({ n }) => n !== 0)).toEqual([])
+    return copies
+  }
+  expect(copiesFor(200)).toBe(copiesFor(20))
+})
