@@ -40,7 +40,7 @@ export const declareOwnEntry = <Fields extends ReadonlyArray<unknown>>(name: str
 }
 
 /** Answer of a journal. */
-type Answer<A> = Effect.Effect<A, JournalUnavailable>
+export type Answer<A> = Effect.Effect<A, JournalUnavailable>
 
 export interface Note<A> {
   readonly read: Answer<A>

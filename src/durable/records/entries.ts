@@ -1,5 +1,5 @@
 /** Records that belong to a run, and are stored beside the values of its store. */
-import { Result } from "effect"
+import { tryOr } from "../../core/base/tryOr.ts"
 import type { EndedGenerations } from "../../core/engine/keys/idempotencyKeys.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Change, LoadedRun, RunRecord, Visit } from "../journal/Journal.ts"
@@ -54,7 +54,7 @@ export const finalEntry = declareOwnEntry<[seq: number]>(finalCell)
 
 /** Reads the number of the last visit to a final state or exit. Without a readable entry it is 0, so all visits are searched for steps. */
 export const readSince = (run: LoadedRun): number =>
-  finalCell in run.cells ? (Result.getOrUndefined(Result.try(() => finalEntry.read(run)[0])) ?? 0) : 0
+  finalCell in run.cells ? tryOr(() => finalEntry.read(run)[0] ?? 0, 0) : 0
 
 export const successorEntry = declareOwnEntry<[id: string]>(successorCell)
 

@@ -2,7 +2,7 @@
 import { Effect, Fiber, type Scope } from "effect"
 import { sleepTowards } from "../../../core/engine/time.ts"
 import type { Host } from "../Host.ts"
-import { countsUpTo, lastFound, report } from "./foundRuns.ts"
+import { lastFound, logFound } from "./foundRuns.ts"
 import { warnOfOlder } from "./olderVersions.ts"
 import { type OldVisits, purge } from "./retention.ts"
 import { unblock } from "./unblocking.ts"
@@ -21,34 +21,30 @@ type Job = (worker: Maintained) => Effect.Effect<void>
 /** Wakes runs whose stored waits differ from those in the present code. */
 const waking: Job = (worker) => {
   const { code, journal, options } = worker
-  const woken = Effect.andThen(compare(journal, code.graph, options.migrations), wakeChanged(journal, code.graph.name))
+  const woken = Effect.andThen(compare(worker, options.migrations), wakeChanged(journal, code.graph.name))
   return Effect.map(worker.waitFor(woken), () => worker.wake())
 }
 
 const succeeding: Job = Effect.fnUntraced(function* (worker) {
-  const { code, journal } = worker
   while (true) {
     yield* sleepTowards(Number.POSITIVE_INFINITY, attendEvery)
-    if (!(yield* worker.waitFor(succeedRivals(journal, code)))) continue
-    yield* worker.waitFor(wakeChanged(journal, code.graph.name))
+    if (!(yield* worker.waitFor(succeedRivals(worker)))) continue
+    yield* worker.waitFor(wakeChanged(worker.journal, worker.code.graph.name))
     worker.wake()
   }
 })
 
 const unblocking = (found: Fiber.Fiber<number | undefined>): Job =>
   Effect.fnUntraced(function* (worker) {
-    const { code, journal, options } = worker
-    const { name } = code.graph
-    yield* worker.waitFor(unblock(journal, name, code.migrations.versions, options.maxRecoveries))
+    yield* worker.waitFor(unblock(worker, false))
     const last = yield* Fiber.join(found)
-    const counts = last === undefined ? {} : yield* worker.waitFor(countsUpTo(journal, name, last))
+    if (last !== undefined) yield* worker.waitFor(logFound(worker, last))
     worker.wake()
-    yield* report(name, counts)
   })
 
 const givingBack: Job = (worker) => worker.waitFor(worker.intake.unreadable.checkAll)
 
-const warning: Job = (worker) => worker.waitFor(warnOfOlder(worker.journal, worker.code.graph, worker.versionsHere))
+const warning: Job = (worker) => worker.waitFor(warnOfOlder(worker, worker.versionsHere))
 
 const retention: Job = (worker) => worker.waitFor(purge(worker.journal, worker.code.graph, worker.options.keep))
 
@@ -61,7 +57,7 @@ const trimming: Job = (worker) => worker.waitFor(worker.oldVisits?.trim(worker.j
 export const maintenanceOf = Effect.fnUntraced(function* (
   worker: Maintained
 ): Effect.fn.Return<Effect.Effect<void, never, Scope.Scope>, never, Scope.Scope> {
-  const finding = worker.waitFor(lastFound(worker.journal, worker.code.graph.name, worker.now()))
+  const finding = worker.waitFor(lastFound(worker, worker.now()))
   const found = yield* Effect.forkScoped(finding, { startImmediately: true })
   return Effect.gen(function* () {
     for (const job of [waking, unblocking(found), givingBack])
@@ -75,13 +71,11 @@ export const maintenanceOf = Effect.fnUntraced(function* (
  * A short call deletes old runs at its end. A busy one may have no end, and a deploy may kill it at any time, so it soon deletes them, too.
  */
 export const prepare = Effect.fnUntraced(function* (worker: Maintained): Effect.fn.Return<void, never, Scope.Scope> {
-  const { code, journal, options } = worker
-  const { graph, migrations } = code
-  const isNew = yield* worker.waitFor(compare(journal, graph, options.migrations))
-  yield* worker.waitFor(succeedRivals(journal, code))
-  yield* worker.waitFor(wakeChanged(journal, graph.name))
+  const isNew = yield* worker.waitFor(compare(worker, worker.options.migrations))
+  yield* worker.waitFor(succeedRivals(worker))
+  yield* worker.waitFor(wakeChanged(worker.journal, worker.code.graph.name))
   yield* givingBack(worker)
-  yield* worker.waitFor(unblock(journal, graph.name, migrations.versions, options.maxRecoveries, code.reader))
+  yield* worker.waitFor(unblock(worker, true))
   if (isNew) yield* warning(worker)
   yield* Effect.forkScoped(Effect.delay(retention(worker), "1 minute"))
   yield* Effect.forkScoped(trimming(worker))

@@ -1,26 +1,26 @@
 /** Open runs of other versions that this process cannot continue. */
 import { Effect } from "effect"
-import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../../core/base/status.ts"
 import { count } from "../../../core/base/words.ts"
-import type { Graph } from "../../../core/graph/Graph.ts"
-import type { Journal, VersionCount } from "../../journal/Journal.ts"
+import type { VersionCount } from "../../journal/Journal.ts"
+import type { Answer } from "../../records/Stored.ts"
 import { fingerprintNote } from "../../versions/fingerprint.ts"
 import { migrationsOption } from "../../versions/migrationsOption.ts"
+import type { Host } from "../Host.ts"
 
 /** Number of runs that one transaction reads. */
 const page = 1000
 
 /** Warns of open runs of later versions, and of older ones without a migration. They wait for a process that has the code for them. */
-export const warnOfOlder = (
-  journal: Journal,
-  graph: Graph,
-  served: ReadonlyArray<number>
-): Effect.Effect<void, JournalUnavailable> =>
+export const warnOfOlder = ({ code: { graph }, journal }: Host, served: ReadonlyArray<number>): Answer<void> =>
   Effect.gen(function* () {
     const { name, version: present } = graph
     const servesAllOlder = new Set(served.filter((version) => version < present)).size === present - 1
-    if (servesAllOlder && !(yield* mayHaveLater(journal, name, present))) return
+    // Most starts need not count all runs: no process has had the next version, and the newest open run has no later one.
+    if (servesAllOlder && (yield* fingerprintNote(journal, name, present + 1).text) === undefined) {
+      const [newest] = yield* journal.list({ workflow: name, statuses: openStatuses }, undefined, 1, true)
+      if (newest === undefined || newest.version <= present) return
+    }
     const counts = new Map<number, number>()
     for (const status of openStatuses)
       for (let last = 0, rest = true; rest; ) {
@@ -44,16 +44,4 @@ export const warnOfOlder = (
       yield* Effect.logWarning(
         `This process cannot continue ${later} of workflow '${name}', because it has version ${present}: run a process with the later version until they end`
       )
-  })
-
-/** Whether a process has had the next version, or the newest open run has a later one. It saves most starts from counting all runs. */
-const mayHaveLater = (
-  journal: Journal,
-  workflow: string,
-  present: number
-): Effect.Effect<boolean, JournalUnavailable> =>
-  Effect.gen(function* () {
-    if ((yield* fingerprintNote(journal, workflow, present + 1).text) !== undefined) return true
-    const [newest] = yield* journal.list({ workflow, statuses: openStatuses }, undefined, 1, true)
-    return newest !== undefined && newest.version > present
   })

@@ -2,13 +2,13 @@
  * Retention: deletes ended runs after a time, and old visits of open runs.
  */
 import { Clock, Duration, Effect, Record, Schedule } from "effect"
-import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { EndedStatus } from "../../../core/base/status.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { idsStay } from "../../journal/messageIds.ts"
 import { limitsOf } from "../../journal/tagLimits.ts"
 import { type LongRun, oldVisitsNote } from "../../records/notes.ts"
+import type { Answer } from "../../records/Stored.ts"
 import type { Tidied } from "../Invocation.ts"
 
 /** Retention of ended runs, by status. */
@@ -32,7 +32,7 @@ const retentions = ({ tags }: Graph, keep: Keep): ReadonlyArray<readonly [EndedS
 }
 
 /** Deletes ended runs whose retention is over, in batches, again and again. */
-export const purge = (journal: Journal, graph: Graph, keep: Keep): Effect.Effect<void, JournalUnavailable> => {
+export const purge = (journal: Journal, graph: Graph, keep: Keep): Answer<void> => {
   const limited = retentions(graph, keep)
   if (limited.length === 0) return Effect.void
   const purgeOnce = Effect.gen(function* () {
@@ -47,24 +47,21 @@ export const purge = (journal: Journal, graph: Graph, keep: Keep): Effect.Effect
  * Deletes one batch of each status. The next deletion is at a full hour, so that not each run needs a call of its own. A callee that only
  * stays for its caller needs none: it is deleted in the call that deletes the caller.
  */
-export const purgeSome = Effect.fnUntraced(function* (
-  journal: Journal,
-  graph: Graph,
-  keep: Keep
-): Effect.fn.Return<Tidied, JournalUnavailable> {
-  const now = yield* Clock.currentTimeMillis
-  let [deleted, next] = [0, Number.POSITIVE_INFINITY]
-  for (const [status, kept] of retentions(graph, keep)) {
-    const firstEnd = (from: number) => journal.firstEnd?.(graph.name, status, from) ?? Effect.succeed(from)
-    let first = yield* firstEnd(Number.MIN_SAFE_INTEGER)
-    if (first !== undefined && first < now - kept) {
-      deleted += yield* journal.purge(graph.name, status, now - kept, batch)
-      first = yield* firstEnd(now - kept)
+export const purgeSome = (journal: Journal, graph: Graph, keep: Keep): Answer<Tidied> =>
+  Effect.gen(function* () {
+    const now = yield* Clock.currentTimeMillis
+    let [deleted, next] = [0, Number.POSITIVE_INFINITY]
+    for (const [status, kept] of retentions(graph, keep)) {
+      const firstEnd = (from: number) => journal.firstEnd?.(graph.name, status, from) ?? Effect.succeed(from)
+      let first = yield* firstEnd(Number.MIN_SAFE_INTEGER)
+      if (first !== undefined && first < now - kept) {
+        deleted += yield* journal.purge(graph.name, status, now - kept, batch)
+        first = yield* firstEnd(now - kept)
+      }
+      if (first !== undefined) next = Math.min(next, (Math.floor((first + kept) / hour) + 1) * hour)
     }
-    if (first !== undefined) next = Math.min(next, (Math.floor((first + kept) / hour) + 1) * hour)
-  }
-  return { hasDeleted: deleted > 0, next }
-})
+    return { hasDeleted: deleted > 0, next }
+  })
 
 /** Time between two searches for old visits, in milliseconds. The replies of a visit can be read for at least this time. */
 const trimEvery = 10_000
@@ -90,7 +87,7 @@ export class OldVisits {
    * Deletes the old visits, again and again. A visit is deleted only if it was too old at the previous search already. By then, the senders
    * of its signals have read the replies.
    */
-  trim(journal: Journal): Effect.Effect<void, JournalUnavailable> {
+  trim(journal: Journal): Answer<void> {
     const trimOnce = Effect.gen({ self: this }, function* () {
       for (const [run, present] of this.before) yield* this.trimRun(journal, run, present)
       this.before = [...this.long]
@@ -100,7 +97,7 @@ export class OldVisits {
   }
 
   /** Leaves the old visits to a later call of `work`, and deletes those that earlier calls have left. Returns the time of the next deletion. */
-  trimBetweenCalls(journal: Journal, workflow: string): Effect.Effect<number, JournalUnavailable> {
+  trimBetweenCalls(journal: Journal, workflow: string): Answer<number> {
     return Effect.gen({ self: this }, function* () {
       const now = yield* Clock.currentTimeMillis
       const own = [...new Map([...this.before, ...this.long])].map(
@@ -119,7 +116,7 @@ export class OldVisits {
     })
   }
 
-  private trimRun(journal: Journal, run: number, present: number): Effect.Effect<void, JournalUnavailable> {
+  private trimRun(journal: Journal, run: number, present: number): Answer<void> {
     return Effect.gen({ self: this }, function* () {
       const idsSince = (yield* Clock.currentTimeMillis) - idsStay
       while ((yield* journal.trim(run, present + 1 - this.visits, batch, idsSince)) === batch) yield* Effect.yieldNow

@@ -1,8 +1,6 @@
 /** Compares the definition and its handlers with those of the last start, and wakes the runs that a change concerns. */
 import { Array, Clock, Effect, Record } from "effect"
 import { withReasons } from "../../../core/base/errorLine.ts"
-import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import type { Graph } from "../../../core/graph/Graph.ts"
 import { heardAtWork } from "../../../core/graph/heardSignals.ts"
 import type { Journal, Waiting } from "../../journal/Journal.ts"
 import {
@@ -14,17 +12,18 @@ import {
   type Unwoken,
   unwokenNote
 } from "../../records/notes.ts"
-import type { Note } from "../../records/Stored.ts"
+import type { Answer, Note } from "../../records/Stored.ts"
 import { type Code, longestDeploy, noteAdded, unfinishedIn } from "../../versions/addedCompensations.ts"
 import { noteConverted } from "../../versions/deletedMigrations.ts"
 import { changes, fingerprint, fingerprintNote } from "../../versions/fingerprint.ts"
 import type { AnyMigration } from "../../versions/Migration.ts"
+import type { Host } from "../Host.ts"
 
 /** Number of runs that one transaction reads. */
 const page = 1000
 
 /** Wakes runs, so that they check again what they wait for. The journal has stored that as older code defined it. */
-const wakeAll = (journal: Journal, which: Waiting): Effect.Effect<void, JournalUnavailable> =>
+const wakeAll = (journal: Journal, which: Waiting): Answer<void> =>
   Effect.gen(function* () {
     for (let last: number | undefined = 0; last !== undefined; )
       last = yield* journal.wakeWaiting(which, yield* Clock.currentTimeMillis, last, page)
@@ -35,15 +34,11 @@ const wakeAll = (journal: Journal, which: Waiting): Effect.Effect<void, JournalU
  * definition. Runs that wait for removed signals restart their states, because nothing else would wake them. Returns whether the
  * definition is new to the journal.
  */
-export const compare = (
-  journal: Journal,
-  graph: Graph,
-  migrations: ReadonlyArray<AnyMigration>
-): Effect.Effect<boolean, JournalUnavailable> =>
+export const compare = ({ code, journal }: Host, migrations: ReadonlyArray<AnyMigration>): Answer<boolean> =>
   Effect.gen(function* () {
-    const { name, version } = graph
+    const { name, version } = code.graph
     const note = fingerprintNote(journal, name, version)
-    const now = fingerprint(graph)
+    const now = fingerprint(code.graph)
     const text = JSON.stringify(now)
     const kept = yield* note.text
     const before = kept === text ? now : (note.parse(kept) ?? now)
@@ -68,11 +63,7 @@ export const compare = (
  * Wakes the runs that wait for signals that only older versions have. Processes of these versions may park further runs during a deploy.
  * So each start searches again, until one has done so after the deploy. A start with other signals begins the next deploy.
  */
-const wakeMigrated = (
-  journal: Journal,
-  workflow: string,
-  signals: ReadonlyArray<string>
-): Effect.Effect<void, JournalUnavailable> =>
+const wakeMigrated = (journal: Journal, workflow: string, signals: ReadonlyArray<string>): Answer<void> =>
   Effect.gen(function* () {
     const note = searchesNote(journal, workflow)
     const now = yield* Clock.currentTimeMillis
@@ -103,43 +94,38 @@ const noteChanged = Effect.fnUntraced(function* (unwoken: Note<Unwoken>, before:
 })
 
 /** Wakes the runs of the noted states. If this process stops first, the next one does. */
-export const wakeChanged = Effect.fnUntraced(function* (
-  journal: Journal,
-  workflow: string
-): Effect.fn.Return<void, JournalUnavailable> {
-  const note = unwokenNote(journal, workflow)
-  const kept = yield* note.text
-  const { round, states } = note.parse(kept)
-  if (states.length === 0) return
-  yield* wakeAll(journal, { workflow, signals: [], states })
-  yield* note.replace(kept, { states: [], round })
-})
+export const wakeChanged = (journal: Journal, workflow: string): Answer<void> =>
+  Effect.gen(function* () {
+    const note = unwokenNote(journal, workflow)
+    const kept = yield* note.text
+    const { round, states } = note.parse(kept)
+    if (states.length === 0) return
+    yield* wakeAll(journal, { workflow, signals: [], states })
+    yield* note.replace(kept, { states: [], round })
+  })
 
 /**
  * Stores the handlers of a process, and what they change, before it executes a run. However soon it stops, the next deploy then sees which
  * runs to wake. Returns whether they are the first ones of the workflow.
  */
-export const storeCode = Effect.fnUntraced(function* (
-  journal: Journal,
-  code: Code,
-  migrations: ReadonlyArray<AnyMigration>
-): Effect.fn.Return<boolean, JournalUnavailable> {
-  const { name } = code.graph
-  const note = handlersNote(journal, name)
-  yield* noteConverted(journal, name, migrations)
-  const now = handlersOf(code)
-  const text = JSON.stringify(now)
-  const kept = yield* note.text
-  if (kept === text) return false
-  if (kept !== undefined) yield* rivalsNote(journal, name).update((all, at) => ({ ...all, [kept]: at, [text]: at }))
-  yield* noteAdded(journal, code)
-  yield* noteChanged(unwokenNote(journal, name), note.parse(kept), now)
-  yield* note.write(now)
-  return kept === undefined
-})
+export const storeCode = ({ code, journal, options }: Host): Answer<boolean> =>
+  Effect.gen(function* () {
+    const { name } = code.graph
+    const note = handlersNote(journal, name)
+    yield* noteConverted(journal, name, options.migrations)
+    const now = handlersOf(code)
+    const text = JSON.stringify(now)
+    const kept = yield* note.text
+    if (kept === text) return false
+    if (kept !== undefined) yield* rivalsNote(journal, name).update((all, at) => ({ ...all, [kept]: at, [text]: at }))
+    yield* noteAdded(journal, code)
+    yield* noteChanged(unwokenNote(journal, name), note.parse(kept), now)
+    yield* note.write(now)
+    return kept === undefined
+  })
 
 /** Wakes the runs that a stopped process may have parked beside a later deploy. A journal that does not answer hardly delays the stop. */
-export const wakeForSuccessor = (journal: Journal, code: Code): Effect.Effect<void> =>
+export const wakeForSuccessor = ({ code, journal }: Host): Effect.Effect<void> =>
   Effect.gen(function* () {
     const { name } = code.graph
     const note = handlersNote(journal, name)
@@ -169,27 +155,25 @@ const goneAfter = 5 * attendEvery
  * so each writes a heartbeat here. When a rival is gone, this notes the states in which it may have parked runs. It may have been the last
  * to start, so the own handlers are stored again. Returns whether any were gone.
  */
-export const succeedRivals = Effect.fnUntraced(function* (
-  journal: Journal,
-  code: Code
-): Effect.fn.Return<boolean, JournalUnavailable> {
-  const { name } = code.graph
-  const note = handlersNote(journal, name)
-  const own = handlersOf(code)
-  const text = JSON.stringify(own)
-  const rivals = rivalsNote(journal, name)
-  let gone: ReadonlyArray<string> = []
-  yield* rivals.update((all, now) => {
-    gone = text in all ? Object.keys(all).filter((other) => other !== text && now - all[other]! >= goneAfter) : []
-    if (Object.keys(all).every((other) => other === text)) return all
-    // Handlers that were alone have had to write no heartbeat, so their time begins now.
-    return { ...(text in all ? all : Record.map(all, () => now)), [text]: now }
+export const succeedRivals = ({ code, journal }: Host): Answer<boolean> =>
+  Effect.gen(function* () {
+    const { name } = code.graph
+    const note = handlersNote(journal, name)
+    const own = handlersOf(code)
+    const text = JSON.stringify(own)
+    const rivals = rivalsNote(journal, name)
+    let gone: ReadonlyArray<string> = []
+    yield* rivals.update((all, now) => {
+      gone = text in all ? Object.keys(all).filter((other) => other !== text && now - all[other]! >= goneAfter) : []
+      if (Object.keys(all).every((other) => other === text)) return all
+      // Handlers that were alone have had to write no heartbeat, so their time begins now.
+      return { ...(text in all ? all : Record.map(all, () => now)), [text]: now }
+    })
+    if (gone.length === 0) return false
+    for (const other of gone) yield* noteChanged(unwokenNote(journal, name), note.parse(other), own)
+    if (gone.includes((yield* note.text) ?? "")) yield* Effect.andThen(noteAdded(journal, code), note.write(own))
+    yield* rivals.update((all, now) =>
+      Record.filter(all, (seen, other) => !gone.includes(other) || now - seen < goneAfter)
+    )
+    return true
   })
-  if (gone.length === 0) return false
-  for (const other of gone) yield* noteChanged(unwokenNote(journal, name), note.parse(other), own)
-  if (gone.includes((yield* note.text) ?? "")) yield* Effect.andThen(noteAdded(journal, code), note.write(own))
-  yield* rivals.update((all, now) =>
-    Record.filter(all, (seen, other) => !gone.includes(other) || now - seen < goneAfter)
-  )
-  return true
-})

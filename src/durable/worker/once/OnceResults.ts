@@ -20,7 +20,7 @@ import {
   type StoredResult
 } from "../../records/once.ts"
 import type { Entries } from "../../records/Stored.ts"
-import type { ExecutionCore } from "../execution/ExecutionCore.ts"
+import { type ExecutionCore, ExecutionHelper } from "../execution/ExecutionCore.ts"
 import type { Finality } from "../undo/Finality.ts"
 
 /** Changes of one function, by store key. */
@@ -55,15 +55,14 @@ const isRecorded = ({ finality, loaded, seq }: Execution): boolean =>
   isUsed && finality.mayBeRepeated && (seq > loaded.visit.seq || isRecordedSoFar(loaded, metadataIn(loaded.cells)))
 
 /** Marks the present visit as recorded, for the write of its transition. */
-export const markRecorded = (run: Execution): void => {
-  if (isRecorded(run)) run.cells.metadata.set(recordedVisit, run.seq)
+export const markRecorded = (execution: Execution): void => {
+  if (isRecorded(execution)) execution.cells.metadata.set(recordedVisit, execution.seq)
 }
 
 const known = new WeakMap<Execution, OnceResults>()
 
-export class OnceResults {
-  private readonly run: Execution
-  private readonly seq: number
+export class OnceResults extends ExecutionHelper<Execution> {
+  private readonly seq = this.execution.seq
   private readonly results: Map<string, NotedResult>
   private expected: Expected | undefined
   private replaceable: Replaceable
@@ -73,28 +72,25 @@ export class OnceResults {
   base: Map<string, unknown> | undefined
   private hasNews = false
 
-  private constructor(run: Execution, previous: OnceResults | undefined) {
-    const entry = previous ? {} : onceEntry.read(run.loaded.cells)
-    const { expected, results = {} } = entry.seq === run.seq ? entry : {}
-    this.run = run
-    this.seq = run.seq
+  private constructor(execution: Execution, previous: OnceResults | undefined) {
+    super(execution)
+    const entry = previous ? {} : onceEntry.read(execution.loaded.cells)
+    const { expected, results = {} } = entry.seq === execution.seq ? entry : {}
     this.results = new Map(Object.entries(results).map(([key, noted]) => [key, this.converted(noted)]))
-    this.expected =
-      expected?.version === undefined
-        ? expected
-        : {
-            key: expected.key,
-            ofRow: this.changesFrom(expected.version, expected.ofRow),
-            cells: this.changesFrom(expected.version, expected.cells),
-            version: Math.max(expected.version, ...run.host.code.migrations.versions)
-          }
+    this.expected = expected
+    if (expected?.version !== undefined) {
+      const { cells, key, ofRow, version } = expected
+      const changes = { ofRow: this.changesFrom(version, ofRow), cells: this.changesFrom(version, cells) }
+      this.expected = { key, ...changes, version: Math.max(version, ...this.host.code.migrations.versions) }
+    }
     this.replaceable = previous?.replaceable ?? entry.replaceable ?? {}
   }
 
   /** Returns the results of the present visit of a run. */
-  static of(run: Execution): OnceResults {
-    if (known.get(run)?.seq !== run.seq) known.set(run, new OnceResults(run, known.get(run)))
-    return known.get(run)!
+  static of(execution: Execution): OnceResults {
+    if (known.get(execution)?.seq !== execution.seq)
+      known.set(execution, new OnceResults(execution, known.get(execution)))
+    return known.get(execution)!
   }
 
   /** Returns a result in the present version. */
@@ -103,13 +99,13 @@ export class OnceResults {
     if (stored?.version === undefined) return noted
     return {
       ...noted,
-      stored: this.run.host.code.migrations.result(stored),
+      stored: this.host.code.migrations.result(stored),
       before: before && readChanges(this.changesFrom(stored.version, JSON.stringify(before)))
     }
   }
 
   private changesFrom(version: number, text: string): string {
-    return tryOr(() => this.run.host.code.migrations.changes(text, version), text)
+    return tryOr(() => this.host.code.migrations.changes(text, version), text)
   }
 
   get(key: string): NotedResult | undefined {
@@ -118,7 +114,7 @@ export class OnceResults {
 
   /** Notes the result of the work before its commit. */
   expect(key: string, { cells }: StoredResult): void {
-    this.expected = { key, ofRow: cells, cells, version: this.run.host.code.migrations.versions[0] }
+    this.expected = { key, ofRow: cells, cells, version: this.host.code.migrations.versions[0] }
   }
 
   /** Returns the result of the work after its commit, with the changes that functions have made since `expect`. */
@@ -146,22 +142,20 @@ export class OnceResults {
 
   /** Notes that no retry needs the row of a key, so that a later visit may replace it. */
   release(key: string, isBeside: boolean): void {
-    if (!this.run.finality.mayBeRepeated) return
+    if (!this.execution.finality.mayBeRepeated) return
     this.replaceable = { ...this.replaceable, [isBeside ? "beside" : "work"]: key }
     this.changed()
   }
 
   /** Whether a retry may need the row of a key, because the journal may lack its result. */
   needsRow(key: string): boolean {
-    const { replaceable, results, run } = this
-    return (
-      run.finality.mayBeRepeated && results.get(key)?.stored === undefined && !Object.values(replaceable).includes(key)
-    )
+    const isLacking = this.get(key)?.stored === undefined && !Object.values(this.replaceable).includes(key)
+    return this.execution.finality.mayBeRepeated && isLacking
   }
 
   private changed(): void {
     this.hasNews = true
-    this.run.cells.keepEvent(onceCell, () => this.entry[onceCell]!)
+    this.execution.cells.keepEvent(onceCell, () => this.entry[onceCell]!)
   }
 
   /**
@@ -170,8 +164,8 @@ export class OnceResults {
    */
   withFunction(draft: Draft | undefined, isTime: boolean, codecs: Codecs): Entries {
     if (draft?.changed?.size) this.add(draft, codecs)
-    const { run, seq } = this
-    if (isTime && isRecorded(run)) run.cells.metadata.set(recordedTimes, seq)
+    const { execution, seq } = this
+    if (isTime && isRecorded(execution)) execution.cells.metadata.set(recordedTimes, seq)
     if (!this.hasNews) return {}
     this.hasNews = false
     return this.entry

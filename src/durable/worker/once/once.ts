@@ -7,7 +7,7 @@ import { SqlClient, type SqlError } from "effect/sql"
 import { isPromise } from "../../../core/engine/call/Awaiting.ts"
 import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
 import { StayResult } from "../../../core/engine/contexts.ts"
-import type { Emit, RunJournal, Targets } from "../../../core/engine/model.ts"
+import type { Emit, Targets } from "../../../core/engine/model.ts"
 import { ignoreRejection, tagOf, toEffect } from "../../../core/engine/result.ts"
 import { repeaterOf } from "../../../core/engine/run/durableCaller.ts"
 import { type Run, runOf } from "../../../core/engine/run/Run.ts"
@@ -22,7 +22,7 @@ import { codecsOf, type Write } from "../../encoding/codecs.ts"
 import { type OnceResult, readResult, writeResult } from "../../encoding/onceResult.ts"
 import { Unreadable } from "../../../core/engine/undo/unreadable.ts"
 import type { Journal } from "../../journal/Journal.ts"
-import { keptNameOf } from "../../journal/names.ts"
+import { keptNameOf, onceRow } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
 import { backoff, whenAvailable } from "../../journal/whenAvailable.ts"
 import {
@@ -35,12 +35,22 @@ import {
   writeEvents
 } from "../../records/once.ts"
 import type { Execution } from "../execution/Execution.ts"
+import type { ExecutionCore } from "../execution/ExecutionCore.ts"
 import { noteUse, OnceResults } from "./OnceResults.ts"
 import { onceEventsOf } from "./onceEvents.ts"
-import { isCountedTime, mayRepeat, needOf, type Progress, signalOfKey } from "./onceNeeds.ts"
+import { executionOf, isCountedTime, mayRepeat, needOf, type Progress, signalOfKey } from "./onceNeeds.ts"
 import { onceFunctions } from "./onceRecovered.ts"
-import { blockForDecision, earlierResult, workWithKey } from "./onceRepeated.ts"
-import { deleteEnded, deleteLater, onceTable, readRows, replaceRow, rowNameOf, slotOf, slotsOf } from "./onceRows.ts"
+import { earlierResult, workWithKey } from "./onceRepeated.ts"
+import {
+  deleteEnded,
+  deleteLater,
+  onceTable,
+  readRows,
+  replaceRow,
+  rowNameOf,
+  rowNamesOf,
+  slotsOf
+} from "./onceRows.ts"
 import { isChanged, restore, restoredOnFailure, snapshotOf } from "./onceStore.ts"
 import { checkUse, countFunction } from "./onceTwice.ts"
 import { undoOnce } from "./onceUndo.ts"
@@ -97,27 +107,20 @@ const applied = new WeakMap<Run, string>()
 
 const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
 
-interface CheckedStep {
-  readonly seq: number
-  readonly key: string
-  /** Number of the signal in the journal, if the function is called for one. */
-  readonly signal: number | undefined
-  readonly readsInbox: boolean
-}
-
 /**
  * Interrupts a step that the journal has ended. A process that was frozen beyond its lease may still execute such a step, whose row the
  * next owner has deleted. The check follows the insert: until the commit, the new row keeps other processes from writing theirs.
+ * `signal` is the number of the signal in the journal, if the function is called for one.
  */
 const checkStep = (
-  { id, workflow }: Run,
-  { address }: RunJournal,
-  { key, readsInbox, seq, signal }: CheckedStep
+  { host: { journal }, key: run, run: { id, workflow } }: ExecutionCore,
+  seq: number,
+  key: string,
+  signal: number | undefined,
+  readsInbox: boolean
 ): Effect.Effect<Progress, Repeat> => {
-  // The engine does not know the type of the journal in an address.
-  const journal = address.journal as Journal
   const findBy = (reader: Pick<Journal, "find" | "inbox"> = journal) => {
-    const inbox = readsInbox ? reader.inbox([address.run]) : Effect.succeed([])
+    const inbox = readsInbox ? reader.inbox([run]) : Effect.succeed([])
     return Effect.zip(reader.find(workflow, id), inbox)
   }
   const finding = Effect.flatMap(journal.inTransaction ?? Effect.undefined, findBy)
@@ -126,7 +129,7 @@ const checkStep = (
   return Effect.matchEffect(realTime(Effect.timeout(finding, longestCheck)), {
     onFailure: () => Effect.fail(new Repeat(Effect.andThen(pause, whenAvailable(journal, workflow, finding)))),
     onSuccess: ([found, inbox]) => {
-      if (found?.key !== address.run || found.visit.seq !== seq) return Effect.interrupt
+      if (found?.key !== run || found.visit.seq !== seq) return Effect.interrupt
       const { notes } = found
       const untaken = inbox.map(({ n }) => n)
       // A function that stays ends no visit. Its signal is taken then, or its time is counted.
@@ -184,9 +187,8 @@ export const once = <Context extends object, Out = Unchecked>(
     const { emit, run, store, to } = context as unknown as OnceContext
     const running = runOf({ store })
     const step = `State '${running.state}' of run '${running.id}' (workflow '${running.workflow}')`
-    // The engine does not know the type of the journal of a run.
-    const journal = running.journal as Execution | undefined
-    const events = journal?.stream && emit && onceEventsOf(running.machine.graph, journal.stream, emit)
+    const execution = executionOf(running)
+    const events = execution?.stream && emit && onceEventsOf(running.machine.graph, execution.stream, emit)
     let emitted: RecordedEvents = []
     const calling = Effect.suspend(() => {
       emitted = []
@@ -197,7 +199,7 @@ export const once = <Context extends object, Out = Unchecked>(
       throw new Error(`${step} gives \`Durable.once\` a function that returns a Promise, but ${notInTransaction}`)
     })
     const checkSecond = () => checkUse(running, { context, number: ordinal, key: run.idempotencyKey, work })
-    if ("workKey" in run) return Effect.tap(undoOnce({ run, store }, calling), checkSecond) as never
+    if ("workKey" in run) return Effect.tap(undoOnce(run, store, calling), checkSecond) as never
     const { key } = run
     const { machine, seq } = running
     // The id alone is not unique: another workflow may have a run with it, and a deleted run may have had it.
@@ -206,20 +208,20 @@ export const once = <Context extends object, Out = Unchecked>(
     const turn = running.turns.find((turn) => turn.isCalling && turn.store === innerStoreOf(store))
     const signal = turn?.signal
     const answered = signal !== undefined && machine.answered.has(signal.name) ? signal.name : undefined
-    const ofVisit = journal && OnceResults.of(journal)
+    const ofVisit = execution && OnceResults.of(execution)
     // No retry repeats the function for a signal that is taken.
     const results = signal === undefined ? ofVisit : undefined
     const isOnlyRecord = (key: string) => signalOfKey(key, origin) === undefined && ofVisit?.needsRow(key) === true
-    const repeated = journal?.earlier?.workOf(seq)
+    const repeated = execution?.earlier?.workOf(seq)
     const earlier = workWithKey(repeated, key)
-    const isRepeating = repeated !== undefined || (journal?.earlier?.rest.length ?? 0) > 0
+    const isRepeating = repeated !== undefined || (execution?.earlier?.rest.length ?? 0) > 0
     const isBeside = turn !== undefined && running.signals.queue.isBeside(turn)
-    const slot = slotOf({ origin, seq }, isBeside, isRepeating)
+    const slot = onceRow(origin, isBeside, isRepeating ? seq : undefined)
     const repeater = repeaterOf(running)
     const visitOfRepeater = repeater.seq
     const ofWork = turn === undefined ? results : undefined
-    const slots = [{ origin, seq }, ...earlier.map(({ id, origin = id, seq }) => ({ origin, seq }))].flatMap(slotsOf)
-    const write: Write = (codec, value) => journal?.accepted.encode(codec, value) ?? codec.encode(value)
+    const slots = [...slotsOf(origin, seq), ...earlier.flatMap(({ id, origin = id, seq }) => slotsOf(origin, seq))]
+    const write: Write = (codec, value) => execution?.accepted.encode(codec, value) ?? codec.encode(value)
     const textsOf = (values: ReadonlyMap<string, unknown>, names: ReadonlyArray<string>): Changes =>
       Object.fromEntries(
         names.map((name) => [name, values.has(name) ? write(codecs.cell(name), values.get(name)) : null])
@@ -249,7 +251,7 @@ export const once = <Context extends object, Out = Unchecked>(
     /** Reads a result. If a deploy has changed its schema, the run fails, and the committed step is undone. */
     const readCommitted = (stored: StoredResult) => {
       try {
-        return readResult(stored, to, codecs, answered, journal?.accepted)
+        return readResult(stored, to, codecs, answered, execution?.accepted)
       } catch (error) {
         if (stored.target !== "") keep({ _tag: stored.target, payload: undecodedPayload(stored) })
         throw error
@@ -274,41 +276,37 @@ export const once = <Context extends object, Out = Unchecked>(
           yield* Effect.logWarning(
             `${step} sets store key '${name}' to the value that \`Durable.once\` has recorded, although other work has changed it since. Give \`once\` a key of its own`
           )
-        if (text !== null) journal?.accepted.addResult(codecs.cell(name), text)
+        if (text !== null) execution?.accepted.addResult(codecs.cell(name), text)
         yield* text === null ? store.remove(name) : store.set(name, codecs.cell(name).decode(text))
       }
       return { chosen: result, stored, before: present }
     })
     /** Writes the row of the function. Returns where it has written, and what it has moved. */
-    const writing = Effect.fnUntraced(function* (
-      sql: SqlClient.SqlClient,
-      row: string,
-      kept: string,
-      stored: StoredResult
-    ) {
+    const writing = Effect.fnUntraced(function* (sql: SqlClient.SqlClient, result: Row, kept: string) {
+      const row = result.run
       // Releases before e4a4cf55 look for each result in the slot of the work.
-      const copy = journal !== undefined && isBeside && !isRepeating ? [yield* rowNameOf(sql, origin)] : []
+      const copy = execution !== undefined && isBeside && !isRepeating ? [yield* rowNameOf(sql, origin)] : []
       const rows = yield* readRows(sql, [row, kept, ...copy])
       // The next transaction finds the row that another process has written meanwhile.
       if (rows.some(({ visit }) => visit === key)) return yield* Effect.fail(new Repeat())
       const rowIn = (name: string) => rows.find(({ run }) => run === name)
       const former = rowIn(row)
-      yield* Effect.mapError(replaceRow(sql, { ...stored, run: row, visit: key }, former), (error) =>
+      yield* Effect.mapError(replaceRow(sql, result, former), (error) =>
         error.reason._tag === "UniqueViolation" && ++conflicts <= mostConflicts ? new Repeat() : error
       )
-      const number = journal && signal?.number
+      const number = execution && signal?.number
       const readsInbox =
         number !== undefined ||
-        (journal !== undefined && rows.some(({ visit }) => signalOfKey(visit, origin) !== undefined))
-      const checked = { seq: visitOfRepeater, key, signal: number, readsInbox }
-      const progress = repeater.journal && (yield* checkStep(repeater, repeater.journal, checked))
+        (execution !== undefined && rows.some(({ visit }) => signalOfKey(visit, origin) !== undefined))
+      const checked = executionOf(repeater)
+      const progress = checked && (yield* checkStep(checked, visitOfRepeater, key, number, readsInbox))
       const isNeeded = ({ visit }: Row) => isOnlyRecord(visit) || mayRepeat(running, visit, isRepeating, progress)
       // A later retry may only know the visit that has first had the key.
-      if (earlier.length > 0) yield* replaceRow(sql, { ...stored, run: kept, visit: key }, undefined)
+      if (earlier.length > 0) yield* replaceRow(sql, { ...result, run: kept }, undefined)
       for (const run of copy) {
         const other = rowIn(run)
         if (other === undefined || !isNeeded(other))
-          yield* Effect.ignore(withTransaction(sql, replaceRow(sql, { ...stored, run, visit: key }, other)))
+          yield* Effect.ignore(withTransaction(sql, replaceRow(sql, { ...result, run }, other)))
       }
       const names = [row, kept, ...copy]
       if (former === undefined || !isNeeded(former)) return { names }
@@ -324,7 +322,7 @@ export const once = <Context extends object, Out = Unchecked>(
     ) {
       const row = yield* rowNameOf(sql, slot)
       const kept = yield* rowNameOf(sql, keptNameOf(key))
-      const places = new Set([kept, ...slots, ...(yield* Effect.forEach(slots, (name) => rowNameOf(sql, name)))])
+      const places = new Set([kept, ...slots, ...(yield* rowNamesOf(sql, slots))])
       const rows = (yield* readRows(sql, [...places])).filter(({ visit }) => visit === key)
       hasRead = true
       const names = [kept, ...rows.map(({ run }) => run)]
@@ -332,9 +330,9 @@ export const once = <Context extends object, Out = Unchecked>(
         return { names, ...(yield* replaying(noted.stored, noted.before)) }
       if (rows[0] !== undefined) {
         const { run: _, visit: __, ...written } = rows[0]
-        if (journal !== undefined && converted === undefined && written.version !== machine.graph.version) {
+        if (execution !== undefined && converted === undefined && written.version !== machine.graph.version) {
           // The journal may need the connection of this transaction.
-          const outside = Effect.map(converting(journal, written), ({ stored }) => {
+          const outside = Effect.map(converting(execution, written), ({ stored }) => {
             converted = stored
           })
           return yield* Effect.fail(new Repeat(outside))
@@ -351,30 +349,23 @@ export const once = <Context extends object, Out = Unchecked>(
         )
       const values = yield* valuesOf(store)
       const written = Object.keys(machine.graph.cells).filter((name) => isChanged(codecs, name, before, values))
-      const result = writeResult(
-        chosen,
-        { ...textsOf(values, written), ...writeEvents(emitted) },
-        codecs,
-        answered,
-        yield* Clock.currentTimeMillis,
-        write
-      )
+      const changes = { ...textsOf(values, written), ...writeEvents(emitted) }
+      const result = writeResult(chosen, changes, codecs, answered, yield* Clock.currentTimeMillis, write)
       const stored: StoredResult = { ...result, version: machine.graph.version }
       ofWork?.expect(key, stored)
-      const rowsOfResult = yield* writing(sql, row, kept, stored)
+      const rowsOfResult = yield* writing(sql, { ...stored, run: row, visit: key }, kept)
       pending = { row, chosen }
       return { ...rowsOfResult, chosen, stored, before: results && textsOf(before, written) }
     })
     const executing = Effect.fnUntraced(function* (sql: SqlClient.SqlClient) {
       yield* deleteEnded(sql)
       let noted: NotedResult | "unknown" | undefined = results?.get(key)
-      if (journal !== undefined && results !== undefined && noted === undefined && earlier.length > 0) {
-        const source = journal.address.journal as Journal
-        const reading = earlierResult(source, running.workflow, earlier, key, turn !== undefined)
-        noted = yield* whenAvailable(source, running.workflow, reading)
+      if (execution !== undefined && results !== undefined && noted === undefined && earlier.length > 0) {
+        const reading = earlierResult(execution.host, earlier, key, turn !== undefined)
+        noted = yield* whenAvailable(execution.host.journal, running.workflow, reading)
       }
-      if (journal !== undefined && noted !== "unknown" && noted?.stored !== undefined)
-        noted = yield* converting(journal, noted.stored, noted.before)
+      if (execution !== undefined && noted !== "unknown" && noted?.stored !== undefined)
+        noted = yield* converting(execution, noted.stored, noted.before)
       const before = yield* snapshotOf(store, running)
       if (ofWork !== undefined) ofWork.base = before
       const done: Effect.Effect<Done | undefined, unknown, unknown> = Effect.catch(
@@ -398,16 +389,20 @@ export const once = <Context extends object, Out = Unchecked>(
       const found = yield* innerStoreOf(store) === running.store
         ? restoredOnFailure(transaction, restoring)
         : transaction
-      // Only a run with a journal has earlier work.
-      if (found === undefined) return yield* blockForDecision(journal!, { key, isBeside })
+      if (found === undefined) {
+        const reason = `state '${running.state}' repeats \`Durable.once\` under the key '${key}', and an earlier release has not recorded whether its SQL was written. Check your data. If the SQL was written, use \`Durable.retry\` with \`from\` to continue in the next state. If not, \`Durable.retry\` without options executes it`
+        // Only a run with a journal has earlier work.
+        execution!.stop.block(reason, { key, isBeside })
+        return yield* Effect.interrupt
+      }
       const { chosen, moved, names, ...result } = found
       const stored = ofWork?.committed(key, result.stored) ?? result.stored
       results?.note(key, { ...result, stored, isWork: turn === undefined })
       if (signalOfKey(key, origin) === undefined && (signal !== undefined || !isOnlyRecord(key)))
         ofVisit?.release(key, isBeside)
-      if (journal === undefined && turn === undefined) applied.set(running, key)
+      if (execution === undefined && turn === undefined) applied.set(running, key)
       // The next step replaces the other rows.
-      if (repeater !== running || (journal !== undefined && signalOfKey(key, origin) === undefined))
+      if (repeater !== running || (execution !== undefined && signalOfKey(key, origin) === undefined))
         deleteLater(sql, { names, key, need: needOf(running, key, isOnlyRecord(key)) })
       if (moved !== undefined && repeater === running)
         deleteLater(sql, { ...moved, need: needOf(running, moved.key, isOnlyRecord(moved.key)) })

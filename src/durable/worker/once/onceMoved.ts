@@ -8,15 +8,13 @@ import { Generations, isSameGeneration, keyOf, type WorkId } from "../../../core
 import { callOfSignal } from "../../../core/engine/storedNames.ts"
 import { readNotes } from "../../../core/engine/waits/notes.ts"
 import type { LoadedRun, Step } from "../../journal/Journal.ts"
-import { usedParts } from "../../journal/names.ts"
-import { backoff } from "../../journal/whenAvailable.ts"
+import { onceRow, usedParts } from "../../journal/names.ts"
 import { metadataIn } from "../../records/metadata.ts"
-import type { Row } from "../../records/once.ts"
 import { overOf } from "../../records/parts.ts"
 import { readGeneration, writeGeneration } from "../../versions/completedParts.ts"
 import type { Host } from "../Host.ts"
 import type { WorkflowCode } from "../WorkflowCode.ts"
-import { readRows, rowNameOf, slotOf, slotsOf } from "./onceRows.ts"
+import { awaitRows, readRows, rowNamesOf, slotsOf } from "./onceRows.ts"
 
 /** Whether a process has died in the present visit of a run, and a migration takes the run elsewhere. */
 export const isMovedAfterCrash = ({ machine, migrations }: WorkflowCode, run: LoadedRun): boolean => {
@@ -33,11 +31,14 @@ export const committedSteps = (host: Host, run: LoadedRun): Effect.Effect<Readon
     if (sql === undefined) return []
     const { id, origin = id, parts, version, visit } = run
     const { place: state, seq } = visit
-    const namesOf = (slots: ReadonlyArray<string>) => Effect.forEach(slots, (slot) => rowNameOf(sql, slot))
-    const rows = yield* readIfPresent(host, run, sql, yield* namesOf(slotsOf({ origin, seq })))
+    // The program may not use `once`, so the table is not created. If the database answers other queries, the table is missing.
+    const [query, isAvailable] = [readRows(sql, yield* rowNamesOf(sql, slotsOf(origin, seq))), sql`select 1`]
+    const again = Effect.catch(query, () => Effect.as(isAvailable, []))
+    const reading = Effect.catch(query, () => Effect.andThen(isAvailable, again))
+    const rows = yield* awaitRows(reading, { ...run, state }, () => !host.isStopping)
     if (rows === undefined) return undefined
     // A visit that repeats an earlier one has the key of that visit, and rows of its own.
-    const repeating = yield* namesOf([false, true].map((isBeside) => slotOf({ origin, seq }, isBeside, true)))
+    const repeating = yield* rowNamesOf(sql, [onceRow(origin, false, seq), onceRow(origin, true, seq)])
     const metadata = metadataIn(run.cells)
     const generations = new Generations(overOf(run)?.lives)
     const ofWork = generations.now(undefined, undefined)
@@ -52,43 +53,12 @@ export const committedSteps = (host: Host, run: LoadedRun): Effect.Effect<Readon
       const generation = own ?? (repeating.includes(row.run) ? ofWork : undefined)
       return generation === undefined || row.target === "" ? [] : { generation, row }
     })
-    // A result may have a copy in another slot.
+    // Releases up to fd202bc2 may have copied a result into another slot.
     const distinct = Array.dedupeWith(chosen, (one, other) => one.generation === other.generation)
-    return distinct.flatMap(({ generation, row }, index): Step | [] => {
+    return distinct.flatMap(({ generation, row: { payload: value, target: name } }, index): Step | [] => {
       if (stored.some((one) => isSameGeneration(one, generation))) return []
       const life = writeGeneration(generation, version)
-      const step: Step = {
-        seq,
-        n: count + index,
-        state,
-        kind: "target",
-        name: row.target,
-        value: row.payload,
-        life,
-        undo: true
-      }
+      const step: Step = { seq, n: count + index, state, kind: "target", name, value, life, undo: true }
       return host.code.parts.hasOwnUndo(step, visit) ? step : []
     })
   })
-
-/** Reads rows without creating their table: the program may not use `once`. If the database answers other queries, the table is missing. */
-const readIfPresent = (
-  host: Host,
-  { id, visit, workflow }: LoadedRun,
-  sql: SqlClient.SqlClient,
-  names: ReadonlyArray<string>
-): Effect.Effect<ReadonlyArray<Row> | undefined> => {
-  const isAvailable = sql`select 1`
-  const again = Effect.catch(readRows(sql, names), () => Effect.as(isAvailable, []))
-  const reading = Effect.catch(readRows(sql, names), () => Effect.andThen(isAvailable, again))
-  const warning = `Run '${id}' of workflow '${workflow}' waits for its database, which shows whether \`Durable.once\` has committed in state '${visit.place}'`
-  return reading.pipe(
-    Effect.catch((error) =>
-      Effect.andThen(
-        Effect.logWarning(warning, error),
-        Effect.retry(reading, { schedule: backoff, while: () => !host.isStopping })
-      )
-    ),
-    Effect.orElseSucceed(() => undefined)
-  )
-}

@@ -8,6 +8,9 @@ import { isCallee } from "../../journal/runStatus.ts"
 import type { Execution } from "../execution/Execution.ts"
 import type { Need } from "./onceRows.ts"
 
+// The engine does not know the type of the journal of a run.
+export const executionOf = (run: Run): Execution | undefined => run.journal as Execution | undefined
+
 /** Returns the number of the signal whose function has a key; `undefined` for other work. */
 export const signalOfKey = (key: string, origin: string): number | undefined => {
   const prefix = `${origin}/${signalCalls}`
@@ -18,8 +21,8 @@ export const signalOfKey = (key: string, origin: string): number | undefined => 
 export const isCountedTime = (key: string, notes: string | undefined): boolean => {
   const { alarm, heard, timers } = readNotes(notes)
   return Object.entries({ ...heard?.times, ...(alarm && { [deadlineOfWait]: alarm }) }).some(([name, { calls }]) => {
-    const [, ...waitSet] = key.split(timerOf("", timers?.find((timer) => timer.name === name)?.key ?? name))
-    const match = waitSet.length === 0 ? null : /^(?:\.(\d+))?(?:\/\d+)?$/.exec(waitSet.at(-1)!)
+    const [, ...suffixes] = key.split(timerOf("", timers?.find((timer) => timer.name === name)?.key ?? name))
+    const match = suffixes.length === 0 ? null : /^(?:\.(\d+))?(?:\/\d+)?$/.exec(suffixes.at(-1)!)
     return match !== null && Number(match[1] ?? 1) <= calls
   })
 }
@@ -51,8 +54,7 @@ export const needOf = (run: Run, key: string, isOnlyRecord: boolean): (() => Nee
   const { seq } = repeater
   // A signal that is put back has the same key in a later visit.
   const isOfSignal = repeater === run && signalOfKey(key, run.keys.origin) !== undefined
-  // The engine does not know the type of the journal of a run.
-  const journal = repeater.journal as Execution | undefined
+  const journal = executionOf(repeater)
   if (journal === undefined) return needInMemory(new WeakRef(repeater), isOfSignal ? Number.POSITIVE_INFINITY : seq)
   // A retry may repeat a callee in memory until its caller has succeeded, and the journal has no results of that callee.
   return needInJournal(journal, isOfSignal || isOnlyRecord || repeater !== run ? Number.POSITIVE_INFINITY : seq)

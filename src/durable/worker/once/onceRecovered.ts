@@ -11,13 +11,11 @@ import { callOfSignal } from "../../../core/engine/storedNames.ts"
 import { undoOfWork, undosOf } from "../../../core/engine/undo/compensations.ts"
 import { Unreadable } from "../../../core/engine/undo/unreadable.ts"
 import type { Policy, Spec } from "../../../core/graph/Spec.ts"
-import { codecsOf } from "../../encoding/codecs.ts"
-import { backoff } from "../../journal/whenAvailable.ts"
 import { undecodedPayload } from "../../records/once.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
 import type { ExecutionCore } from "../execution/ExecutionCore.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
-import { onceTable, readRows, rowNameOf, slotsOf } from "./onceRows.ts"
+import { awaitRows, onceTable, readRows, rowNamesOf, slotsOf } from "./onceRows.ts"
 import { withVersion } from "./onceVersions.ts"
 
 /** Functions that `once` has returned. */
@@ -84,20 +82,9 @@ export const recoverCommitted = (execution: ExecutionCore & { parts: VisitParts 
   return Effect.gen(function* () {
     const sql = Option.getOrUndefined(yield* Effect.serviceOption(SqlClient.SqlClient))
     if (sql === undefined) return
-    const names = yield* Effect.forEach(slotsOf({ origin: run.keys.workOrigin, seq: run.seq }), (slot) =>
-      rowNameOf(sql, slot)
-    )
+    const names = yield* rowNamesOf(sql, slotsOf(run.keys.workOrigin, run.seq))
     const reading = Effect.provideService(Effect.andThen(onceTable, readRows(sql, names)), SqlClient.SqlClient, sql)
-    const warning = `Run '${run.id}' of workflow '${run.workflow}' waits for its database, which shows whether \`Durable.once\` has committed in state '${run.state}'`
-    const rows = yield* reading.pipe(
-      Effect.catch((error) =>
-        Effect.andThen(
-          Effect.logWarning(warning, error),
-          Effect.retry(reading, { schedule: backoff, while: () => !stop.isSuspended && stop.reason !== "terminated" })
-        )
-      ),
-      Effect.orElseSucceed(() => [])
-    )
+    const rows = (yield* awaitRows(reading, run, () => !stop.isSuspended && stop.reason !== "terminated")) ?? []
     const versioned = yield* Effect.forEach(rows, (row) => withVersion(execution, row, []))
     const steps = suspects.flatMap(({ generation, undos, unfinished }): CompletedStep | [] => {
       const index = rows.findIndex(({ visit }) => visit === run.keys.keyAt(run.seq, generation))
@@ -109,7 +96,7 @@ export const recoverCommitted = (execution: ExecutionCore & { parts: VisitParts 
       if (unfinished !== undefined) return { undo: unfinished, produced: wholeWork, frame: undefined, generation }
       const undo = undos.get(row.target)
       if (undo === undefined) return []
-      const decode = () => codecsOf(run.machine.graph).payload(row.target).decode(row.payload)
+      const decode = () => host.code.codecs.payload(row.target).decode(row.payload)
       const produced: unknown = Result.isFailure(found)
         ? new Unreadable(new Error(found.failure))
         : Result.getOrElse(Result.try(decode), () => undecodedPayload(row))

@@ -3,8 +3,10 @@
  */
 import { Array, Clock, Effect } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
+import type { Run } from "../../../core/engine/run/Run.ts"
 import { hashedOnceRow, onceRow } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
+import { backoff } from "../../journal/whenAvailable.ts"
 import { fromColumns, type Row, toColumns } from "../../records/once.ts"
 
 /** Need for a row. With `unknown`, this process will not learn when the need ends. */
@@ -37,23 +39,16 @@ export const rowNameOf = (sql: Pick<SqlClient.SqlClient, "onDialectOrElse">, ori
   )
 }
 
-/** Visit of a run, and the text with which the keys of that run begin. */
-interface VisitOfRun {
-  readonly origin: string
-  readonly seq: number
-}
+export const rowNamesOf = (sql: SqlClient.SqlClient, names: ReadonlyArray<string>): Effect.Effect<Array<string>> =>
+  Effect.forEach(names, (name) => rowNameOf(sql, name))
 
 /**
- * Returns the name under which a step writes its row, in place of the row of an earlier step. The functions of `.on` and `.after` execute
- * beside the work, so they have another row. While a retry repeats visits, each visit has its own rows: the row of the visit in which the
- * run had ended is still needed.
+ * Returns all names that a row of a visit may have. A step writes its row in place of that of an earlier step. The functions of `.on` and
+ * `.after` execute beside the work, so they have another row. While a retry repeats visits, each visit has its own rows: the row of the
+ * visit in which the run had ended is still needed. For visit 3, these are `o`, `o 3`, `o beside` and `o beside 3`.
  */
-export const slotOf = ({ origin, seq }: VisitOfRun, isBeside: boolean, isRepeating: boolean): string =>
-  onceRow(origin, isBeside, isRepeating ? seq : undefined)
-
-/** Returns all names that a row of a visit may have. */
-export const slotsOf = (visit: VisitOfRun): ReadonlyArray<string> =>
-  [false, true].flatMap((isBeside) => [slotOf(visit, isBeside, false), slotOf(visit, isBeside, true)])
+export const slotsOf = (origin: string, seq: number): ReadonlyArray<string> =>
+  [false, true].flatMap((isBeside) => [onceRow(origin, isBeside, undefined), onceRow(origin, isBeside, seq)])
 
 export const readRows = (
   sql: SqlClient.SqlClient,
@@ -63,6 +58,17 @@ export const readRows = (
     sql<Row>`select run, visit, target, payload, later, cells from sluice_once where run in ${sql.in(names)}`,
     Array.map(fromColumns)
   )
+
+/** Reads the rows that a dead process may have left, and warns if it has to wait for the database. `undefined` if it may not wait longer. */
+export const awaitRows = (
+  reading: Effect.Effect<ReadonlyArray<Row>, SqlError.SqlError>,
+  { id, state, workflow }: Pick<Run, "id" | "state" | "workflow">,
+  mayWait: () => boolean
+): Effect.Effect<ReadonlyArray<Row> | undefined> => {
+  const warning = `Run '${id}' of workflow '${workflow}' waits for its database, which shows whether \`Durable.once\` has committed in state '${state}'`
+  const waiting = Effect.orElseSucceed(Effect.retry(reading, { schedule: backoff, while: mayWait }), () => undefined)
+  return Effect.catch(reading, (error) => Effect.andThen(Effect.logWarning(warning, error), waiting))
+}
 
 /** Writes a row in place of the one that was read under its name. Fails if another transaction has written a row there since. */
 export const replaceRow = (

@@ -19,10 +19,7 @@ import { onceTable, readRows, replaceRow, rowNameOf } from "./onceRows.ts"
 import { isChanged, restore, snapshotOf } from "./onceStore.ts"
 
 /** Executes a compensation in a transaction, unless its row shows that it has been committed. */
-export const undoOnce = (
-  { run, store }: { readonly run: RunInfo; readonly store: AnyStore },
-  undo: AnyEffect
-): AnyEffect =>
+export const undoOnce = (run: RunInfo, store: AnyStore, undo: AnyEffect): AnyEffect =>
   Effect.gen(function* () {
     const sql = yield* SqlClient.SqlClient
     const running = runOf({ store })
@@ -43,17 +40,12 @@ export const undoOnce = (
       yield* replaceRow(sql, { run: name, visit: key, target: "", payload: "null", later: null, cells }, undefined)
     })
     // The row's name is unique, so only one of two transactions commits. The other one fails, as does one whose connection breaks.
-    const written = Effect.matchEffect(withTransaction(sql, writing), {
-      onSuccess: () => Effect.undefined,
-      onFailure: (error) =>
-        Effect.flatMap(
-          Effect.andThen(
-            restore(store, before, codecs),
-            Effect.orElseSucceed(reading, () => [])
-          ),
-          ([row]) => (row === undefined ? Effect.fail(error) : Effect.succeed(row))
-        )
+    const afterFailure = Effect.fnUntraced(function* (error: unknown) {
+      yield* restore(store, before, codecs)
+      const [row] = yield* Effect.orElseSucceed(reading, () => [])
+      return row ?? (yield* Effect.fail(error))
     })
+    const written = Effect.catch(Effect.as(withTransaction(sql, writing), undefined), afterFailure)
     const [found] = yield* Effect.catch(reading, () => Effect.andThen(onceTable, reading))
     // After a timeout, the next attempt makes the changes again, or finds them in the row. Those of other work must stay.
     const isAlone = innerStoreOf(store) === running.store && !running.signals.queue.isListening

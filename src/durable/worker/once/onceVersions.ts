@@ -1,7 +1,6 @@
 /** A result of `Durable.once` may be of another version than the code that finds it. Taken as it is, its euros would count as cents. */
 import { Effect, Equal, Result } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import type { Journal } from "../../journal/Journal.ts"
 import { whenAvailable } from "../../journal/whenAvailable.ts"
 import type { EarlierWork } from "../../records/entries.ts"
 import { convertedNote } from "../../records/notes.ts"
@@ -18,11 +17,11 @@ export const withVersion = (
   stored: StoredResult,
   earlier: ReadonlyArray<EarlierWork>
 ): Effect.Effect<Result.Result<StoredResult, string>> => {
-  const { migrations } = execution.host.code
-  const { name, version: present } = execution.run.machine.graph
-  const { journal } = execution.host
+  const { code, journal } = execution.host
+  const { migrations } = code
+  const { name, version: present } = code.graph
   const deciding = Effect.gen(function* () {
-    const { isSure, version } = yield* originOf(journal, execution, stored, earlier)
+    const { isSure, version } = yield* originOf(execution, stored, earlier)
     const old = { ...stored, version }
     if (version === present || !migrations.fits(stored)) return Result.succeed(old)
     const parts = { states: [stored.target], cells: Object.keys(readChanges(stored.cells)) }
@@ -48,8 +47,7 @@ export const withVersion = (
  * executed the visit itself.
  */
 const originOf = Effect.fnUntraced(function* (
-  journal: Journal,
-  { run, visit }: ExecutionCore,
+  { host: { journal }, run, visit }: ExecutionCore,
   stored: StoredResult,
   earlier: ReadonlyArray<EarlierWork>
 ): Effect.fn.Return<{ readonly version: number; readonly isSure: boolean }, JournalUnavailable> {
