@@ -1,9 +1,13 @@
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { Effect, Latch } from "effect"
 import { Rejected, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
+import * as SqliteJournal from "sluice/durable/sqlite"
 import { open } from "sluice/promise"
-import { expect, it } from "vitest"
+import { expect, it, onTestFinished } from "vitest"
 import { z } from "zod"
 
 class Sale extends Workflow.define("Sale")
@@ -87,4 +91,23 @@ it("close ends the server-sent events of `handler` without an error, after the t
   closed.openUnsafe()
   await Promise.all([closing, ...reading])
   expect(seen.isOpen()).toBe(true)
+})
+
+it("close ends a response without an error that has not read its journal yet", async () => {
+  class Chat extends Workflow.define("Chat")
+    .event("Token", z.string(), { keep: "all" })
+    .signal("Stop", z.null())
+    .state("Idle", z.void(), ["Done"])
+    .exit("Done")
+    .start("Idle") {}
+  const chat = Chat.implement({ Idle: Chat.wait("Idle", { Stop: ({ to }) => to.Done() }) })
+  const folder = mkdtempSync(join(tmpdir(), "sluice-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const chats = await open(chat, { journal: SqliteJournal.layer({ filename: join(folder, "runs.db") }) })
+  await chats.start(undefined, { id: "c" })
+  const handler = chats.handler({ api: "/chats", endpoints: ["stream"] })
+  const response = await handler(new Request("http://localhost/chats/c/stream"))
+  expect(response.status).toBe(200)
+  const [text] = await Promise.all([response.text(), chats.close()])
+  expect(text).not.toContain("data:")
 })

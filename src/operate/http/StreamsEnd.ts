@@ -1,9 +1,9 @@
-import { Context, Effect } from "effect"
+import { Context, type Latch } from "effect"
 
-/** Waits until responses with server-sent events have to end, because their journal is about to close. */
-export const StreamsEnd: Context.Reference<Effect.Effect<void>> = /* @__PURE__ */ Context.Reference(
+/** Latch that opens when responses with server-sent events have to end, because their journal is about to close. */
+export const StreamsEnd: Context.Reference<Latch.Latch | undefined> = /* @__PURE__ */ Context.Reference(
   "sluice/StreamsEnd",
   {
-    defaultValue: (): Effect.Effect<void> => Effect.never
+    defaultValue: (): Latch.Latch | undefined => undefined
   }
 )

@@ -15,8 +15,14 @@ const headers = {
 
 /** Comments that clients ignore. They keep the connection open, because proxies close a connection that is silent for a minute. */
 const heartbeats = Stream.map(Stream.tick("15 seconds"), () => ":\n\n").pipe(
-  Stream.interruptWhen(Effect.flatten(StreamsEnd))
+  Stream.interruptWhen(Effect.flatMap(StreamsEnd, (end) => end?.await ?? Effect.never))
 )
+
+/** A stream may read its closed journal before it notices the end. */
+const quietAtEnd = <E>(texts: Stream.Stream<string, E>): Stream.Stream<string, E> =>
+  Stream.catchCause(texts, (cause) =>
+    Stream.unwrap(Effect.map(StreamsEnd, (end) => (end?.isOpen() ? Stream.empty : Stream.failCause(cause))))
+  )
 
 /** Schedule for a stream that outlasts an outage of its journal. */
 export const whileUnavailable = Schedule.spaced("1 second").pipe(
@@ -25,7 +31,10 @@ export const whileUnavailable = Schedule.spaced("1 second").pipe(
 
 /** Returns a response with server-sent events, given their texts. */
 export const eventStream = <E>(texts: Stream.Stream<string, E>): HttpServerResponse.HttpServerResponse =>
-  HttpServerResponse.stream(Stream.encodeText(Stream.merge(texts, heartbeats, { haltStrategy: "either" })), {
-    contentType: "text/event-stream",
-    headers
-  })
+  HttpServerResponse.stream(
+    Stream.encodeText(Stream.merge(quietAtEnd(texts), heartbeats, { haltStrategy: "either" })),
+    {
+      contentType: "text/event-stream",
+      headers
+    }
+  )
