@@ -2,16 +2,16 @@
  * Checks of payloads, signals, events and branch values with their schemas. They verify at run time what the types promise, for workflows
  * with the option `check`.
  */
-import { Predicate, Record, Result, Schema } from "effect"
-import { match, P } from "ts-pattern"
+import { Record, Result, Schema } from "effect"
 import { InvalidPayload } from "../base/Errors.ts"
 import type { Graph } from "../graph/Graph.ts"
-import type { Cases, Compensation, Policy, Spec, Work } from "../graph/Spec.ts"
+import type { Cases, Policy, Spec, Work } from "../graph/Spec.ts"
 import type { PayloadSchema } from "../types/Place.ts"
 import type { AnyFunction } from "../types/Result.ts"
 import { isPromise } from "./call/Awaiting.ts"
 import type { Node, Perform } from "./model.ts"
 import { tapEffect } from "./result.ts"
+import { type BranchSpec, branchSpec } from "./split/branchSpecs.ts"
 
 /** Checks a value of a state with a schema. Throws an `InvalidPayload` that says what does not match. */
 type Check = (state: string, value: unknown) => void
@@ -41,7 +41,7 @@ export class Checks {
     return { ...work, perform: checked(work.perform), watched: checked(work.watched) }
   }
 
-  /** Checks the payload of a transition from a state to a place. */
+  /** Checks the payload of a transition from a state to its target. */
   payload(state: string, place: string, payload: unknown): void {
     this.places.get(place)?.(state, payload)
   }
@@ -71,49 +71,34 @@ export class Checks {
   }
 
   private within(state: string, work: Work): Work {
-    const checked = (branch: AnyFunction, schema: PayloadSchema, what: string): AnyFunction => {
-      const check = this.against(schema, what)
-      return (context) => {
-        const result = branch(context)
-        if (!isPromise(result)) return tapEffect(result, (value) => check(state, value))
-        // A Promise stays one, so that the engine can abort it and wait for it.
-        return Promise.resolve(result).then((value) => {
-          check(state, value)
-          return value
-        })
-      }
+    if (work._tag === "wait") return { ...work, cases: this.signalled(state, work.cases) }
+    if (work._tag === "forEach") return { ...work, ...this.branch(state, work, "the value of an item") }
+    if (work._tag !== "split") return work
+    const checked = (name: string) => this.branch(state, branchSpec(work, name)!, `the value of branch '${name}'`)
+    return {
+      ...work,
+      branches: Record.map(work.branches, (_, name) => checked(name).each),
+      compensations: Record.map(work.compensations, (_, name) => checked(name).compensation!)
     }
-    /** A branch with a compensation is checked later, so that it is undone. */
-    const checking = (compensation: Compensation, schema: PayloadSchema | undefined, what: string): Compensation => {
-      const check = schema && this.against(schema, what)
-      return check === undefined ? compensation : { ...compensation, check: (value) => check(state, value) }
+  }
+
+  private branch(state: string, spec: BranchSpec, what: string): BranchSpec {
+    const { compensation, each, journal: schema } = spec
+    // A callee checks its own payloads.
+    if (schema === undefined || typeof each !== "function") return spec
+    const against = this.against(schema, what)
+    const check = (value: unknown): unknown => {
+      against(state, value)
+      return value
     }
-    return match(work)
-      .returnType<Work>()
-      .with({ _tag: "split" }, (split) => {
-        const schemaOf = (name: string) => (Object.hasOwn(split.journal, name) ? split.journal[name] : undefined)
-        const what = (name: string) => `the value of branch '${name}'`
-        return {
-          ...split,
-          branches: Record.map(split.branches, (branch, name) => {
-            const schema = Object.hasOwn(split.compensations, name) ? undefined : schemaOf(name)
-            // A callee checks its own payloads.
-            return schema === undefined || typeof branch !== "function" ? branch : checked(branch, schema, what(name))
-          }),
-          compensations: Record.map(split.compensations, (undo, name) =>
-            typeof split.branches[name] === "function" ? checking(undo, schemaOf(name), what(name)) : undo
-          )
-        }
-      })
-      .with({ _tag: "forEach", journal: P.nonNullable, each: P.when(Predicate.isFunction) }, (forEach) => {
-        const { compensation, each, journal: schema } = forEach
-        const what = "the value of an item"
-        return compensation === undefined
-          ? { ...forEach, each: checked(each, schema, what) }
-          : { ...forEach, compensation: checking(compensation, schema, what) }
-      })
-      .with({ _tag: "wait" }, (wait) => ({ ...wait, cases: this.signalled(state, wait.cases) }))
-      .otherwise((work) => work)
+    // A branch with a compensation is checked later, so that it is undone.
+    if (compensation !== undefined) return { ...spec, compensation: { ...compensation, check } }
+    const checked: AnyFunction = (context) => {
+      const result = each(context)
+      // A Promise stays one, so that the engine can abort it and wait for it.
+      return isPromise(result) ? Promise.resolve(result).then(check) : tapEffect(result, check)
+    }
+    return { ...spec, each: checked }
   }
 
   /** Makes the check for a schema. Values that exist only in memory have no schema, and are not checked. */

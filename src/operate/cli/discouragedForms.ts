@@ -4,7 +4,7 @@
  */
 import { Result, Schema, type SchemaAST } from "effect"
 import { visible } from "../../core/base/visible.ts"
-import { calleesOf } from "../../core/engine/undo/compensations.ts"
+import { calleesOf } from "../../core/engine/split/branchSpecs.ts"
 import { betterForms } from "../../core/graph/betterForms.ts"
 import type { Graph, GraphPlace } from "../../core/graph/Graph.ts"
 import type { Policy, Spec } from "../../core/graph/Spec.ts"

@@ -1,10 +1,11 @@
 /** Signals for branches that reach no join: no branch accepts them, or their state ends before. */
-import { Array, Effect, Predicate } from "effect"
+import { Array, Effect } from "effect"
 import { visible } from "../../base/visible.ts"
 import { count } from "../../base/words.ts"
-import type { BranchWork, Work } from "../../graph/Spec.ts"
+import type { BranchSignal, Work } from "../../graph/Spec.ts"
 import type { Run } from "../model.ts"
 import type { Around } from "../policies.ts"
+import { type BranchSpec, branchSpec, branchSpecs, signalOf } from "../split/branchSpecs.ts"
 import { Parked } from "../waits/notes.ts"
 import { attribute } from "../watch/attributeNames.ts"
 
@@ -17,16 +18,10 @@ export const noteJoin = (run: Run): void => void settled.set(run, run.keys.seq)
 export const isSettled = (run: Run): boolean => settled.get(run) === run.keys.seq
 
 /** Returns the signal that a branch without a compensation waits for, if any. */
-const signalOf = (work: Work | undefined, branch: string): ReadonlyArray<string> => {
-  if (work?._tag === "forEach") return work.compensation === undefined ? awaitedBy(work.each) : []
-  return work?._tag === "split" && !Object.hasOwn(work.compensations, branch) ? awaitedBy(work.branches[branch]) : []
-}
+const losableSignal = (branch: BranchSpec | undefined): BranchSignal | undefined =>
+  branch && branch.compensation === undefined ? signalOf(branch) : undefined
 
-const awaitedBy = (branch: BranchWork | undefined): ReadonlyArray<string> =>
-  Predicate.isTagged(branch, "signal") && typeof branch !== "function" ? [branch.signal] : []
-
-export const mayLoseSignals = (work: Work): boolean =>
-  (work._tag === "split" ? Object.keys(work.branches) : [""]).some((branch) => signalOf(work, branch).length > 0)
+export const mayLoseSignals = (work: Work): boolean => branchSpecs(work).some(losableSignal)
 
 /** Logs the signals of completed branches, without their payloads; `undefined` if there are none. */
 export const warnOfUnjoined = (
@@ -34,7 +29,7 @@ export const warnOfUnjoined = (
   work: Work | undefined,
   branches: Iterable<string>
 ): Effect.Effect<void> | undefined => {
-  const signals = [...new Set(branches)].flatMap((branch) => signalOf(work, branch))
+  const signals = [...new Set(branches)].flatMap((branch) => losableSignal(branchSpec(work, branch))?.signal ?? [])
   if (signals.length === 0) return undefined
   const names = Array.dedupe(signals.map((name) => `'${visible(name)}'`)).join(", ")
   const warning = `State '${state}' of run '${visible(id)}' (workflow '${workflow}') has ended without its join, and has not used ${count(signals.length, "signal")} that its branches had taken: ${names}. Check what the senders still expect, or give the branches a compensation`

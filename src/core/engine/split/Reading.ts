@@ -3,32 +3,28 @@
  *
  * An attempt pays the rows A and B, and fails at C. The next one reads the unpaid rows, so its join gets only C.
  */
-import { Effect, Result } from "effect"
+import { type Effect, Result } from "effect"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import { type ItemNames, type NamedItem, namingOf } from "../keys/itemNames.ts"
-import type { Run } from "../model.ts"
+import type { ItemLog, Run } from "../model.ts"
+import { warnOnce } from "../warnOnce.ts"
 import type { Branches, Streamed } from "./items.ts"
-
-interface Ending {
-  readonly hasJoined: boolean
-  /** Whether the join rule waits for all items. */
-  readonly settlesAll: boolean
-  /** Whether the journal knows of further items. */
-  readonly lacksStored: boolean
-}
 
 export class Reading {
   private readonly names: ItemNames
   private readonly keepsNames: boolean
+  /** Whether the join rule waits for all items. */
+  private readonly settlesAll: boolean
   private readonly present = new Set<string>()
   /** Objects of a list, which get their names only when they need keys. */
   private readonly objects: Array<Named> = []
   private length = 0
 
   /** Without `keepsNames`, the items are only counted, so that a long stream needs no memory. */
-  constructor(names: ItemNames, keepsNames: boolean) {
+  constructor(names: ItemNames, keepsNames: boolean, settlesAll: boolean) {
     this.names = names
     this.keepsNames = keepsNames
+    this.settlesAll = settlesAll
   }
 
   add({ label, named }: NamedItem): void {
@@ -39,8 +35,7 @@ export class Reading {
   }
 
   /** Notes the end of the attempt, and returns the warning if one is due. */
-  end(run: Run, branches: Branches | Streamed, ending: Ending): Effect.Effect<void> | undefined {
-    const { hasJoined, lacksStored, settlesAll } = ending
+  end(run: Run, branches: Branches | Streamed, hasJoined: boolean, log?: ItemLog): Effect.Effect<void> | undefined {
     const all = run.keys.itemTexts.readingsAt(run.keys.place)
     const known = all.names.size
     // An item that has not started may have the name of one that has. If naming it throws, the attempt keeps its own result.
@@ -53,13 +48,11 @@ export class Reading {
     for (const name of this.present) all.names.add(name)
     all.longest = Math.max(all.longest, this.length)
     const lacksName = all.names.size > this.present.size
-    const isWhole = settlesAll || this.length === (branches.size ?? 0)
-    const isShort = hasJoined && isWhole && (lacksName || lacksStored || this.length < all.longest)
+    const isWhole = this.settlesAll || this.length === (branches.size ?? 0)
+    const isShort = hasJoined && isWhole && (lacksName || log?.lacksEarlier || this.length < all.longest)
     const isReplaced = lacksName && all.names.size > known
-    if (all.hasWarned || !(isShort || isReplaced)) return undefined
-    all.hasWarned = true
-    return Effect.logWarning(
-      `Run '${run.id}' of workflow '${run.workflow}' may have lost results, may have skipped work, or may have repeated work under a new idempotency key: state '${run.state}' had items in an earlier attempt that have left its list. Open the source within \`items\`, and give the items unique names. Retry single items by \`.policy\` before the join, and store them by \`.journal\` in a durable run`
-    )
+    if (!(isShort || isReplaced)) return undefined
+    const text = `Run '${run.id}' of workflow '${run.workflow}' may have lost results, may have skipped work, or may have repeated work under a new idempotency key: state '${run.state}' had items in an earlier attempt that have left its list. Open the source within \`items\`, and give the items unique names. Retry single items by \`.policy\` before the join, and store them by \`.journal\` in a durable run`
+    return warnOnce(all, "changed list", text)
   }
 }

@@ -8,7 +8,7 @@ import type { Fibers } from "./Fibers.ts"
 import type { JoinDeadline } from "./joinDeadline.ts"
 import type { Decision, Tally } from "./joinTally.ts"
 
-/** Longest time for which signals keep their place in the order while the first item of a stream is read, in milliseconds. */
+/** Longest time for which signals keep their position in the order while the first item of a stream is read, in milliseconds. */
 const longestFirstRead = 60_000
 
 /** The same for the further items. */
@@ -19,8 +19,8 @@ const manyBranches = 50
 
 const longestLinger = 2000
 
-/** The branches of a visit. */
-interface Split {
+/** The `FanOut`, as its helpers see it. */
+export interface Split {
   readonly plan: { readonly canPark: boolean }
   readonly visit: Visit
   readonly fibers: Pick<Fibers<never>, "after" | "clock" | "context">
@@ -28,6 +28,7 @@ interface Split {
   readonly deadline: JoinDeadline | undefined
   readonly tally: Tally
   readonly decision: Decision
+  readonly limit: number
   readonly begun: number
   readonly open: number
   readonly held: boolean

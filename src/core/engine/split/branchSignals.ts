@@ -1,15 +1,15 @@
 /** Branches that wait for signals. Each signal goes to the first branch that accepts it, and stays its value for the whole visit. */
 import { type Clock, type Context, Effect, Function, Latch, Option } from "effect"
-import type { BranchSignal } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { reachOf } from "../call/reach.ts"
-import { withInput } from "../contexts.ts"
+import { giving, withInput } from "../contexts.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import type { Visit } from "../model.ts"
 import type { Received } from "../signals/mailbox.ts"
 import type { Receiver, SignalQueue, Turn } from "../signals/SignalQueue.ts"
 import { warnOfUnaccepted } from "../signals/unjoined.ts"
 import type { Fibers } from "./Fibers.ts"
+import type { Branch } from "./items.ts"
 
 /** Value of a branch, and the signal whose payload it is, unless the journal has that signal as taken. */
 export interface Produced {
@@ -40,7 +40,7 @@ export class Claims implements Receiver {
   private readonly left = new Set<Received>()
   /** Turn of the last signal, until its branch has been counted. If the join rule decides then, the turn lasts through the join. */
   private taking: { readonly named: Named; readonly turn: Turn; isCounted: boolean } | undefined
-  /** Open once the branches that can start at once have started. Until then, their signals keep their place in the order. */
+  /** Open once the branches that can start at once have started. Until then, their signals keep their position in the order. */
   readonly started: Latch.Latch = Latch.makeUnsafe()
   /** Whether branches are starting. Signals wait until all of them have started. */
   private isHeld = true
@@ -80,24 +80,22 @@ export class Claims implements Receiver {
     this.paused.set(named, Function.constTrue)
   }
 
-  /** Waits for a signal for a branch. `contextOf` returns the visit for the function that accepts a payload. */
-  claim(
-    { accepts, signal: name }: BranchSignal,
-    named: Named,
-    contextOf: (signal: unknown) => Visit
-  ): Effect.Effect<Produced> {
+  /** Waits for the signal of a branch that has one. */
+  claim(visit: Visit, { index, kind, label, named }: Branch): Effect.Effect<Produced> {
+    const { accepts, signal: name } = kind.signal!
+    const given = { ...(label.branch === undefined && { item: label.item, index }), signal: undefined }
     return Effect.callback((resume) => {
       this.paused.delete(named)
       const known = this.earlier(named)
       if (known !== undefined) return resume(Effect.succeed(known))
       const claim: Claim = {
         named,
-        accepts: accepts === undefined ? Function.constTrue : deciding(accepts, contextOf(undefined)),
+        accepts: accepts === undefined ? Function.constTrue : deciding(accepts, giving(visit, given, named)),
         take: resume
       }
       this.open.set(name, (this.open.get(name) ?? new Set<Claim>()).add(claim))
       this.size++
-      if (this.isComplete && this.paused.size === 0) this.putBack(this.left)
+      if (this.isComplete && this.paused.size === 0) this.putBackLeft()
       for (const signal of this.left) {
         if (signal.name !== name || decisionOf(claim, signal) === false) continue
         this.left.delete(signal)
@@ -149,7 +147,7 @@ export class Claims implements Receiver {
     const offersAgain = isComplete && (!this.isComplete || this.paused.size === 0)
     this.isComplete = isComplete
     if (!isReading) this.started.openUnsafe()
-    if (offersAgain) this.putBack(this.left)
+    if (offersAgain) this.putBackLeft()
     this.isHeld = false
     if (this.isOffering) this.finish()
     else this.offer()
@@ -167,15 +165,15 @@ export class Claims implements Receiver {
   close(): void {
     this.stop()
     this.isHeld = true
-    this.putBack(this.left)
+    this.putBackLeft()
     if (this.taking !== undefined) this.taking.turn.isCalling = false
     this.queue.leave(this)
   }
 
-  private putBack(signals: Set<Received>): void {
-    if (signals.size === 0) return
-    const all = [...signals].reverse()
-    signals.clear()
+  private putBackLeft(): void {
+    if (this.left.size === 0) return
+    const all = [...this.left].reverse()
+    this.left.clear()
     // Otherwise the last signal would be offered before the first one is back.
     const { isHeld } = this
     this.isHeld = true

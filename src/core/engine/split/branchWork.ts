@@ -2,14 +2,14 @@
 import { Cause, Effect, Exit, Option } from "effect"
 import { CompensationFailed, RunCancelled } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import { covered, isAwaited, type Late, toItsEnd, withinUnfinished } from "../call/Awaiting.ts"
+import { type Late, toItsEnd, withinUnfinished } from "../call/Awaiting.ts"
 import { isExit } from "../effectInternals.ts"
 import type { StepKey, Visit } from "../model.ts"
 import { isUsable, tapEffect, toEffect } from "../result.ts"
 import { ofBranch } from "../storedNames.ts"
 import { type Added, addedTo } from "../undo/addedProperties.ts"
 import { allOrNothing, needsWatching, undoneUnless, watched } from "../undo/compensations.ts"
-import { begunAround, type Frame } from "../undo/frame.ts"
+import type { Frame } from "../undo/frame.ts"
 import { failedBefore } from "../waits/failuresBefore.ts"
 import { errorsIn } from "../work/repeatedCalls.ts"
 import { withinPolicies } from "./branchPolicies.ts"
@@ -67,7 +67,7 @@ export class BranchWork {
     if (fallback !== undefined) return fallback
     if (branch.kind.policies.length === 0) return this.beginOnce(branch, this.visit)
     const { frame, runtime: run } = this.visit
-    if (branch.kind.claim !== undefined) this.claims!.expect(branch.named)
+    if (branch.kind.signal !== undefined) this.claims!.expect(branch.named)
     const own = this.visit.of(branch.named)
     const once = (visit: Visit) => this.beginOnce(branch, visit)
     if (fallbacks === undefined) return withinPolicies(branch, own, once)
@@ -180,8 +180,7 @@ export class BranchWork {
 
   /** Executes the work of a branch. Returns its value, with the signal that contained the value, if there is one. */
   private work(branch: Branch, visit: Visit, late: Late): Effect.Effect<Produced, unknown, unknown> {
-    const { claim } = branch.kind
-    if (claim !== undefined) return claim(this.claims!, visit, branch)
+    if (branch.kind.signal !== undefined) return this.claims!.claim(visit, branch)
     return Effect.map(
       Effect.suspend(() => toEffect(coveredBranch(branch, visit, this.beginning(branch, visit), late))),
       (value) => ({ value, signal: undefined })
@@ -233,13 +232,13 @@ export class BranchWork {
 
   /** Starts the work of a branch. */
   private beginning(branch: Branch, visit: Visit): unknown {
-    const { begin, claim } = branch.kind
+    const { begin, signal } = branch.kind
     const { journal } = visit.runtime
     const failure = journal?.visit.loaded.failures === undefined ? undefined : failedBefore(journal, nameOfWork(branch))
     if (failure !== undefined) return Effect.failCause(failure)
-    return claim === undefined
+    return signal === undefined
       ? begin(visit, branch)
-      : Effect.map(claim(this.claims!, visit, branch), ({ value }) => value)
+      : Effect.map(this.claims!.claim(visit, branch), ({ value }) => value)
   }
 }
 
@@ -254,5 +253,5 @@ const nameOfWork = ({ named }: Branch): string => ofBranch(named.name, "work", 0
 const coveredBranch = ({ kind, named }: Branch, visit: Visit, result: unknown, late: Late): unknown => {
   if (kind.undo !== undefined && needsWatching(visit, result))
     return watched(visit, result, { named, isCatch: false, hasUnfinished: kind.unfinished !== undefined }, late)
-  return isAwaited(result) && begunAround(visit.frame) !== undefined ? covered(visit, result, late) : result
+  return withinUnfinished(visit, result, late)
 }

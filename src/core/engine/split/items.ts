@@ -3,7 +3,7 @@
  */
 import { Effect, Iterable, Option, Predicate, Stream } from "effect"
 import { identityOf } from "../../base/sameValue.ts"
-import type { AnyEffect, ForEachWork } from "../../graph/Spec.ts"
+import type { AnyEffect, BranchSignal, ForEachWork } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { failureOf } from "../call/Awaiting.ts"
 import { isAsyncIterable, type Source } from "../call/performing.ts"
@@ -14,7 +14,6 @@ import type { CompletedBranch, Label, Undo, Visit } from "../model.ts"
 import type { Surrounding } from "../policies.ts"
 import { invalidResult } from "../result.ts"
 import type { BranchOfEvent } from "../watch/Observation.ts"
-import type { Claims, Produced } from "./branchSignals.ts"
 
 /** Branch that may start. */
 export interface Branch extends Pick<CompletedBranch, "label"> {
@@ -35,8 +34,8 @@ export interface BranchKind {
   readonly begin: (visit: Visit, branch: Branch) => unknown
   /** Whether the journal of a durable run stores the value of the branch. */
   readonly isStored: boolean
-  /** Waits for the signal whose payload is the value of the branch; `undefined` for any other branch. */
-  readonly claim: ((claims: Claims, visit: Visit, branch: Branch) => Effect.Effect<Produced>) | undefined
+  /** Signal whose payload is the value of the branch; `undefined` for any other branch. */
+  readonly signal: BranchSignal | undefined
   /** Whether the branch calls another workflow, which is undone unless the branch finishes. */
   readonly calls: boolean
   /** Policies of this branch alone. */

@@ -4,17 +4,7 @@
 import { Cause, type Duration, Result } from "effect"
 import { QuorumNotReached, ToleranceExceeded } from "../../base/Errors.ts"
 import type { Label } from "../model.ts"
-
-/** Properties of a branch that a rule needs. */
-interface Branch {
-  readonly index: number
-  readonly label: Label
-}
-
-/** Source of the branches of a visit. */
-interface Source {
-  rest(): ReadonlyArray<Branch>
-}
+import type { Branch, Branches, Streamed } from "./items.ts"
 
 /** Result of a settled branch, with its index among all branches. */
 interface SettledBranch {
@@ -72,7 +62,7 @@ export class Tally {
   }
 
   /** Returns the labels of the stopped branches, and of the known branches that have not started. */
-  interrupted(branches: Source): ReadonlyArray<object> {
+  interrupted(branches: Branches | Streamed): ReadonlyArray<object> {
     return sorted([...(this.stopped ?? []), ...branches.rest()]).map(({ label }) => label)
   }
 
@@ -101,7 +91,7 @@ export interface Rule {
   /** Whether the `results` leave out the branches that have failed. */
   readonly hidesFailures?: boolean
   /** Makes the `results` of the join when the decision is to proceed. */
-  readonly results: (tally: Tally, branches: Source) => unknown
+  readonly results: (tally: Tally, branches: Branches | Streamed) => unknown
   /** Makes the cause of the state's failure when the decision is to fail. */
   readonly failure: (tally: Tally) => Cause.Cause<unknown>
 }

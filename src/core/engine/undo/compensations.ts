@@ -2,8 +2,8 @@
  * Compensations of the steps of a state, by name. Each is registered at the moment when a function of the handler chooses the transition. A
  * timeout or an interruption right after that moment therefore finds the compensation.
  */
-import { type Cause, Effect, Exit, Function } from "effect"
-import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, Spec, Work } from "../../graph/Spec.ts"
+import { type Cause, Effect, Exit } from "effect"
+import type { AnyEffect, Callee, Compensation, Policy, Spec } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { covered, isAwaited, type Late, toItsEnd } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
@@ -12,6 +12,7 @@ import { generationOfCallee } from "../keys/idempotencyKeys.ts"
 import type { CalledRun, CompensatedCall, CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "../model.ts"
 import { tagOf, tapEffect, toEffect } from "../result.ts"
 import { runOf } from "../run/Run.ts"
+import { branchSpec } from "../split/branchSpecs.ts"
 import { resumedFailure } from "../waits/failuresBefore.ts"
 import { Parked } from "../waits/notes.ts"
 import { warnOnce } from "../warnOnce.ts"
@@ -75,27 +76,9 @@ export const findUndo = (state: string, spec: Spec, kind: Undo["kind"], name: st
   const { policies, work } = spec
   if (name === undefined) return undoOfWork(state, policies)
   if (kind === "target") return undosOf(state, policies)?.get(name)
-  const compensation =
-    work._tag === "split" && Object.hasOwn(work.compensations, name)
-      ? work.compensations[name]
-      : work._tag === "forEach"
-        ? work.compensation
-        : undefined
+  const compensation = branchSpec(work, name)?.compensation
   return kind === "unfinished" ? undoOfBegun(state, compensation) : undoOfBranch(state, compensation)
 }
-
-/** Whether a branch calls another workflow. */
-export const isCall = (work: BranchWork): work is BranchCall => typeof work !== "function" && work._tag === "call"
-
-/** Workflows that a state or its branches call. With the name of a branch of a split, only the workflow of that branch. */
-export const calleesOf = (work: Work, name?: string): ReadonlyArray<Callee> => {
-  if (work._tag === "call") return [work.callee]
-  if (work._tag === "split" && name !== undefined) return calleeOfBranch(work.branches[name]!)
-  const branches = work._tag === "split" ? Object.values(work.branches) : work._tag === "forEach" ? [work.each] : []
-  return branches.flatMap(calleeOfBranch)
-}
-
-const calleeOfBranch = (branch: BranchWork): ReadonlyArray<Callee> => (isCall(branch) ? [branch.callee] : [])
 
 /** Registers the compensation of the target that a function chooses. */
 export const registering =
@@ -157,18 +140,12 @@ const register = (undos: Undos, { frame, named, runtime: run }: Visit, result: u
 }
 
 /** Whether the work of a state always finishes once it has started. */
-const isUninterruptible = (undos: Undos | undefined): boolean =>
+export const isUninterruptible = (undos: Undos | undefined): boolean =>
   undos !== undefined && [...undos.values()].some(({ compensation }) => compensation.uninterruptible)
 
-/** Makes work uninterruptible, so that it finishes once it has started. */
-export const finishing =
-  (perform: Perform): Perform =>
-  (visit) =>
-    toItsEnd(visit, () => toEffect(perform(visit)))
-
-/** Makes functions that choose a target uninterruptible, if the compensation of one target asks for it. */
-export const finisherOf = (undos: Undos | undefined): ((perform: Perform) => Perform) =>
-  isUninterruptible(undos) ? finishing : Function.identity
+/** Makes a function that chooses a target finish once it has started, if the compensation of one target asks for it. */
+export const finishing = (undos: Undos | undefined, perform: Perform): Perform =>
+  isUninterruptible(undos) ? (visit) => toItsEnd(visit, () => toEffect(perform(visit))) : perform
 
 /**
  * Executes work that is undone unless it finishes. Its compensation is registered before the work starts. A timeout or an interruption
@@ -245,13 +222,7 @@ export const allOrNothing = (visit: Visit, work: (visit: Visit) => AnyEffect): A
   Effect.suspend(() => {
     const { named, runtime: run } = visit
     const frame = run.frame(visit.frame)
-    if (run.journal !== undefined)
-      return resumedFailure(
-        visit,
-        () => work(visit.within(frame)),
-        (cause) => run.discardFailed(frame, cause, named)
-      )
-    return Effect.onExitPrimitive(work(visit.within(frame)), (exit) =>
-      afterFailure(exit, (cause) => run.discardFailed(frame, cause, named))
-    )
+    const undo = (cause: Cause.Cause<unknown>) => run.discardFailed(frame, cause, named)
+    if (run.journal !== undefined) return resumedFailure(visit, () => work(visit.within(frame)), undo)
+    return Effect.onExitPrimitive(work(visit.within(frame)), (exit) => afterFailure(exit, undo))
   })

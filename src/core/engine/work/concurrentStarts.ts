@@ -6,10 +6,10 @@
  * That start takes the turn, and so does one that succeeds. The others are interrupted, get no key any more, and wait for it.
  */
 import { Cause, Deferred, Effect, Exit } from "effect"
-import type { AnyEffect, Compensation, Spec, Work } from "../../graph/Spec.ts"
+import type { AnyEffect, Spec } from "../../graph/Spec.ts"
 import { warnOfGuard } from "../discouragedForms.ts"
 import type { Machine, Starts, Visit } from "../model.ts"
-import { calleesOf } from "../undo/compensations.ts"
+import { branchSpecs, calleesOf, signalOf } from "../split/branchSpecs.ts"
 import type { Frame } from "../undo/frame.ts"
 import { repeatedByRetry } from "./repeatedCalls.ts"
 
@@ -26,27 +26,18 @@ export class Started {
 
 /** Returns how a guard may start the work of a branch, or without one, that of the whole state. */
 export const startsOf = ({ policies, work }: Spec, branch: string | undefined): Starts => {
-  const names = work._tag !== "split" ? [] : branch === undefined ? Object.keys(work.branches) : [branch]
-  const ofBranches: ReadonlyArray<Compensation | undefined> =
-    work._tag === "split"
-      ? names.map((name) => (Object.hasOwn(work.compensations, name) ? work.compensations[name] : undefined))
-      : work._tag === "forEach"
-        ? [work.compensation]
-        : []
+  const branches = branchSpecs(work, branch)
+  const ofBranches = branches.map(({ compensation }) => compensation)
   const own = policies.filter((policy) => policy._tag === "compensate")
   const ofState = own.find(({ unfinished }) => unfinished !== undefined) ?? own[0]
   // Each of these pieces has a key of its own, so the compensation of one does not undo another.
   const pieces = branch === undefined ? [ofState, ...ofBranches] : ofBranches
   const calls = calleesOf(work, branch).length > 0
   const hasCompensation = pieces.some((piece) => piece !== undefined)
-  if (calls) return hasCompensation || (branch === undefined && takesSignals(work)) ? "callsInTurns" : "untilCalleeActs"
+  if (calls) return hasCompensation || branches.some(signalOf) ? "callsInTurns" : "untilCalleeActs"
   if (!hasCompensation) return "oneKey"
   return pieces.every((piece) => piece?.unfinished !== undefined) ? "ownKeys" : "inTurns"
 }
-
-const takesSignals = (work: Work): boolean =>
-  work._tag === "split" &&
-  Object.values(work.branches).some((one) => typeof one !== "function" && one._tag === "signal")
 
 /** Makes a start of the work. `takeTurn` is for starts that race until a callee acts. */
 export type Start = (takeTurn?: () => void) => AnyEffect
