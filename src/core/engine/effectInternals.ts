@@ -5,7 +5,8 @@
 import { Exit, type Fiber, type Scheduler, type Scope } from "effect"
 import type { AnyEffect } from "../graph/Spec.ts"
 
-type AnyFiber = Fiber.Fiber<unknown, unknown>
+export type AnyFiber = Fiber.Fiber<unknown, unknown>
+export type AnyExit = Exit.Exit<unknown, unknown>
 
 const exitTypeId: keyof Exit.Exit<unknown, unknown> = "~effect/Exit"
 

@@ -15,7 +15,7 @@ export const valueFor = <A>(visit: Visit, given: PerRun<A>): A =>
   // No value of this kind is itself a function.
   typeof given === "function" ? (given as (context: object) => A)(visit.context) : (given as A)
 
-/** Returns the tag of a transition. For any other value, the result is not the name of a place. */
+/** Returns the tag of a transition. For any other value, the result is not the name of a state or exit. */
 export const tagOf = (result: unknown): string => (result as Transition | undefined | null)?._tag as string
 
 /** Same as `Effect.isEffect`, but several times faster. The shared predicate has seen objects of every shape, and this `in` has not. */

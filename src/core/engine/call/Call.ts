@@ -9,7 +9,6 @@ import type { Emit, Run, Visit } from "../model.ts"
 import { type EffectGenerator, isEffect, isGenerator } from "../result.ts"
 import { logWith, warnOnce } from "../warnOnce.ts"
 import { type Abortable, Awaiting, isPromise } from "./Awaiting.ts"
-import type { Gate } from "./callStore.ts"
 
 /** `emit` of a definition without events. */
 export const noEvents: Emit = Object.freeze({})
@@ -17,7 +16,7 @@ export const noEvents: Emit = Object.freeze({})
 /** Removes the observer by which a fiber aborts the last signal that it has read. */
 const observed = new WeakMap<object, () => void>()
 
-export class Call implements Abortable, Gate, Maker {
+export class Call implements Abortable, Maker {
   private readonly run: Pick<Run, "machine" | "workflow">
   private readonly state: string
   private result: "unknown" | "effect" | "promise" | "over" = "unknown"

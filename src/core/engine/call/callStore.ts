@@ -1,13 +1,6 @@
 /** Store of one call of a function. Its operations pass through the call, which decides when they act. */
 import type { AnyStore } from "../../types/Store.ts"
-
-/** The call, as its store needs it. */
-export interface Gate {
-  /** Returns an operation for this call. */
-  own<A>(made: A, writes: boolean): A
-  /** The same for an operation that is a value. */
-  ownValue<A>(value: A): A
-}
+import type { Call } from "./Call.ts"
 
 /** Property of the store of a call with the store of the run. Another copy of this package can read it, too. */
 const InnerKey: unique symbol = Symbol.for("sluice/InnerStore")
@@ -17,58 +10,58 @@ export const innerStoreOf = (store: object): object => (store as { readonly [Inn
 
 /** Store for a function that does nothing with it but call its methods. It costs a fraction of `plainStore`. */
 export class CallStore implements AnyStore {
-  private readonly gate: Gate
+  private readonly call: Call
   private readonly inner: AnyStore
 
-  constructor(gate: Gate, inner: AnyStore) {
-    this.gate = gate
+  constructor(call: Call, inner: AnyStore) {
+    this.call = call
     this.inner = inner
   }
 
   get(key: string) {
-    return this.gate.own(this.inner.get(key), false)
+    return this.call.own(this.inner.get(key), false)
   }
 
   getOption(key: string) {
-    return this.gate.own(this.inner.getOption(key), false)
+    return this.call.own(this.inner.getOption(key), false)
   }
 
   set(key: string, value: unknown) {
-    return this.gate.own(this.inner.set(key, value), true)
+    return this.call.own(this.inner.set(key, value), true)
   }
 
   update(key: string, f: (value: unknown) => unknown) {
-    return this.gate.own(this.inner.update(key, f), true)
+    return this.call.own(this.inner.update(key, f), true)
   }
 
   modify<B>(key: string, f: (value: unknown) => readonly [B, unknown]) {
-    return this.gate.own(this.inner.modify(key, f), true)
+    return this.call.own(this.inner.modify(key, f), true)
   }
 
   append(key: never, ...items: ReadonlyArray<never>) {
-    return this.gate.own(this.inner.append(key, ...items), true)
+    return this.call.own(this.inner.append(key, ...items), true)
   }
 
   remove(key: string) {
-    return this.gate.own(this.inner.remove(key), true)
+    return this.call.own(this.inner.remove(key), true)
   }
 
   has(key: string) {
-    return this.gate.own(this.inner.has(key), false)
+    return this.call.own(this.inner.has(key), false)
   }
 
   get keys() {
-    return this.gate.ownValue(this.inner.keys)
+    return this.call.ownValue(this.inner.keys)
   }
 
   get clear() {
-    return this.gate.ownValue(this.inner.clear)
+    return this.call.ownValue(this.inner.clear)
   }
 }
 
 /** Returns the same store as a plain object, which a function may copy or take apart. */
-export const plainStore = (gate: Gate, inner: AnyStore): AnyStore => {
-  const store = new CallStore(gate, inner)
+export const plainStore = (call: Call, inner: AnyStore): AnyStore => {
+  const store = new CallStore(call, inner)
   const plain: AnyStore & { readonly [InnerKey]: AnyStore } = {
     get: (key) => store.get(key),
     getOption: (key) => store.getOption(key),

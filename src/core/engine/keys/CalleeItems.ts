@@ -32,18 +32,17 @@ export class CalleeItems implements ItemLog {
 
   admit(items: ReadonlyArray<NamedItem>): Effect.Effect<void> {
     this.missing.compare(items, this.called.itemTexts)
-    const noted = items.filter((item) => this.isCertain(item) && this.note(item))
+    const noted = items.filter((item) => this.note(item))
     return noted.length === 0 ? Effect.void : this.called.store.write
   }
 
-  private isCertain(item: NamedItem): boolean {
-    const repeated = this.missing.repeatedBy(item)
-    if (repeated !== undefined) this.doubts.set(item.named.name, describeMissing(repeated, item.named.name))
-    return repeated === undefined
-  }
-
+  /** Notes an item, unless it is in doubt. Returns whether there is something to write. */
   private note({ label, named }: NamedItem): boolean {
-    return this.called.noteItem(this.place, namingOf(label), named.name, () => fingerprintOfItem(label))
+    const repeated = this.missing.repeatedBy({ label, named })
+    if (repeated === undefined)
+      return this.called.noteItem(this.place, namingOf(label), named.name, () => fingerprintOfItem(label))
+    this.doubts.set(named.name, describeMissing(repeated, named.name))
+    return false
   }
 
   takeBegun(): ReadonlyArray<NamedItem> {

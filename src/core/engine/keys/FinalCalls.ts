@@ -4,7 +4,7 @@
  */
 import { generationOfCallee, visitOfCallee } from "./idempotencyKeys.ts"
 
-/** Callees with final steps, of the last visit that had any. No retry goes behind that visit, so earlier ones do not matter. */
+/** Callees with final steps, of the last visit that had any. No retry returns to an earlier visit, so those do not matter. */
 export class FinalCalls {
   private seq = 0
   /** Ids of the callees, by the name of their branch; `undefined` for the work of the state itself. */

@@ -161,11 +161,6 @@ export class RepeatedCalleeKeys extends RunKeys {
     return present === undefined || this.callee.called.claimKey(present, signal !== undefined, generation)
   }
 
-  override calleeIdOf(generation: WorkId = first): string {
-    const { present } = this
-    return present === undefined ? super.calleeIdOf(generation) : calleeIdOf(present.origin, present.seq, generation)
-  }
-
   override laterCalleeIdOf(generation: WorkId = first): () => string {
     const visit = this.callee.present
     if (visit === undefined) return super.laterCalleeIdOf(generation)

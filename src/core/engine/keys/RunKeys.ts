@@ -67,13 +67,9 @@ export class RunKeys {
   /** Text with which all idempotency keys of the run begin. It is unique among all runs, of any workflow and any time. */
   get origin(): string {
     const { given } = this
+    if (given?.origin !== undefined) this.ownOrigin ??= this.originFrom(given.origin)
     // A random id is unique by itself.
-    this.ownOrigin ??=
-      given?.origin === undefined
-        ? given?.id === undefined
-          ? this.id
-          : originOf(this.id)
-        : this.originFrom(given.origin)
+    this.ownOrigin ??= given?.id === undefined ? this.id : originOf(this.id)
     return this.ownOrigin
   }
 
@@ -275,7 +271,7 @@ export class RunKeys {
 
   /** Returns the id of the run that a generation calls. */
   calleeIdOf(generation: WorkId = first): string {
-    return calleeIdOf(this.origin, this.run.seq, generation)
+    return calleeIdOf(this.workOrigin, this.seq, generation)
   }
 
   /** Returns a function that gives the same id later. An async function of the callee may ask after the present visit has ended. */

@@ -10,7 +10,7 @@ import { InvalidTransition } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { isClosed, isExit, isUnused } from "../effectInternals.ts"
 import type { Edge, Node, Transition, Visit } from "../model.ts"
-import { ignoreRejection, tagOf, toEffect, toEffectThen } from "../result.ts"
+import { type Continue, ignoreRejection, tagOf, toEffect, toEffectThen } from "../result.ts"
 import { endOf, sleepUntil } from "../time.ts"
 import { takeCommitted } from "../undo/committed.ts"
 import { endIfFailed } from "../undo/rollbackTriggers.ts"
@@ -27,7 +27,7 @@ const untilNextYield = ({ seq }: Run): number => transitionsBeforeYield - 1 - (s
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
-/** Executes a run from a place to an exit, and returns the last transition. */
+/** Executes a run from a state to an exit, and returns the last transition. */
 export const advance = (
   run: Run,
   start: Node,
@@ -70,16 +70,16 @@ export const advance = (
   return Effect.succeed(transition)
 }
 
+/** Waits in the fiber of the run, and continues with the result. */
+const afterWait = (run: Run, wait: AnyEffect, next: Continue): AnyEffect =>
+  withRunScope(run, Effect.flatMap(wait, next))
+
 /** Executes work in the fiber of the caller, and continues with its result. */
 const inCaller = (run: Run, work: AnyEffect): AnyEffect =>
   Effect.matchCauseEffect(work, {
     onFailure: (cause) => fail(run, cause),
     onSuccess: (result) => {
-      if (result instanceof OwnWork)
-        return withRunScope(
-          run,
-          Effect.flatMap(result.effect, (result) => resume(run, result))
-        )
+      if (result instanceof OwnWork) return afterWait(run, result.effect, (result) => resume(run, result))
       try {
         return resume(run, result)
       } catch (defect) {
@@ -118,10 +118,7 @@ const advanceOnce = (run: Run, visit: Visit): AnyEffect => {
   const visited = Effect.flatMap(rest === undefined ? begin : Effect.andThen(rest, begin), (result) =>
     Effect.as(end(run, result) ?? Effect.void, result)
   )
-  return withRunScope(
-    run,
-    Effect.flatMap(hooks === undefined ? visited : hooks.visit(visited), (result) => write(run, result))
-  )
+  return afterWait(run, hooks === undefined ? visited : hooks.visit(visited), (result) => write(run, result))
 }
 
 /** Ends a visit with its result, and continues from there. */
@@ -233,18 +230,12 @@ const delay = (run: Run, target: Node, { _tag, after = Duration.zero, payload }:
       run.hooks?.woken()
     })
   })
-  return withRunScope(
-    run,
-    Effect.flatMap(time, () => advance(run, target, { _tag, payload }))
-  )
+  return afterWait(run, time, () => advance(run, target, { _tag, payload }))
 }
 
 /** Yields to other fibers, and then continues. */
 const yieldFirst = (run: Run, node: Node, transition: Transition): AnyEffect =>
-  withRunScope(
-    run,
-    Effect.flatMap(Effect.yieldNow, () => advance(run, node, transition, transitionsBeforeYield))
-  )
+  afterWait(run, Effect.yieldNow, () => advance(run, node, transition, transitionsBeforeYield))
 
 /** Fails with a cause, and adds the position in the run. For a run that waits, `withRunScope` adds the position to all failures. */
 const fail = (run: Run, cause: Cause.Cause<unknown>): AnyEffect =>

@@ -3,14 +3,11 @@
  * fibers that handlers fork end with their run, and not with its caller.
  */
 
-import { Cause, Context, Effect, Exit, type Fiber, Scheduler, Scope } from "effect"
+import { Cause, Context, Effect, Exit, Scheduler, Scope } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import { dispatcherOf, isExit, schedulerOf } from "../effectInternals.ts"
+import { type AnyExit, type AnyFiber, dispatcherOf, isExit, schedulerOf } from "../effectInternals.ts"
 import type { Run } from "../model.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
-
-type AnyFiber = Fiber.Fiber<unknown, unknown>
-type AnyExit = Exit.Exit<unknown, unknown>
 
 /** Makes an Effect interruptible if the caller of the run is. */
 export type Restore = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
@@ -56,7 +53,7 @@ export class OwnFiber {
    * Executes the work in the fiber, and then `end` in that of the caller. The caller must be uninterruptible. An interruption of the caller
    * is passed on to the work, and the caller waits for the end in any case.
    */
-  execute<R extends Run & { readonly scope: Scope.Scope | undefined }>(
+  execute<R extends Run>(
     run: R,
     restore: Restore,
     end: (run: R, exit: AnyExit, restore: Restore) => AnyEffect
@@ -71,7 +68,7 @@ export class OwnFiber {
     })
   }
 
-  private start(run: Run & { readonly scope: Scope.Scope | undefined }, caller: AnyFiber, restore: Restore): AnyEffect {
+  private start(run: Run, caller: AnyFiber, restore: Restore): AnyEffect {
     // The context has the services that the work needs.
     const effect = restore(this.effect!) as Effect.Effect<unknown, unknown>
     const context = Context.add(contextBelow(caller, run), Scope.Scope, run.scope!)

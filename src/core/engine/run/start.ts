@@ -12,7 +12,7 @@ import { bounded, undoable } from "./lifetime.ts"
 import { advance, step } from "./loop.ts"
 import type { Run } from "./Run.ts"
 
-/** Executes a run from its present place, and surrounds it with everything that its workflow, caller and hooks need. */
+/** Executes a run from its present state, and surrounds it with everything that its workflow, caller and hooks need. */
 export const start = (run: Run, payload: unknown): AnyEffect => {
   const calleeKeys = run.settings?.calleeKeys
   if (calleeKeys !== undefined && actsWithoutKey(run.machine)) calleeKeys.acts()

@@ -31,7 +31,7 @@ export interface Receiver<T extends Time = Time> {
 
 /** The functions of `.on` and `.after`. */
 export interface Beside extends Receiver {
-  /** Signals and times of the work while none of its attempts waits for them. They keep their place in the order. */
+  /** Signals and times of the work while none of its attempts waits for them. They keep their position in the order. */
   readonly ahead: Receiver | undefined
 }
 
@@ -237,7 +237,7 @@ export class SignalQueue {
     this.notify()
   }
 
-  /** Discards the turns within a frame, except those of the inner frame `kept`. Their signals get their former places again. */
+  /** Discards the turns within a frame, except those of the inner frame `kept`. Their signals get their former positions again. */
   putBack(frame: Frame, kept: Frame | undefined): void {
     const discarded = this.open.filter((turn) => isDiscarded(turn.frame, frame, kept))
     for (const { signal } of discarded) if (signal !== undefined) this.mailbox.putBack(signal)

@@ -36,7 +36,7 @@ export class Mailbox {
   }
 
   put(signal: Sent): void {
-    this.add({ ...signal, number: this.count++ })
+    this.putBack({ ...signal, number: this.count++ })
   }
 
   /** Names of the stored signals. */
@@ -47,11 +47,6 @@ export class Mailbox {
   /** The stored signals, name by name. */
   get all(): ReadonlyArray<Received> {
     return [...this.queues.values()].flatMap(({ all }) => all)
-  }
-
-  /** Puts a taken signal back at its former position. */
-  putBack(signal: Received): void {
-    this.add(signal)
   }
 
   /** Returns the oldest signal of one of these names, and leaves it there. */
@@ -89,15 +84,15 @@ export class Mailbox {
     )
   }
 
-  private add(signal: Received): void {
+  /** Adds a signal at the position of its number, such as one that was taken before. */
+  putBack(signal: Received): void {
     this.enqueue(signal)
     this.arrived()
   }
 
   private enqueue(signal: Received): void {
-    const queue = this.queues.get(signal.name)
-    if (queue === undefined) this.queues.set(signal.name, new Queue(signal))
-    else queue.add(signal)
+    if (!this.queues.has(signal.name)) this.queues.set(signal.name, new Queue())
+    this.queues.get(signal.name)!.add(signal)
   }
 
   /** Returns the queue with the oldest signal of these names. */
@@ -115,12 +110,8 @@ export class Mailbox {
 /** The signals of one name, the oldest first. */
 class Queue {
   // The signals before `start` are taken.
-  private signals: Array<Received | undefined>
+  private signals: Array<Received | undefined> = []
   private start = 0
-
-  constructor(signal: Received) {
-    this.signals = [signal]
-  }
 
   get first(): Received | undefined {
     return this.signals[this.start]

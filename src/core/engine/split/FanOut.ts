@@ -9,7 +9,7 @@ import { concurrencyProblems } from "../../graph/validate.ts"
 import type { Strategy } from "../../types/JoinRule.ts"
 import { stopUnclaimed } from "../call/Awaiting.ts"
 import { withResults } from "../contexts.ts"
-import { isExit } from "../effectInternals.ts"
+import { type AnyExit, isExit } from "../effectInternals.ts"
 import type { Perform, Visit } from "../model.ts"
 import { invalidResult, isUsable, valueFor } from "../result.ts"
 import { contextOfRun, inOwnFiber } from "../run/ownFiber.ts"
@@ -42,8 +42,6 @@ export interface Plan {
 /** Number of branches that settle before a run yields to other fibers. A Promise without I/O lets no timer fire. */
 const branchesBeforeYield = 2048
 
-type AnyExit = Exit.Exit<unknown, unknown>
-
 /** What a fiber is for: a branch, the stream of the items, or a yield to other fibers. */
 type Task = Branch | "stream" | "yield"
 
@@ -58,7 +56,7 @@ export class FanOut implements Supervisor<Task> {
   /** `undefined` if nothing of the branches is undone, stored or taken from signals. */
   readonly work: BranchWork | undefined
   private readonly events: BranchEvents | undefined
-  /** Deadline of the join rule, if it is stored, or has a place among signals. */
+  /** Deadline of the join rule, if it is stored, or is ordered among signals. */
   readonly deadline: JoinDeadline | undefined
   /** `undefined` unless the run is durable. */
   private readonly resting: RestingBranches | undefined

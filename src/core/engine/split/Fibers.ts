@@ -2,11 +2,9 @@
  * Fibers and timers of the branches of one visit. This file forks, observes and interrupts fibers as Effect's own `raceAll` and `forEach`
  * do. Neither of them leaves the decision to its caller. A decision by a failure of the branch would need a handler around each branch.
  */
-import { Cause, Clock, Context, Duration, Effect, Exit, type Fiber, Scope } from "effect"
+import { Cause, Clock, Context, Duration, Effect, Exit, Scope } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
-
-type AnyFiber = Fiber.Fiber<unknown, unknown>
-type AnyExit = Exit.Exit<unknown, unknown>
+import type { AnyExit, AnyFiber } from "../effectInternals.ts"
 
 /** Receiver of the ends of fibers. `Task` says what a fiber was for. */
 export interface Supervisor<Task> {
@@ -37,7 +35,7 @@ export class Fibers<Task> {
   readonly parent: number
   private first: Running | undefined = undefined
   private last: Running | undefined = undefined
-  private timers: ReadonlyArray<AnyFiber | (() => void)> | undefined = undefined
+  private timers: ReadonlyArray<() => void> | undefined = undefined
 
   constructor(supervisor: Supervisor<Task>, context: Context.Context<never>, parent: number) {
     this.supervisor = supervisor
@@ -105,7 +103,7 @@ export class Fibers<Task> {
     this.timers = this.timers === undefined ? [timer] : [...this.timers, timer]
   }
 
-  private startTimer(wait: Duration.Duration | AnyEffect, then: () => void): AnyFiber | (() => void) {
+  private startTimer(wait: Duration.Duration | AnyEffect, then: () => void): () => void {
     const millis = Duration.isDuration(wait) ? Duration.toMillis(wait) : 0
     // This is what the default clock does. A fiber around it would cost as much as a branch.
     if (millis > 0 && millis <= longestTimer && this.clock === defaultClock) {
@@ -116,14 +114,14 @@ export class Fibers<Task> {
     fiber.addObserver((exit) => {
       if (Exit.isSuccess(exit)) then()
     })
-    return fiber
+    return () => fiber.interruptUnsafe(this.parent)
   }
 
   stopTimers(): void {
     const { timers } = this
     if (timers === undefined) return
     this.timers = undefined
-    for (const timer of timers) typeof timer === "function" ? timer() : timer.interruptUnsafe(this.parent)
+    for (const stop of timers) stop()
   }
 }
 

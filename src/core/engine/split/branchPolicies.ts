@@ -8,7 +8,7 @@ import type { AnyEffect } from "../../graph/Spec.ts"
 import { withinUnfinished } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
 import { reachOf } from "../call/reach.ts"
-import { FallbackVisit, GivenVisit, using } from "../contexts.ts"
+import { GivenVisit, using, UsingVisit } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import { type Around, type Placed, withPolicies } from "../policies.ts"
 import { tapEffect } from "../result.ts"
@@ -57,7 +57,7 @@ export const withinPolicies = (
       }
       const [own, given] = [contextOf(visit), { ...label, error }]
       const result = performing(handle)(
-        caught ? new FallbackVisit(own, own.frame, given, onRead) : using(own, given, "catch")
+        caught ? new UsingVisit(own, own.attempt, given, "catch", onRead) : using(own, given, "catch")
       )
       return tapEffect(withinUnfinished(visit, result), (value) => {
         const isDefault = Object.is(result, value) || Exit.isExit(result)

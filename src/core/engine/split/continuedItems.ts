@@ -22,7 +22,7 @@ export const continuedItems = (
 }
 
 const streamed = (log: ItemLog, branches: Branches | Streamed, kind: BranchKind, countsAll: boolean): Streamed => {
-  // A rule that may decide early has to count the earlier items first. They keep their places among those that follow.
+  // A rule that may decide early has to count the earlier items first. They keep their positions among those that follow.
   const first = countsAll ? [] : log.takeBegun(false).map((item) => ({ ...item, index: item.label.index! - 0.5, kind }))
   const begun = new Set(first.map(({ named }) => named.name))
   const held: Array<Branch> = []

@@ -99,7 +99,7 @@ export const begunAround = (frame: Frame | undefined): UnfinishedWork | undefine
 
 /**
  * Frame of the steps that were completed before their visit restarted. It is discarded together with the first frame that is discarded.
- * A frame within a branch takes only the steps of that branch.
+ * A frame within a branch takes only the steps of that branch: if `hotel` times out after a restart, the stored `flight` stays.
  */
 export const restored: Frame = { outer: undefined }
 

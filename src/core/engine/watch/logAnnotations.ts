@@ -1,15 +1,12 @@
 /** Annotations of log lines within a run: its workflow, its id, and its state. */
 import { Context, References } from "effect"
+import type { Run } from "../model.ts"
 import { attribute } from "./attributeNames.ts"
 
 type Annotations = Readonly<Record<string, unknown>>
 
 /** Run in a state, or a step that is undone. */
-interface Logged {
-  readonly id: string
-  readonly workflow: string
-  readonly state: string
-}
+type Logged = Pick<Run, "id" | "state" | "workflow">
 
 const own: Readonly<Record<string, (run: Logged) => string>> = {
   [attribute.workflow]: (run) => run.workflow,

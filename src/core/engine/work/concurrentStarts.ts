@@ -8,6 +8,7 @@
 import { Cause, Deferred, Effect, Exit } from "effect"
 import type { AnyEffect, Spec } from "../../graph/Spec.ts"
 import { warnOfGuard } from "../discouragedForms.ts"
+import type { AnyExit } from "../effectInternals.ts"
 import type { Machine, Starts, Visit } from "../model.ts"
 import { branchSpecs, calleesOf, signalOf } from "../split/branchSpecs.ts"
 import type { Frame } from "../undo/frame.ts"
@@ -42,10 +43,8 @@ export const startsOf = ({ policies, work }: Spec, branch: string | undefined): 
 /** Makes a start of the work. `takeTurn` is for starts that race until a callee acts. */
 export type Start = (takeTurn?: () => void) => AnyEffect
 
-type StartExit = Exit.Exit<unknown, unknown>
-
 /** End of the start that has the turn. */
-type Turn = Deferred.Deferred<StartExit>
+type Turn = Deferred.Deferred<AnyExit>
 
 /**
  * Makes a start wait for the one in progress. It then has the result of that start, as a partner would repeat its answer for the same
@@ -58,7 +57,7 @@ export const inTurns = (visit: Visit, starts: Starts, start: Start, hasChosen: b
   let present: Turn | undefined
   /** Functions that end the racing starts, and let them wait for the one that has taken the turn. */
   const racing = new Set<(taken: Turn) => void>()
-  const isShared = (exit: StartExit) =>
+  const isShared = (exit: AnyExit) =>
     Exit.isSuccess(exit)
       ? calls || (exit.value instanceof Started && exit.value.frame.start?.hasGivenKey === true)
       : calls && !Cause.hasInterrupts(exit.cause) && repeatedByRetry(visit) !== undefined
@@ -88,7 +87,7 @@ export const inTurns = (visit: Visit, starts: Starts, start: Start, hasChosen: b
     return Effect.flatten(Effect.onExitPrimitive(first, () => void racing.delete(giveWay)))
   }
   const next: AnyEffect = Effect.suspend(() => {
-    const own = Deferred.makeUnsafe<StartExit>()
+    const own = Deferred.makeUnsafe<AnyExit>()
     const work = Effect.suspend(() => {
       if (present !== undefined)
         return Effect.andThen(warnOfGuard(visit, "has to wait for its earlier start"), after(present))

@@ -4,7 +4,7 @@
  */
 import { Cause, type Clock, DateTime, Effect, Exit } from "effect"
 import { type LimitInput, toLimit } from "../../base/numbersAndTimes.ts"
-import type { AnyEffect, PerRun, WaitLimit } from "../../graph/Spec.ts"
+import type { AnyEffect, WaitLimit } from "../../graph/Spec.ts"
 import { StayResult } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
@@ -18,12 +18,11 @@ import { Parked, work } from "../waits/notes.ts"
 import { callInTurn, hasStayed, nameInKeys, setAgain, storedAlarm, type Timer } from "./turns.ts"
 
 /** A time that a state hears, and the function for it. */
-export interface HeardTime extends Pick<WaitLimit, "since"> {
+export interface HeardTime extends Pick<WaitLimit, "since" | "until"> {
   /** Name of the time in the notes of a visit. */
   readonly name: string
   /** Name of the time in events. */
   readonly shown: string
-  readonly until: PerRun<LimitInput>
   readonly perform: Around
 }
 

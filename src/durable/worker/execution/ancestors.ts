@@ -2,14 +2,7 @@
  * For an object of a durable store or its copy, the first kept object from which it descends. Contents would not tell two equal rows apart.
  * The link is a private field, which no program can see or copy. A WeakMap would double the time of an update.
  */
-
-/** A subclass adds its fields to the given object. */
-class Adopting {
-  constructor(object: object) {
-    // biome-ignore lint/correctness/noConstructorReturn: this is the only way to give another object a private field
-    return object
-  }
-}
+import { Adopting } from "../../../core/engine/call/Adopting.ts"
 
 class Descendant extends Adopting {
   #ancestor: object
