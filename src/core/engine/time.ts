@@ -49,10 +49,6 @@ export const noteFirstDeadline = (metadata: Map<string, number>, name: string, e
 export const instantOf = (limit: Limit, began: number): number =>
   DateTime.isDateTime(limit) ? DateTime.toEpochMillis(limit) : began + Duration.toMillis(limit)
 
-/** Returns the end of a limit that starts at this moment, in milliseconds since the epoch. */
-export const endOf = (limit: Limit): Effect.Effect<number> =>
-  Effect.map(Clock.currentTimeMillis, (now) => instantOf(limit, now))
-
 /**
  * Sleeps until a limit. While a computer is suspended, its timers stop, but its clock continues. Therefore a long sleep consists of stages,
  * and the clock is read again after each stage.

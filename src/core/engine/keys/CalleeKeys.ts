@@ -1,6 +1,8 @@
 /**
  * Keys of callees in memory. Such a callee starts again with each call. If a call is repeated, the new callee continues the visits of the
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
+ *
+ * A child charges in its visit 1, and fails. In the retry it reaches the same charge in visit 2, and gets the key of visit 1 there.
  */
 
 import { Effect, Function } from "effect"
@@ -333,7 +335,7 @@ export class CalleeKeys {
     if (outlastsUndo) called.notePiece(kept, piece)
   }
 
-  /** Returns a text that the visit has in each call. Unlike `find`, this notes nothing. */
+  /** Returns the `place` of a visit: a hash of where it is called, its state and its payload. Unlike `find`, this notes nothing. */
   placeOf(visit: CalleeVisit): string {
     if (visit.place !== undefined) return visit.place
     const content = this.called.identify(this.input, visit.state, visit.payload)

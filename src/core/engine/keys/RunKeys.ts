@@ -5,7 +5,7 @@
  * These are the keys of a run in memory. `RepeatedCalleeKeys` and `DurableKeys` add what an earlier callee or process has done.
  */
 import { type Cause, type Effect, Function } from "effect"
-import type { OtherCallee } from "../../graph/Spec.ts"
+import type { CallOptions, OtherCallee } from "../../graph/Spec.ts"
 import type { ItemList, ItemLog } from "../model/journal.ts"
 import type { RunData } from "../model/RunData.ts"
 import type { Call } from "../model/work.ts"
@@ -30,11 +30,7 @@ import { presentFormat, type RunFormat } from "./RunFormat.ts"
 import { makeRunId } from "./runId.ts"
 
 /** Identity that a run was given at its start. */
-export interface GivenIdentity {
-  readonly id?: string | undefined
-  readonly origin?: string | undefined
-  readonly madeFinal?: (() => void) | undefined
-}
+export type GivenIdentity = Partial<Pick<CallOptions, "id" | "madeFinal" | "origin">>
 
 export class RunKeys {
   protected readonly run: RunData

@@ -37,7 +37,7 @@ export interface CompletedBranch {
   readonly added?: Added | undefined
 }
 
-/** Completed step as data: its compensation, and the payload or value that it has produced. */
+/** Completed step, started work or called run as data: its compensation, and the payload or value that it has produced. */
 export interface CompletedStep {
   readonly undo: Undo
   readonly produced: unknown
@@ -47,11 +47,6 @@ export interface CompletedStep {
   readonly generation?: WorkId | undefined
   /** Key of the step in the journal; absent until the step is written there. */
   storedAs?: StepKey | undefined
-}
-
-/** Started work, or a run that was called. The journal sets its key. */
-export interface BegunStep extends CompletedStep {
-  storedAs: StepKey | undefined
 }
 
 /** Key of a step: the number of its visit, and the number of earlier steps in that visit. */

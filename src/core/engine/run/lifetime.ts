@@ -109,9 +109,9 @@ const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
     const own = withRefusal(run, exit.cause)
     const cause = run.annotate(Exit.isSuccess(released) ? own : Cause.combine(own, released.cause))
     const { journal } = run
-    if (journal === undefined) return unwound(run, run.rollback, cause)
+    if (journal === undefined) return unwound(run, cause)
     return Effect.flatMap(journal.unwind(cause), (isWanted) =>
-      isWanted ? unwound(run, run.rollback, cause) : Effect.failCause(cause)
+      isWanted ? unwound(run, cause) : Effect.failCause(cause)
     )
   })
 }
@@ -135,7 +135,8 @@ const withRefusal = ({ keys, seq }: Run, cause: Cause.Cause<unknown>): Cause.Cau
 }
 
 /** Undoes the completed steps of a failed run, and fails. */
-const unwound = (run: Run, rollback: Rollback | undefined, cause: Cause.Cause<unknown>): AnyEffect => {
+const unwound = (run: Run, cause: Cause.Cause<unknown>): AnyEffect => {
+  const { rollback } = run
   if (rollback === undefined) return failed(run, cause)
   rollback.includeMissing(cause)
   // An earlier failed compensation has ended the run. The reason for that compensation is also the reason for the rest of the rollback.

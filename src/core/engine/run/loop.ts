@@ -5,13 +5,13 @@
  *
  * A run with hooks or an undo log executes one state at a time.
  */
-import { Cause, Context, Duration, Effect, Exit, Scope } from "effect"
+import { Cause, Clock, Context, Duration, Effect, Exit, Scope } from "effect"
 import { InvalidTransition } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { isClosed, isExit, isUnused } from "../effectInternals.ts"
 import type { Edge, Node, Transition, Visit } from "../model.ts"
 import { type Continue, ignoreRejection, tagOf, toEffect, toEffectThen } from "../result.ts"
-import { endOf, sleepUntil } from "../time.ts"
+import { instantOf, sleepUntil } from "../time.ts"
 import { takeCommitted } from "../undo/committed.ts"
 import { endIfFailed } from "../undo/rollbackTriggers.ts"
 import { Parked } from "../waits/notes.ts"
@@ -218,7 +218,8 @@ const moveOn = (run: Run, edge: Edge, result: unknown): AnyEffect => {
  * takes effect.
  */
 const delay = (run: Run, target: Node, { _tag, after = Duration.zero, payload }: Transition): AnyEffect => {
-  const time = Effect.flatMap(endOf(after), (until) => {
+  const time = Effect.flatMap(Clock.currentTimeMillis, (now) => {
+    const until = instantOf(after, now)
     if (target.policySignals.size > 0) {
       run.signals.beginsAt = until
       return Effect.void

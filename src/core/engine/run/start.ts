@@ -17,20 +17,14 @@ export const start = (run: Run, payload: unknown): AnyEffect => {
   const calleeKeys = run.settings?.calleeKeys
   if (calleeKeys !== undefined && actsWithoutKey(run.machine)) calleeKeys.acts()
   const warning = run.settings?.callingRun === undefined ? undefined : warnOfEffectsInMemory(run)
-  return warning === undefined ? startWatched(run, payload) : Effect.flatMap(warning, () => startWatched(run, payload))
+  if (warning === undefined && run.hooks === undefined) return startBare(run, payload)
+  const all = Effect.suspend(() => startBare(run, payload))
+  return warning === undefined ? watched(run, all) : Effect.flatMap(warning, () => watched(run, all))
 }
 
 /** Whether a run may change something although it reads no key: it has steps to undo or final ones, or it takes signals. */
 const actsWithoutKey = ({ graph, hasCompensations }: Machine): boolean =>
   hasCompensations || graph.signals.length > 0 || graph.places.some(({ final }) => final)
-
-const startWatched = (run: Run, payload: unknown): AnyEffect =>
-  run.hooks === undefined
-    ? startBare(run, payload)
-    : watched(
-        run,
-        Effect.suspend(() => startBare(run, payload))
-      )
 
 /** Reports the start or continuation of a run, and its end, to its hooks. */
 const watched = (run: Run, all: AnyEffect): AnyEffect =>

@@ -169,14 +169,15 @@ export class SignalQueue {
   take<T extends Time>(
     receiver: Receiver<T>,
     frame: Frame | undefined,
-    use: (turn: Turn, happening: Happening<T>) => AnyEffect,
+    use: (turn: Turn, time: T | undefined) => AnyEffect,
     orElse: () => AnyEffect
   ): AnyEffect {
     return Effect.suspend(() => {
       const happening = this.peek(receiver)
       if (happening === undefined) return orElse()
       const load = this.loadBefore(happening)
-      if (load === undefined) return use(this.begin(receiver, happening, frame), happening)
+      const time = "time" in happening ? happening.time : undefined
+      if (load === undefined) return use(this.begin(receiver, happening, frame), time)
       const count = (more: number) =>
         Effect.sync(() => {
           this.loading += more

@@ -1,9 +1,9 @@
 /** Signals that a run has accepted, and has not taken before its end. */
-import { Array, Effect } from "effect"
+import { Array, type Effect } from "effect"
 import { visible } from "../../base/visible.ts"
 import { count } from "../../base/words.ts"
 import type { Run } from "../run/Run.ts"
-import { attribute } from "../watch/attributeNames.ts"
+import { warnOfRun } from "../watch/attributeNames.ts"
 import type { Received } from "./mailbox.ts"
 
 /** Returns these signals of an ended run in memory, the oldest first. The sender of a request has got `NotWaiting` instead. */
@@ -25,5 +25,5 @@ export const warnOfLeftOver = (
   if (signals.length === 0) return undefined
   const names = Array.dedupe(signals.map(({ name }) => `'${visible(name)}'`)).join(", ")
   const warning = `Run '${visible(id)}' of workflow '${workflow}' has ended with ${count(signals.length, "signal")} left over: ${names}. Check \`leftOver\` of the run for what its senders still expect`
-  return Effect.annotateLogs(Effect.logWarning(warning), { [attribute.workflow]: workflow, [attribute.runId]: id })
+  return warnOfRun(workflow, id, warning)
 }

@@ -7,7 +7,7 @@ import type { Run } from "../model.ts"
 import type { Around } from "../policies.ts"
 import { type BranchSpec, branchSpec, branchSpecs, signalOf } from "../split/branchSpecs.ts"
 import { Parked } from "../waits/notes.ts"
-import { attribute } from "../watch/attributeNames.ts"
+import { warnOfRun } from "../watch/attributeNames.ts"
 
 /** Number of the last visit of each run that needs no warning any more. */
 const settled = new WeakMap<Run, number>()
@@ -33,7 +33,7 @@ export const warnOfUnjoined = (
   if (signals.length === 0) return undefined
   const names = Array.dedupe(signals.map((name) => `'${visible(name)}'`)).join(", ")
   const warning = `State '${state}' of run '${visible(id)}' (workflow '${workflow}') has ended without its join, and has not used ${count(signals.length, "signal")} that its branches had taken: ${names}. Check what the senders still expect, or give the branches a compensation`
-  return Effect.annotateLogs(Effect.logWarning(warning), { [attribute.workflow]: workflow, [attribute.runId]: id })
+  return warnOfRun(workflow, id, warning)
 }
 
 /** The same for the present visit of a run, at its end. */
@@ -45,13 +45,10 @@ export const unjoinedOf = (run: Run): Effect.Effect<void> | undefined => {
 }
 
 /** Logs a signal that is dropped because no branch accepts it, without its payload. */
-export const warnOfUnaccepted = ({ id, state, workflow }: Run, signal: string): Effect.Effect<void> =>
-  Effect.annotateLogs(
-    Effect.logWarning(
-      `State '${state}' of run '${visible(id)}' (workflow '${workflow}') drops a signal '${visible(signal)}' that none of its waiting branches accepts. Check what its sender still expects. If it is for a later state, give that state a signal with another name`
-    ),
-    { [attribute.workflow]: workflow, [attribute.runId]: id }
-  )
+export const warnOfUnaccepted = ({ id, state, workflow }: Run, signal: string): Effect.Effect<void> => {
+  const warning = `State '${state}' of run '${visible(id)}' (workflow '${workflow}') drops a signal '${visible(signal)}' that none of its waiting branches accepts. Check what its sender still expects. If it is for a later state, give that state a signal with another name`
+  return warnOfRun(workflow, id, warning)
+}
 
 /** Surrounds the policies of a state, which may choose its transition in place of the join. */
 export const reportingUnjoined = (work: Work, perform: Around): Around =>

@@ -9,7 +9,7 @@ import { isUsable, tapEffect, toEffect } from "../result.ts"
 import { ofBranch } from "../storedNames.ts"
 import { type Added, addedTo } from "../undo/addedProperties.ts"
 import { allOrNothing, needsWatching, undoneUnless, watched } from "../undo/compensations.ts"
-import type { Frame } from "../undo/frame.ts"
+import type { Discarded, Frame } from "../undo/frame.ts"
 import { failedBefore } from "../waits/failuresBefore.ts"
 import { errorsIn } from "../work/repeatedCalls.ts"
 import { withinPolicies } from "./branchPolicies.ts"
@@ -17,12 +17,6 @@ import type { Claims, Produced } from "./branchSignals.ts"
 import type { Fallbacks } from "./Fallbacks.ts"
 import type { Branch } from "./items.ts"
 import type { Tally } from "./joinTally.ts"
-
-/** Frame of a branch that is undone unless it finishes, and the cause for which it has not finished. */
-interface Unfinished {
-  readonly frame: Frame
-  readonly cause: Cause.Cause<unknown>
-}
 
 /** Called with the value of a branch, and with its key if the journal has it. */
 type Complete = (value: unknown, key: StepKey | undefined) => void
@@ -46,8 +40,8 @@ export class BranchWork {
   private readonly visit: Visit
   /** Signals for the branches, once they start. */
   claims: Claims | undefined = undefined
-  /** Branches that are undone unless they finish, in the order of their start. */
-  private readonly unfinished = new Map<Branch, Unfinished>()
+  /** Branches that are undone unless they finish, in the order of their start, each with the cause of its end. */
+  private readonly unfinished = new Map<Branch, Discarded>()
   /** Frames of branches whose completed work may have to be undone, in the order of completion. */
   private readonly done: Array<{ readonly branch: Branch; readonly frame: Frame }> = []
   /** Whether a branch has ended after the decision of the join rule. */

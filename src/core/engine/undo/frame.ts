@@ -72,10 +72,8 @@ export interface CallFrame {
 }
 
 /** Returns the start by the innermost guard around a frame; `undefined` if there is no guard. */
-export const guardStartOf = (frame: Frame | undefined): GuardStart | undefined => {
-  for (let at = frame; at !== undefined; at = at.outer) if (at.start !== undefined) return at.start
-  return undefined
-}
+export const guardStartOf = (frame: Frame | undefined): GuardStart | undefined =>
+  frame && (frame.start ?? guardStartOf(frame.outer))
 
 /** Notes in all starts around a frame that a function has received its idempotency key. */
 export const noteGivenKey = (frame: Frame | undefined): void => {
@@ -92,10 +90,8 @@ export const takeTurns = (frame: Frame | undefined): void => {
 }
 
 /** Returns the innermost work around a frame that is undone unless it finishes; `undefined` if there is none. */
-export const begunAround = (frame: Frame | undefined): UnfinishedWork | undefined => {
-  for (let at = frame; at !== undefined; at = at.outer) if (at.begun !== undefined) return at.begun
-  return undefined
-}
+export const begunAround = (frame: Frame | undefined): UnfinishedWork | undefined =>
+  frame && (frame.begun ?? begunAround(frame.outer))
 
 /**
  * Frame of the steps that were completed before their visit restarted. It is discarded together with the first frame that is discarded.

@@ -10,18 +10,7 @@ import { CompensationFailed, CompensationTimeout } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
 import { storeOf, withInput } from "../contexts.ts"
 import { first, type WorkId } from "../keys/idempotencyKeys.ts"
-import type {
-  BegunStep,
-  CalledRun,
-  CompletedBranch,
-  CompletedStep,
-  Dropped,
-  Run,
-  StepKey,
-  Steps,
-  Undo,
-  Undone
-} from "../model.ts"
+import type { CalledRun, CompletedBranch, CompletedStep, Dropped, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
 import { keyOfUndo, keyOfWaiting } from "../storedNames.ts"
 import { showAdded } from "./addedProperties.ts"
 import { type Fields, fieldsFor, warnOfChange } from "./changedPayload.ts"
@@ -146,7 +135,7 @@ export class Rollback implements Steps {
     frame: Frame | undefined,
     generation?: WorkId,
     storedAs?: StepKey
-  ): BegunStep {
+  ): CompletedStep {
     const step = new Completed(storedAs ?? this.run.seq, undo, begun, frame, generation)
     this.add(step)
     return step
@@ -159,12 +148,9 @@ export class Rollback implements Steps {
   }
 
   takeCompleted(): ReadonlyArray<CompletedStep> {
-    const completed: Array<CompletedStep> = []
-    for (const step of this.takeAll()) {
-      if (step instanceof Completed) completed.push(step)
-      else this.list.add(step)
-    }
-    return completed
+    const all = this.takeAll()
+    for (const step of all) if (step instanceof Adopted) this.list.add(step)
+    return all.filter((step) => step instanceof Completed)
   }
 
   get unwritten(): ReadonlyArray<CompletedStep> {
@@ -263,13 +249,10 @@ export class Rollback implements Steps {
         const key = of.keyOf(step)
         const undo = () => of.undo(step, key, undone, cause)
         let isSpared = false
-        if (step.undo.callee !== undefined)
-          calledRunOf(step).spare =
-            mayEndRun && of === this
-              ? () => {
-                  isSpared = true
-                }
-              : undefined
+        const spare = () => {
+          isSpared = true
+        }
+        if (step.undo.callee !== undefined) calledRunOf(step).spare = mayEndRun && of === this ? spare : undefined
         return Effect.flatMap(Effect.exit(log?.undo(key, undo, step.undo.callee !== undefined) ?? undo()), (exit) => {
           current = undefined
           if (isSpared) {

@@ -2,7 +2,7 @@
  * Names for the parts of a run in spans, log lines and metrics. Names are dotted. `error.type` comes from the OpenTelemetry conventions,
  * which have no names for workflows yet.
  */
-import { Cause } from "effect"
+import { Cause, Effect } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
 import { isInstance, nameOf } from "../../base/errorLine.ts"
 
@@ -30,3 +30,6 @@ export const errorTypeOf = ({ reasons }: Cause.Cause<unknown>): string | undefin
 /** Whether a reason is a failure. `CompensationFailed` always is, even if an interrupted run has it as a defect. */
 export const isFailure = (reason: Cause.Reason<unknown>): reason is Cause.Fail<unknown> | Cause.Die =>
   Cause.isFailReason(reason) || (Cause.isDieReason(reason) && isInstance(reason.defect, CompensationFailed))
+
+export const warnOfRun = (workflow: string, id: string, text: string): Effect.Effect<void> =>
+  Effect.annotateLogs(Effect.logWarning(text), { [attribute.workflow]: workflow, [attribute.runId]: id })

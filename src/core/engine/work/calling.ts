@@ -7,7 +7,7 @@ import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps, Othe
 import { IsCovered } from "../call/Awaiting.ts"
 import { withResults } from "../contexts.ts"
 import { first } from "../keys/idempotencyKeys.ts"
-import type { BegunStep, CalledRun, Perform, Run, Steps, Transition, Undo, Visit } from "../model.ts"
+import type { CalledRun, CompletedStep, Perform, Run, Steps, Transition, Undo, Visit } from "../model.ts"
 import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { warnOfStepsInMemory } from "../run/durableCaller.ts"
 import { allOrNothing, type Choosing, undoOfRun } from "../undo/compensations.ts"
@@ -63,7 +63,7 @@ const running = (
   const idOf = run.keys.laterCalleeIdOf(generation)
   const originOf = () => (origin ??= idOf())
   let called: CalledRun | undefined
-  let step: BegunStep | undefined
+  let step: CompletedStep | undefined
   const undoLog = run.undoLog?.ofCallee(callee.name, named)
   let others: ReadonlyArray<OtherCallee> = []
   const call = { input: given, attempt, isOfAttempt, generation: generation ?? first }

@@ -9,7 +9,7 @@ import { StayResult } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
 import { valueFor } from "../result.ts"
-import type { Beside, Happening, Receiver, Time, Turn } from "../signals/SignalQueue.ts"
+import type { Beside, Receiver, Time, Turn } from "../signals/SignalQueue.ts"
 import { callOfSignal, callOfTime, deadlineOfWait, ofOvertaken, timerOf } from "../storedNames.ts"
 import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline, sleepUntil } from "../time.ts"
 import type { Frame } from "../undo/frame.ts"
@@ -43,12 +43,6 @@ export const listening =
 
 interface HeardTimer extends Timer {
   readonly time: HeardTime
-}
-
-/** Result of the work, or of a function that has ended it. */
-interface Ended {
-  readonly exit: Exit.Exit<unknown, unknown>
-  readonly byFunction: boolean
 }
 
 /** Visit of a state that hears signals or times. */
@@ -117,11 +111,11 @@ class Listener implements Beside {
     return run.signals.queue.take(
       this,
       frame,
-      (turn, happening) => {
+      (turn, alarm) => {
         // An attempt that was parked counts, although it has not started again yet.
         const { attempt } = run
         run.attempt = Math.max(attempt, run.journal?.visit.notes.begun ?? 0)
-        return Effect.flatMap(this.call(turn, happening), (result) => {
+        return Effect.flatMap(this.call(turn, alarm), (result) => {
           // The work does not start again, but an earlier process may have started it. Its completed steps are undone.
           if (!(result instanceof StayResult)) return this.discard(Exit.succeed(result))
           run.attempt = attempt
@@ -149,12 +143,9 @@ class Listener implements Beside {
       queue.leave(this)
       const written = queue.isHeldBy(this) ? run.journal?.parts.keepCompleted() : undefined
       const calm = queue.when(() => !queue.isHeldBy(this))
-      return Effect.as(written === undefined ? calm : Effect.andThen(written, calm), {
-        exit,
-        byFunction: false
-      } satisfies Ended)
+      return Effect.as(written === undefined ? calm : Effect.andThen(written, calm), { exit, byFunction: false })
     })
-    const listened = Effect.map(Effect.exit(this.listen()), (exit): Ended => ({ exit, byFunction: true }))
+    const listened = Effect.map(Effect.exit(this.listen()), (exit) => ({ exit, byFunction: true }))
     return Effect.flatMap(Effect.raceFirst(worked, listened), ({ byFunction, exit }) => {
       if (byFunction) return this.discard(exit)
       if (!Exit.isSuccess(exit) || !(exit.value instanceof Parked)) return exit
@@ -211,8 +202,8 @@ class Listener implements Beside {
     return queue.take(
       this,
       frame,
-      (turn, happening) =>
-        Effect.flatMap(this.call(turn, happening), (result) =>
+      (turn, alarm) =>
+        Effect.flatMap(this.call(turn, alarm), (result) =>
           result instanceof StayResult ? this.listen() : Effect.succeed(result)
         ),
       // An interruption of the state reaches the work first. No function may start before it has come here, too.
@@ -223,10 +214,9 @@ class Listener implements Beside {
     )
   }
 
-  private call(turn: Turn, happening: Happening<HeardTimer>): AnyEffect {
+  private call(turn: Turn, alarm: HeardTimer | undefined): AnyEffect {
     const { runtime: run } = this.visit
     const { signal } = turn
-    const alarm = "time" in happening ? happening.time : undefined
     const perform = signal ? this.heard.signals.get(signal.name)! : alarm!.time.perform
     return callInTurn(this.visit, turn, {
       name: signal ? callOfSignal(signal.number) : callOfTime(run.keys.seq, nameInKeys(alarm!, run), alarm!.calls),

@@ -8,7 +8,7 @@ import { StayResult } from "../contexts.ts"
 import type { Perform, Visit } from "../model.ts"
 import { type Around, finished, repeatable } from "../policies.ts"
 import { valueFor } from "../result.ts"
-import type { Happening, Receiver, Turn } from "../signals/SignalQueue.ts"
+import type { Receiver, Turn } from "../signals/SignalQueue.ts"
 import { callOfSignal, callOfTime, deadlineOfWait } from "../storedNames.ts"
 import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline } from "../time.ts"
 import { allOrNothing, type Choosing } from "../undo/compensations.ts"
@@ -148,7 +148,7 @@ class Wait implements Receiver<Timer> {
     return queue.take(
       this,
       frame,
-      (turn, happening) => this.call(turn, happening),
+      (turn, alarm) => this.call(turn, alarm),
       () =>
         run.journal === undefined || queue.hasCome(this)
           ? Effect.flatMap(queue.whenDue(this), () => this.take())
@@ -156,13 +156,12 @@ class Wait implements Receiver<Timer> {
     )
   }
 
-  private call(turn: Turn, happening: Happening<Timer>): AnyEffect {
+  private call(turn: Turn, alarm: Timer | undefined): AnyEffect {
     const { plan, visit } = this
     const { attempt, frame, runtime: run } = visit
     const { hooks, signals } = run
     hooks?.woken(attempt)
     const { signal } = turn
-    const alarm = "time" in happening ? happening.time : undefined
     const time = alarm && nameInKeys(alarm, run)
     const mayHaveKey = alarm === undefined || (alarm.calls === 0 && time === deadlineOfWait)
     const hasKey = mayHaveKey && signals.claimKey(signal?.number, frame)

@@ -2,7 +2,7 @@
  * Parts that earlier processes have left in the present visit of a run: completed branches and unfinished work. A process that restarts the
  * visit continues with the parts that it needs again. It undoes the others.
  */
-import type { BegunStep, CompletedBranch, CompletedStep } from "../../../core/engine/model.ts"
+import type { CompletedBranch, CompletedStep } from "../../../core/engine/model.ts"
 import { first, type WorkId, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import { isFallback } from "../../encoding/keptItems.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
@@ -11,9 +11,9 @@ export class RecoveredParts {
   /** Completed branches, by generation, until their values are needed. */
   private readonly done = new Map<string, Part>()
   /** Unfinished work, called runs, and work whose result was refused or has led to no transition. The first equal step that starts again continues each of them. */
-  private readonly begun = new Set<BegunStep>()
+  private readonly begun = new Set<CompletedStep>()
   /** Steps of callees that were added to `begun`, by the name of their branch. */
-  private readonly called = new Map<string, ReadonlyArray<BegunStep>>()
+  private readonly called = new Map<string, ReadonlyArray<CompletedStep>>()
   /** Generations that have started again. */
   private readonly again = new Set<string>()
   /** Numbers of the steps that a callee in memory was about to undo, and of the calls of runs that have failed. */
@@ -23,7 +23,7 @@ export class RecoveredParts {
     this.done.set(nameOfGeneration(generation), branch)
   }
 
-  addBegun(step: BegunStep): void {
+  addBegun(step: CompletedStep): void {
     this.begun.add(step)
     const name = step.undo.kind === "run" ? step.generation?.branch?.name : undefined
     if (name !== undefined) this.called.set(name, [...(this.called.get(name) ?? []), step])
@@ -60,28 +60,28 @@ export class RecoveredParts {
   }
 
   /** Removes and returns the unfinished step that is equal to a step about to start. */
-  takeBegun(step: CompletedStep): BegunStep | undefined {
+  takeBegun(step: CompletedStep): CompletedStep | undefined {
     return this.takeNamed(workOf(step))
   }
 
   /** Removes and returns the step of a branch whose value was refused, or of a target that has led to no transition. */
-  takeResult(kind: "branch" | "target", generation: WorkId | undefined): BegunStep | undefined {
+  takeResult(kind: "branch" | "target", generation: WorkId | undefined): CompletedStep | undefined {
     return this.begun.size === 0 ? undefined : this.takeNamed(`${kind} ${nameOfGeneration(generation)}`)
   }
 
-  named(name: string): BegunStep | undefined {
+  named(name: string): CompletedStep | undefined {
     for (const step of this.begun) if (workOf(step) === name) return step
     return undefined
   }
 
-  takeNamed(name: string): BegunStep | undefined {
+  takeNamed(name: string): CompletedStep | undefined {
     const step = this.named(name)
     if (step !== undefined) this.begun.delete(step)
     return step
   }
 
   /** Removes and returns the steps of a branch's callee: the call of a durable run, or the steps of a callee in memory. */
-  takeCalled({ name }: Named, isWanted: (step: BegunStep) => boolean = () => true): ReadonlyArray<BegunStep> {
+  takeCalled({ name }: Named, isWanted: (step: CompletedStep) => boolean = () => true): ReadonlyArray<CompletedStep> {
     return this.called.get(name)?.filter((step) => isWanted(step) && this.begun.delete(step)) ?? []
   }
 
@@ -116,7 +116,7 @@ export class RecoveredParts {
   }
 
   /** Unfinished steps that no new step has continued. */
-  get abandoned(): ReadonlyArray<BegunStep> {
+  get abandoned(): ReadonlyArray<CompletedStep> {
     return [...this.begun].filter(
       ({ generation, undo }) => undo.kind !== "unfinished" || !this.again.has(nameOfGeneration(generation))
     )
