@@ -116,11 +116,8 @@ export class Poller {
           continue
         }
         if (!this.woken.isOpen()) this.asleep.openUnsafe()
-        const isWoken = yield* Effect.raceFirst(
-          Effect.as(this.woken.await, true),
-          Effect.as(sleepTowards(until, longestIdle), false)
-        )
-        if (!isWoken) this.wakeAll()
+        const isWoken = yield* Effect.raceFirst(Effect.as(this.woken.await, true), sleepTowards(until, longestIdle))
+        if (isWoken !== true) this.wakeAll()
       }
     })
   }

@@ -1,11 +1,11 @@
 /** Work without a living process: the Layers of workflows live for one call. */
-import { Clock, DateTime, Duration, Effect, Layer } from "effect"
+import { Clock, DateTime, Duration, Effect, Layer, Option } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../core/base/numbersAndTimes.ts"
 import { lastInstant } from "../../core/engine/time.ts"
 import { inEmptyContext, presentWorkflow } from "./asyncContext.ts"
-import { lastBegin, lastEnd, Invocation, WithinRun } from "./Invocation.ts"
+import { Invocation, lastBegin, lastEnd, WithinRun } from "./Invocation.ts"
 
 /**
  * Builds a Layer of durable workflows, does what is due, and closes the Layer. Use it where no process stays up: in a function, or in a
@@ -71,10 +71,7 @@ export const workInContext = <A, E, R>(
     if (workers.length === 0) refuse("its Layer executes no runs: pass one that contains `Durable.layer`")
 
     const working = Effect.raceAllFirst([untilDone(invocation), ...jobs.map(({ ticks }) => ticks)])
-    const isDone = yield* Effect.timeoutOrElse(Effect.as(working, true), {
-      duration: yield* until(lastBegin(invocation)),
-      orElse: () => Effect.succeed(false)
-    })
+    const isDone = Option.isSome(yield* Effect.timeoutOption(working, yield* until(lastBegin(invocation))))
     yield* Effect.forEach(workers, ({ stop }) => stop, atOnce)
     if (!isDone) yield* advance(invocation)
     const deletion = yield* tidy(invocation)
