@@ -19,6 +19,7 @@ import {
   work
 } from "../../../core/engine/waits/notes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import { callingOf, keyHolderOf } from "../../records/compat.ts"
 
 export class Checkpoint implements VisitNotes {
   attempt: number
@@ -43,17 +44,16 @@ export class Checkpoint implements VisitNotes {
 
   /** Reads notes for the present layers of the policies. Notes of a removed policy are dropped. */
   constructor(notes: NotesData, { layers, timers }: Pick<Node, "layers" | "timers">) {
-    const { alarm, firstCall, hasRefused, isExpiring, keyHolder, layers: noted, limits, over = {} } = notes
+    const { layers: noted, limits, over = {} } = notes
     const { layerNow, restartsTimeouts } = noted === undefined ? byPosition : compareLayers(noted, layers, limits)
     this.restartsTimeouts = restartsTimeouts
     this.layers = layers
     this.timers = notes.timers ?? timers
     this.heard = notes.heard
-    this.alarm = alarm
-    const isForEarlier = keyHolder === "time" && firstCall !== undefined && alarm === undefined
-    this.keyHolder = isForEarlier ? undefined : (keyHolder ?? (hasRefused ? "both" : undefined))
-    this.firstCall = firstCall
-    this.calling = isExpiring ? deadlineOfWait : notes.calling
+    this.alarm = notes.alarm
+    this.keyHolder = keyHolderOf(notes)
+    this.firstCall = notes.firstCall
+    this.calling = callingOf(notes)
     this.durations = new Set(notes.durations)
     this.attempt = notes.attempt
     this.begun = notes.begun
@@ -80,18 +80,14 @@ export class Checkpoint implements VisitNotes {
     }
   }
 
-  /**
-   * Notes of the calls for signals and timers, which hold for all attempts. Earlier releases do not read `firstCall`, and get a key holder in
-   * its place.
-   */
+  /** Notes of the calls for signals and timers, which hold for all attempts. */
   get ofCalls(): Partial<NotesData> {
-    const { alarm, durations, firstCall, heard } = this
-    const keyHolder = this.keyHolder ?? (firstCall !== undefined && firstCall.signal === undefined ? "time" : undefined)
+    const { alarm, durations, firstCall, heard, keyHolder } = this
     const calls: Partial<NotesData> = {
       ...(heard && { heard }),
       ...(alarm && { alarm }),
       ...(durations.size > 0 && { durations: [...durations] }),
-      ...(keyHolder && { hasRefused: true, keyHolder }),
+      ...(keyHolder && { keyHolder }),
       ...(firstCall && { firstCall })
     }
     const hasTimes = Object.keys(calls).length > 0 || this.deadline !== undefined || this.limits.has(work)

@@ -14,6 +14,7 @@ import {
   type StoredTimer,
   work
 } from "../../../core/engine/waits/notes.ts"
+import { callingOf } from "../../records/compat.ts"
 
 type State = Pick<Node, "timers" | "isWait">
 
@@ -123,8 +124,6 @@ const claim = (keys: Set<string>, limit: string): string => {
   keys.add(key)
   return key
 }
-
-const callingOf = ({ calling, isExpiring }: NotesData): string | undefined => (isExpiring ? deadlineOfWait : calling)
 
 const timeOf = ({ alarm, heard, limits }: NotesData, { name }: NotedTimer): StoredTimer | undefined => {
   if (name !== deadlineOfWait) return heard?.times[name]

@@ -284,13 +284,11 @@ export const once = <Context extends object, Out = Unchecked>(
     /** Writes the row of the function. Returns where it has written, and what it has moved. */
     const writing = Effect.fnUntraced(function* (sql: SqlClient.SqlClient, result: Row, kept: string) {
       const row = result.run
-      // Releases before e4a4cf55 look for each result in the slot of the work.
-      const copy = execution !== undefined && isBeside && !isRepeating ? [yield* rowNameOf(sql, origin)] : []
-      const rows = yield* readRows(sql, [row, kept, ...copy])
+      const names = [row, kept]
+      const rows = yield* readRows(sql, names)
       // The next transaction finds the row that another process has written meanwhile.
       if (rows.some(({ visit }) => visit === key)) return yield* Effect.fail(new Repeat())
-      const rowIn = (name: string) => rows.find(({ run }) => run === name)
-      const former = rowIn(row)
+      const former = rows.find(({ run }) => run === row)
       yield* Effect.mapError(replaceRow(sql, result, former), (error) =>
         error.reason._tag === "UniqueViolation" && ++conflicts <= mostConflicts ? new Repeat() : error
       )
@@ -303,12 +301,6 @@ export const once = <Context extends object, Out = Unchecked>(
       const isNeeded = ({ visit }: Row) => isOnlyRecord(visit) || mayRepeat(running, visit, isRepeating, progress)
       // A later retry may only know the visit that has first had the key.
       if (earlier.length > 0) yield* replaceRow(sql, { ...result, run: kept }, undefined)
-      for (const run of copy) {
-        const other = rowIn(run)
-        if (other === undefined || !isNeeded(other))
-          yield* Effect.ignore(withTransaction(sql, replaceRow(sql, { ...result, run }, other)))
-      }
-      const names = [row, kept, ...copy]
       if (former === undefined || !isNeeded(former)) return { names }
       const run = yield* rowNameOf(sql, keptNameOf(former.visit))
       // The row may have been moved from another slot before.

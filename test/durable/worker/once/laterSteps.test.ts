@@ -51,7 +51,7 @@ const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work"
     stay
   )
 
-it.live("a function beside the work leaves its row where a0f98d6 and bd7158e look for it", () =>
+it.live("a function beside the work leaves one row, where fd202bc2 looks for it", () =>
   Effect.gen(function* () {
     let key = ""
     const Work = endless.on({
@@ -64,12 +64,7 @@ it.live("a function beside the work leaves its row where a0f98d6 and bd7158e loo
     const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
     yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
     const [origin] = key.split("/signal/")
-    assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [
-      origin,
-      key,
-      `${origin} beside`,
-      key
-    ])
+    assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [`${origin} beside`, key])
   }).pipe(withLedger)
 )
 

@@ -518,7 +518,7 @@ describe("in a durable wait, each function", () => {
           const [run] = memory.runs.values()
           const { firstCall: _, keyHolder, ...notes } = JSON.parse(run!.standing.notes!)
           assert.strictEqual(keyHolder, "signal")
-          run!.standing = { ...run!.standing, notes: JSON.stringify(notes) }
+          run!.standing = { ...run!.standing, notes: JSON.stringify({ ...notes, hasRefused: true }) }
           yield* Effect.sleep("2 days")
           yield* pay(true)
         })
@@ -616,7 +616,8 @@ describe("after the function for a deadline has failed", () => {
     }).pipe(Effect.provide(Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory)))))
     return Effect.map(passing(paid), (paid) => {
       assert.deepInclude(paid, { outcome: "Paid", calls: ["expire", "pay", "pay"] })
-      assert.include(paid!.notes, { hasRefused: true, keyHolder: "time" })
+      assert.deepStrictEqual(paid!.notes.firstCall, { life: 1 })
+      assert.doesNotHaveAnyKeys(paid!.notes, ["hasRefused", "keyHolder"])
     })
   })
 })
