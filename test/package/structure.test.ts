@@ -126,6 +126,38 @@ describe("the engine and `durable`", () => {
   })
 })
 
+describe("stored data", () => {
+  const isOwn = (path: string) => /^(core\/engine|durable(?!\/backends))\//.test(path)
+  const using = (name: RegExp) =>
+    filesWith((node) => ts.isPropertyAccessExpression(node) && name.test(node.getText())).filter(isOwn)
+
+  it("is parsed in at most 35 files outside the backends", () => {
+    const parsing = using(/^JSON\.parse$/)
+    expect(parsing).toContain("durable/records/Stored.ts")
+    expect(parsing.length, parsing.join("\n")).toBeLessThanOrEqual(35)
+  })
+
+  it("has its entries and notes declared in `records`", () => {
+    const declaring = filesWith((node) => ts.isIdentifier(node) && /^declare(Entry|OwnEntry|Note)$/.test(node.text))
+    // The type of a fingerprint needs those of `versions`.
+    expect(declaring.filter((path) => !path.startsWith("durable/records/"))).toEqual([
+      "durable/versions/fingerprint.ts"
+    ])
+    expect(using(/journal\.replaceNote$/)).toEqual(["durable/records/Stored.ts"])
+  })
+
+  it("has names for the numbers that show the kind of a part", () => {
+    const isRange = (node: ts.Node) =>
+      ts.isNumericLiteral(node)
+        ? Number(node.text) >= 1e9 && Number(node.text) <= 2 ** 31
+        : ts.isBinaryExpression(node) && /^(-1 - |2 \*\* 31$)/.test(node.getText())
+    expect(filesWith(isRange).filter((path) => isOwn(path) && path.startsWith("durable/"))).toEqual([
+      "durable/journal/replies.ts",
+      "durable/records/parts.ts"
+    ])
+  })
+})
+
 describe("one file", () => {
   const isRead = (node: ts.Node, name: RegExp) => ts.isPropertyAccessExpression(node) && name.test(node.getText())
 

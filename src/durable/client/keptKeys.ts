@@ -7,7 +7,6 @@ import { isEndedFact } from "../../core/engine/keys/CalleeKeys.ts"
 import { cancellationOf, withoutCancelled } from "../../core/engine/keys/CancelledCalls.ts"
 import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
 import { pieceOf, usesIn } from "../../core/engine/keys/keyUses.ts"
-import { resolvedPrefix, useEntry } from "../../core/engine/storedNames.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
 import type { OtherCallee } from "../../core/graph/Spec.ts"
@@ -16,7 +15,15 @@ import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
 import { doubtedVisit, pieces, putBackSignal, unclaimedWait } from "../journal/names.ts"
 import { type EarlierVisit, type EarlierWork, earlierEntry, readLeft } from "../records/entries.ts"
-import { isLateWork, type Metadata, metadataIn, metadataMapIn, writeMetadata } from "../records/metadata.ts"
+import {
+  isLateWork,
+  type Metadata,
+  metadataIn,
+  metadataMapIn,
+  resolvedMark,
+  resolvedPieces,
+  writeMetadata
+} from "../records/metadata.ts"
 import { readHandlers } from "../records/notes.ts"
 import { joinRecords, recordOf } from "../records/once.ts"
 import { overOf, oversIn } from "../records/parts.ts"
@@ -127,16 +134,11 @@ const standingPieces = (run: LoadedRun): ReadonlyArray<string> => {
 
 /** Returns the entry that names these pieces when an operator undoes them by hand. */
 export const resolvedEntries = (run: LoadedRun): Entries | undefined => {
-  const marks = standingPieces(run).map((piece) => [useEntry(run.visit.seq, resolvedPrefix + piece), 1])
+  const marks = standingPieces(run).map((piece) => [resolvedMark(run.visit.seq, piece), 1])
   const all = Object.entries(metadataIn(run.cells))
   const kept = all.filter(([name]) => !isLateWork(name))
   if (marks.length === 0 && kept.length === all.length) return undefined
   return writeMetadata(Object.fromEntries([...kept, ...marks]))
-}
-
-const resolvedPieces = ({ cells, visit }: LoadedRun): ReadonlyArray<string> | undefined => {
-  const marks = usesIn(Object.entries(metadataIn(cells)), visit.seq).filter(([use]) => use.startsWith(resolvedPrefix))
-  return marks.length === 0 ? undefined : marks.map(([use]) => use.slice(resolvedPrefix.length))
 }
 
 /** Reads the visits of an ended run from the number `from` on. `doubt` says why some work may not keep its key. */

@@ -1,5 +1,6 @@
 /** Numbers that a run keeps from visit to visit. Records with more than a number have their other fields in their names, as JSON. */
-import { samplePrefix } from "../../core/engine/storedNames.ts"
+import { equalPrefix, resolvedPrefix, samplePrefix, useEntry } from "../../core/engine/storedNames.ts"
+import type { LoadedRun } from "../journal/Journal.ts"
 import { lateWorkPrefix, metadataCell } from "../journal/names.ts"
 import type { Data, Unsettled } from "./parts.ts"
 import { declareEntry, type Entries } from "./Stored.ts"
@@ -78,3 +79,25 @@ export const writeSample = (sample: NameSample): string => samplePrefix + JSON.s
 
 export const readSample = (use: string): NameSample | undefined =>
   use.startsWith(samplePrefix) ? JSON.parse(use.slice(samplePrefix.length)) : undefined
+
+/** Name of the number of items of a visit that have had one name. */
+export const equalCount = (seq: number, name: string): string => useEntry(seq, equalPrefix + name)
+
+/** Returns the numbered names of such items. The count 2 for `a` gives `["a", "a~2"]`. */
+export const equalItemsIn = (uses: ReadonlyArray<readonly [string, number]>): ReadonlyArray<ReadonlyArray<string>> =>
+  uses
+    .filter(([use]) => use.startsWith(equalPrefix))
+    .map(([use, length]) => {
+      const name = use.slice(equalPrefix.length)
+      return Array.from({ length }, (_, at) => (at === 0 ? name : `${name}~${at + 1}`))
+    })
+
+/** Name of the mark that an operator has undone a piece of a failed visit by hand. */
+export const resolvedMark = (seq: number, piece: string): string => useEntry(seq, resolvedPrefix + piece)
+
+/** Returns the pieces of the present visit with that mark; `undefined` if there are none. */
+export const resolvedPieces = ({ cells, visit }: LoadedRun): ReadonlyArray<string> | undefined => {
+  const prefix = resolvedMark(visit.seq, "")
+  const marks = Object.keys(metadataIn(cells)).filter((name) => name.startsWith(prefix))
+  return marks.length === 0 ? undefined : marks.map((name) => name.slice(prefix.length))
+}

@@ -1,6 +1,8 @@
 /**
  * What a visit of a durable run has used its keys for, beside its payload. The metadata of the run has this until its next visit has
- * written something. A retry that goes back reads them, so that no other request gets a key that a partner knows.
+ * written something. A retry that returns to the visit reads them, so that no other request gets a key that a service knows.
+ *
+ * For example, a join in visit 3 charges the sum of its branches. `keys/use/3/input` then has the fingerprint of their results.
  */
 import { itemUses, readUse, useKinds } from "../storedNames.ts"
 import { first, type Named, type WorkId } from "./idempotencyKeys.ts"

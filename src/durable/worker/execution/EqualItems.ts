@@ -6,7 +6,7 @@ import { first } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { NamedItem } from "../../../core/engine/keys/itemNames.ts"
 import { usesIn } from "../../../core/engine/keys/keyUses.ts"
 import type { ItemList } from "../../../core/engine/model.ts"
-import { equalPrefix, useEntry } from "../../../core/engine/storedNames.ts"
+import { equalCount, equalItemsIn } from "../../records/metadata.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import type { Doubts } from "./Doubts.ts"
 import { ExecutionHelper } from "./ExecutionCore.ts"
@@ -19,14 +19,14 @@ export class EqualItems extends ExecutionHelper<{ doubts: Doubts; parts: VisitPa
     super(execution)
     const { doubts, earlier, parts, run, visit } = execution
     const remains = (name: string) => doubts.remains(earlier!.workOf(run.seq)!, { ...first, branch: { name } })
-    const repeated = groupsIn(earlier?.usesAt(run.seq) ?? []).filter((names) => names.some(remains))
+    const repeated = equalItemsIn(earlier?.usesAt(run.seq) ?? []).filter((names) => names.some(remains))
     const recovered = new Set(list.hasUnfinished ? parts.recoveredBranches : [])
     // With `unfinished`, all work that was not undone has a part. The next child continues the keys of one that has failed.
     const mayRemain = (name: string) =>
       recovered.has(name) ||
       (visit.equalItems?.get(name)?.some((work) => list.calls || run.keys.generations.remains(work)) ??
         (list.calls || !list.hasUnfinished))
-    this.groups = [...repeated, ...groupsIn(usesIn(run.metadata, run.seq)).filter((names) => names.some(mayRemain))]
+    this.groups = [...repeated, ...equalItemsIn(usesIn(run.metadata, run.seq)).filter((names) => names.some(mayRemain))]
   }
 
   /** Puts the numbers of at most `most` names of a whole list into the metadata. Returns whether that has changed. */
@@ -38,11 +38,11 @@ export class EqualItems extends ExecutionHelper<{ doubts: Doubts; parts: VisitPa
       // An item may be called `a~2` itself.
       if (named.name === (label.name ?? label.item)) continue
       const [, name, number] = /^(.*)~(\d+)$/s.exec(named.name) ?? []
-      if (name !== undefined) counts.set(useEntry(seq, equalPrefix + name), Number(number))
+      if (name !== undefined) counts.set(equalCount(seq, name), Number(number))
     }
     const grown = [...counts].slice(0, most).filter(([entry, count]) => count > (metadata.get(entry) ?? 0))
     const added = grown.filter(([entry]) => !metadata.has(entry))
-    for (const name of groupsIn(usesIn(added, seq)).flat())
+    for (const name of equalItemsIn(usesIn(added, seq)).flat())
       visit.equalItems = (visit.equalItems ?? new Map()).set(name, [])
     for (const [entry, count] of grown) metadata.set(entry, count)
     return grown.length > 0
@@ -61,11 +61,3 @@ export class EqualItems extends ExecutionHelper<{ doubts: Doubts; parts: VisitPa
     }
   }
 }
-
-const groupsIn = (uses: ReadonlyArray<readonly [string, number]>): ReadonlyArray<ReadonlyArray<string>> =>
-  uses
-    .filter(([use]) => use.startsWith(equalPrefix))
-    .map(([use, length]) => {
-      const name = use.slice(equalPrefix.length)
-      return Array.from({ length }, (_, at) => (at === 0 ? name : `${name}~${at + 1}`))
-    })
