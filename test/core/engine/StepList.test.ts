@@ -2,20 +2,20 @@ import { expect, it } from "vitest"
 import { type Frame, restored } from "../../../src/core/engine/undo/frame.ts"
 import { StepList } from "../../../src/core/engine/undo/StepList.ts"
 
-const stepIn = (frame: Frame, name: string) => ({ frame, name, position: -1 })
+const stepIn = (frame: Frame, name: string) => ({ frame, name, before: undefined })
 const outer: Frame = { outer: undefined }
 const inner: Frame = { outer }
 
 it("StepList.within returns the steps of inner frames and the restored ones, in their order", () => {
-  const list = new StepList()
+  const list = new StepList<ReturnType<typeof stepIn>>()
   const [a, b, c] = [stepIn(inner, "a"), stepIn(restored, "b"), stepIn(outer, "c")]
   for (const step of [a, b, c]) list.add(step)
   expect(list.within(outer)).toEqual([a, b, c])
   expect(list.within(inner)).toEqual([a, b])
 })
 
-it("StepList.within finds a step that has the position of a removed one, also after a second removal", () => {
-  const list = new StepList()
+it("StepList.within finds a step that follows a removed one, also after a second removal", () => {
+  const list = new StepList<ReturnType<typeof stepIn>>()
   const [a, b] = [stepIn(inner, "a"), stepIn(inner, "b")]
   list.add(a)
   expect(list.within(outer)).toEqual([a])

@@ -24,7 +24,7 @@ class Completed implements CompletedStep {
   readonly produced: unknown
   readonly frame: Frame | undefined
   readonly generation: WorkId | undefined
-  position = -1
+  before: ListedStep | undefined = undefined
   /**
    * Key of the step in the journal, or the number of its visit. A run in memory may have very many steps, and one field needs less memory
    * than two.
@@ -72,7 +72,7 @@ class Adopted {
   readonly rollback: Rollback
   readonly frame: Frame | undefined
   readonly generation: WorkId | undefined
-  position = -1
+  before: ListedStep | undefined = undefined
 
   constructor(seq: number, callee: Callee, rollback: Rollback, frame?: Frame, generation?: WorkId) {
     this.seq = seq
