@@ -91,11 +91,13 @@ it.live("the same runs store each of these names today", () =>
     const filename = yield* newFile
     const journal = yield* Layer.build(journalAt(filename))
     yield* leave.pipe(Effect.provide(journal), quietly)
-    const names = namesIn(yield* copyOf(stored, age))
+    // Only releases that format 7 refuses have needed this field, and the copy of the row `b-Timer/~ beside`.
+    const isDropped = (name: string) => name.endsWith("$.hasRefused") || name === "once |  | b-Timer/~"
+    const names = [...namesIn(yield* copyOf(stored, age))].filter((name) => !isDropped(name))
     const missing = Effect.sync(() => {
       const today = namesIn(filename)
       // Today, an item is named as it is read back.
-      return [...names].filter((name) => !today.has(name) && !/-(extra|reordered) \| item /.test(name))
+      return names.filter((name) => !today.has(name) && !/-(extra|reordered) \| item /.test(name))
     })
     // Some writes follow the last request.
     yield* Effect.repeat(missing, {
