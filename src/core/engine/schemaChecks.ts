@@ -51,7 +51,7 @@ export class Checks {
     this.events.get(name)?.(state, payload)
   }
 
-  /** Makes the policies of a state check the signals that they hear. */
+  /** Makes the policies of a state check the signals that they listen for. */
   around(state: string, policies: ReadonlyArray<Policy>): ReadonlyArray<Policy> {
     return policies.map((policy) =>
       policy._tag === "on" ? { ...policy, cases: this.signalled(state, policy.cases) } : policy

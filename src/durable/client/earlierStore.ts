@@ -38,7 +38,7 @@ export const forSameRun = (
   isMoved: boolean
 ): Entries => {
   const present = metadataIn(run.cells)
-  // A later retry may go behind the visit that the run leaves.
+  // A later retry may go back past the visit that the run leaves.
   const cells = { ...past, ...Record.filter(run.cells, (_, name) => name === onceCell) }
   const metadata = {
     ...Record.filter(metadataIn(cells), (_, name) => !isAboutKeys(name) && !isLateWork(name)),

@@ -11,7 +11,7 @@ import { successorEntry } from "../records/entries.ts"
 import { addRelative } from "../records/notes.ts"
 
 /**
- * Notes in a callee without an outcome that the run `id` repeats its work, unless the visits of its caller tell that. Returns false if an operator has
+ * Notes in a callee without an outcome that the run `id` repeats its work, unless the visits of its caller show that. Returns false if an operator has
  * changed the callee meanwhile.
  */
 export const noteSuccessor = (

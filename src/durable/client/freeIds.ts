@@ -6,7 +6,7 @@ import type { LoadedRun } from "../journal/Journal.ts"
 import { behindEntry } from "../records/entries.ts"
 import { metadataIn } from "../records/metadata.ts"
 
-/** Whether a retry has freed the id of a taken signal. Warns if it has gone behind the signal, and could not do that. */
+/** Whether a retry has freed the id of a taken signal. Warns if the retry went back past the signal, and could not free its id. */
 export const isFreed = (run: LoadedRun, signal: string, n: number): Effect.Effect<boolean> => {
   const isFree = behindEntry.read(run.cells)[n]
   if (isFree !== false) return Effect.succeed(isFree === true)

@@ -166,7 +166,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
     let doubt = isLost ? "some of its visits were deleted" : undefined
     for (const [index, visit] of all.entries()) {
       const { payload, place, seq, version } = visit
-      // An earlier retry has gone behind this visit already.
+      // An earlier retry has gone back past this visit already.
       if (rollbacks.some(([end, over]) => end < present.seq && over.from <= seq && seq <= end)) continue
       // After a deploy, the journal has the old handlers until a worker has stored the new ones.
       const handler = handlerOf(placeOf(client, visit)) ?? handlerOf(place)

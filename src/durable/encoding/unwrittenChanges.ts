@@ -27,7 +27,7 @@ export interface Edit {
 export class UnwrittenKey {
   /** Value in the journal. */
   written: Value
-  /** The changes by their positions, in that order. A written one stays behind an unwritten replacement, which would wipe it out. */
+  /** The changes by their positions, in that order. A written one is kept if it follows an unwritten replacement, which would wipe it out. */
   private readonly edits = new Map<number, Edit>()
   /** Positions of the changes of each author, so that the write of one branch does not look at those of the others. */
   private readonly positions = new Map<Author | undefined, Set<number>>()

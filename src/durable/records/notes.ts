@@ -23,7 +23,7 @@ export interface WithUnfinished {
 }
 
 export interface StoredHandler extends GraphWork, WithUnfinished {
-  /** Signals that the state hears while it works; absent if there are none. */
+  /** Signals that the state listens for while it works; absent if there are none. */
   readonly hears?: ReadonlyArray<string>
 }
 

@@ -1,7 +1,7 @@
 /**
  * Steps for work that was completed before a deploy added its compensation. The journal has that work as visits and stored branches. Where
- * these do not show whether a compensation applies, the step is one that fails and asks an operator. So it is in a visit that a retry
- * has gone behind: after an undo there, the next retry would begin in the middle of the earlier path, with the key of the undone work.
+ * these do not show whether a compensation applies, the step is one that fails and asks an operator. The same holds for a visit that a retry
+ * went back past: after an undo there, the next retry would begin in the middle of the earlier path, with the key of the undone work.
  */
 import { Array, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"

@@ -260,7 +260,7 @@ interface CallSite {
   readonly isRepeated: boolean
 }
 
-/** What a callee tells its caller. */
+/** Reports of a callee to its caller. */
 export interface CalleeHooks {
   readonly acts: () => void
   /** `reason` completes a sentence about the state. */

@@ -15,9 +15,9 @@ export interface NodeData {
   readonly early: ReadonlySet<string> | undefined
   /** Signals that its work waits for. */
   readonly waitsFor: ReadonlySet<string>
-  /** Signals that it hears: those that its work waits for, and those of its policies. */
+  /** Signals that it listens for: those that its work waits for, and those of its policies. */
   readonly acceptedSignals: ReadonlySet<string>
-  /** Signals of its policies. The state hears them during its whole work. */
+  /** Signals of its policies. The state listens for them during its whole work. */
   readonly policySignals: ReadonlySet<string>
   /** Its timers in their order, the deadline of a wait first. */
   readonly timers: ReadonlyArray<NotedTimer>
@@ -71,7 +71,7 @@ export interface MachineData {
   readonly hasStore: boolean
   /** The signals that have a reply. */
   readonly answered: ReadonlySet<string>
-  /** Signals that a state drops if it does not hear them. */
+  /** Signals that a state drops if it does not listen for them. */
   readonly droppedSignals: ReadonlySet<string>
   /** Checks an emitted event with its schema; `undefined` unless the workflow has the option `check`. */
   readonly checkEvent: ((state: string, event: string, payload: unknown) => void) | undefined

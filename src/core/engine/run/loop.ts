@@ -214,7 +214,7 @@ const moveOn = (run: Run, edge: Edge, result: unknown): AnyEffect => {
 }
 
 /**
- * Waits until a transition takes effect. A state whose policies hear signals is entered at once, and starts its work when the transition
+ * Waits until a transition takes effect. A state whose policies listen for signals is entered at once, and starts its work when the transition
  * takes effect.
  */
 const delay = (run: Run, target: Node, { _tag, after = Duration.zero, payload }: Transition): AnyEffect => {

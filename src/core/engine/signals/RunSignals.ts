@@ -35,7 +35,7 @@ export class RunSignals {
     return this.ownMetadata
   }
 
-  /** Drops the signals that a state does not hear, as the run enters it. */
+  /** Drops the signals that a state does not listen for, as the run enters it. */
   enter(node: NodeData): void {
     this.forget(node, this.beginsAt === undefined ? node.acceptedSignals : node.policySignals)
   }
@@ -47,14 +47,14 @@ export class RunSignals {
     return !droppedSignals.has(signal) || this.heard.has(signal)
   }
 
-  /** Signals that the run hears. Until the work of a state starts, these are the signals of its policies. */
+  /** Signals that the run listens for. Until the work of a state starts, these are the signals of its policies. */
   private get heard(): ReadonlySet<string> {
     const { beginsAt, next } = this
     const { node } = this.run
     return next?.policySignals ?? (beginsAt === undefined ? node.acceptedSignals : node.policySignals)
   }
 
-  /** Notes the target of a delayed transition, and drops the signals that the policies of the target do not hear. */
+  /** Notes the target of a delayed transition, and drops the signals that the policies of the target do not listen for. */
   headFor(next: NodeData): void {
     this.next = next
     this.forget(next, next.policySignals)
@@ -62,13 +62,13 @@ export class RunSignals {
 
   /** Ends the delay of a transition. The signals that came during the delay came in no state. */
   arrive(next: NodeData): void {
-    // A target whose policies hear signals was entered before the delay.
+    // A target whose policies listen for signals was entered before the delay.
     this.next = next.policySignals.size === 0 ? next : undefined
     this.forget(next, next.acceptedSignals)
     this.next = undefined
   }
 
-  /** Drops the signals that a state does not hear, unless they are kept for a later one. Returns the dropped signals. */
+  /** Drops the signals that a state does not listen for, unless they are kept for a later one. Returns the dropped signals. */
   forget(next: NodeData, heard: ReadonlySet<string>): ReadonlyArray<Received> {
     const { droppedSignals } = this.run.machine
     const early = next === this.run.node && next !== this.next ? undefined : next.early

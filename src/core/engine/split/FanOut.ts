@@ -52,6 +52,7 @@ export class FanOut implements Supervisor<Task> {
   private readonly branches: Branches | Streamed
   readonly tally: Tally
   readonly fibers: Fibers<Task>
+  /** Number of branches that may run at once. The time limit is `tally.rule.limit`. */
   readonly limit: number
   /** `undefined` if nothing of the branches is undone, stored or taken from signals. */
   readonly work: BranchWork | undefined
@@ -104,7 +105,7 @@ export class FanOut implements Supervisor<Task> {
     return Effect.flatMap(written === undefined ? ended : Effect.andThen(written, ended), () => this.conclude())
   }
 
-  /** Starts the branches. Returns what stops them all and waits for their finalizers, which may die. */
+  /** Starts the branches. Returns the Effect for an interruption: it stops them all, and waits for their finalizers, which may die. */
   private startAll(resume: (then: Effect.Effect<void>) => void): Effect.Effect<void> | undefined {
     this.resume = resume
     this.resting?.open()

@@ -1,6 +1,6 @@
 /**
  * Fibers and timers of the branches of one visit. This file forks, observes and interrupts fibers as Effect's own `raceAll` and `forEach`
- * do. Neither of them leaves the decision to its caller. A decision by a failure of the branch would need a handler around each branch.
+ * do. Neither of them lets a join rule decide when to stop. To stop them by a failure, each branch would need a handler around it.
  */
 import { Cause, Clock, Context, Duration, Effect, Exit, Scope } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
@@ -10,7 +10,7 @@ import type { AnyExit, AnyFiber } from "../effectInternals.ts"
 export interface Supervisor<Task> {
   /** Called when a fiber has ended, and its scope is closed. */
   ended(task: Task, exit: AnyExit): void
-  /** Called after each end that comes later than the start of its fiber. */
+  /** Called after `ended`, unless the task has ended within `fork`. */
   startMore(): void
 }
 

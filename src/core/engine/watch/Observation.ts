@@ -233,7 +233,7 @@ export class Observation {
     else this.early = [...this.early, signalled]
   }
 
-  /** Called after a function for a signal or a time that the state hears. `stays` says whether the run stays in its state. */
+  /** Called after a function for a signal or a timer that the state listens for. `stays` says whether the run stays in its state. */
   heard(what: Pick<Heard, "signal" | "after">, stays: boolean): void {
     const { id: runId, state, workflow } = this.watched
     const heard = { workflow, runId, time: this.time(), state, ...what, stays }

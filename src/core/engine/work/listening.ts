@@ -1,5 +1,5 @@
 /**
- * Signals and times that a state hears during its work. A function handles each of them. If the function returns a transition, the state
+ * Signals and timers that a state listens for during its work. A function handles each of them. If the function returns a transition, the state
  * ends, and its work is undone. Otherwise, the work continues undisturbed.
  */
 import { Cause, type Clock, DateTime, Effect, Exit } from "effect"
@@ -17,7 +17,7 @@ import { failedBefore, noting } from "../waits/failuresBefore.ts"
 import { Parked, work } from "../waits/notes.ts"
 import { callInTurn, hasStayed, nameInKeys, setAgain, storedAlarm, type Timer } from "./turns.ts"
 
-/** A time that a state hears, and the function for it. */
+/** A timer that a state listens for, and the function for it. */
 export interface HeardTime extends Pick<WaitLimit, "since" | "until"> {
   /** Name of the time in the notes of a visit. */
   readonly name: string
@@ -26,7 +26,7 @@ export interface HeardTime extends Pick<WaitLimit, "since" | "until"> {
   readonly perform: Around
 }
 
-/** Signals and times that a state hears. */
+/** Signals and timers that a state listens for. */
 export interface Heard {
   /** Functions by signal. */
   readonly signals: ReadonlyMap<string, Around>
@@ -35,7 +35,7 @@ export interface Heard {
   readonly isWait: boolean
 }
 
-/** Surrounds the work of a state with the signals and times that the state hears. */
+/** Surrounds the work of a state with the signals and timers that the state listens for. */
 export const listening =
   (work: Around, heard: Heard): Around =>
   (visit) =>
@@ -45,7 +45,7 @@ interface HeardTimer extends Timer {
   readonly time: HeardTime
 }
 
-/** Visit of a state that hears signals or times. */
+/** Visit of a state that listens for signals or timers. */
 class Listener implements Beside {
   private readonly work: Around
   private readonly heard: Heard

@@ -22,7 +22,7 @@ interface Plan {
   /** Functions by signal. */
   readonly functions: ReadonlyMap<string, Around>
   readonly deadline: (WaitLimit & { readonly perform: Around; readonly shown: string }) | undefined
-  /** Whether the state hears no other time. Only `TransitionTaken` then reports that the deadline has ended the wait. */
+  /** Whether the state listens for no other timer. Only `TransitionTaken` then reports that the deadline has ended the wait. */
   readonly isOnlyTime: boolean
 }
 

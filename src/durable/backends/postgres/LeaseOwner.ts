@@ -52,7 +52,7 @@ export class LeaseOwner extends Membership {
   private seen: ReadonlyMap<number, { readonly beats: number; readonly at: number }> = new Map()
   /** Time of the last heartbeat. */
   private beatenAt = performance.now()
-  /** Time until which this process declares nobody dead. After an outage, the others have had no chance to renew their leases. */
+  /** Time until which this process declares no other process dead. After an outage, the others have had no chance to renew their leases. */
   private patientUntil = 0
 
   override serve = (served: Served): void => {

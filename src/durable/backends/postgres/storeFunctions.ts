@@ -2,7 +2,7 @@
 import { piecesMark } from "../../journal/lists.ts"
 import { functionSettings as settings } from "./settings.ts"
 
-/** Returns a list with the appends behind a position, as `joinLists` does. */
+/** Returns a list with the appends after a position, as `joinLists` does. */
 const list = `create or replace function sluice_list(
       of_run bigint, of_name text, first text, after_seq integer, after_n bigint, before integer
     ) returns text language plpgsql stable ${settings} as $$

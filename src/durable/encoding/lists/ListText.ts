@@ -29,10 +29,10 @@ export class ListText {
     return longer
   }
 
-  /** Returns the items that this list has behind those of another one; `undefined` if it differs in any other way. */
+  /** Returns the items that this list has after those of another one; `undefined` if it differs in any other way. */
   beyond({ open, text }: ListText): string | undefined {
     if (this.text === text) return noItems
-    // A comma behind whole items is not within an item.
+    // A comma after whole items is not within an item.
     const continues = this.text[open.length] === "," && this.text.slice(0, open.length) === open
     return continues ? detached(`[${this.text.slice(open.length + 1)}`) : undefined
   }
