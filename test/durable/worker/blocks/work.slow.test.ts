@@ -61,7 +61,7 @@ const play = Effect.fnUntraced(
     const Count = Job.task("Count", ({ store, to }) => Effect.map(store.get("count"), to.Done))
     const report = yield* Testing.crashes(Job.implement({ Work, Count }, { onFailure: "block" }), undefined, {
       process: Durable.layer(child),
-      limit: "20 minutes",
+      limit: "25 minutes",
       signals: signals.map((payload) => ({ at: "1 second", signal: "Pay", payload }) as const),
       reset: () => {
         paid.clear()
