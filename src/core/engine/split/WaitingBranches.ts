@@ -21,7 +21,7 @@ const longestLinger = 2000
 
 /** The `FanOut`, as its helpers see it. */
 export interface Split {
-  readonly plan: { readonly canPark: boolean }
+  readonly plan: { readonly canPark: boolean; readonly strategy: { readonly _tag: string } }
   readonly visit: Visit
   readonly fibers: Pick<Fibers<never>, "after" | "clock" | "context">
   readonly work: BranchWork | undefined

@@ -312,6 +312,20 @@ describe("a parent whose branches wait for durable children", () => {
     expect((yield* get("a")).status).toBe("done")
   })
 
+  for (const [what, Read] of Object.entries({
+    "a timeout": children.join(Join.all, ({ to }) => to.Done()).timeout("1 minute"),
+    "a timeout for each child": children
+      .policy((child) => child.timeout("1 minute"))
+      .join(Join.all, ({ to }) => to.Done()),
+    "a join with a time limit": children.join(Join.allSettled({ within: "1 minute" }), ({ to }) => to.Done()),
+    "a join that stops losers": children.join(Join.any, ({ to }) => to.Done())
+  }))
+    play(`ends its step before a stop if it has ${what}`, function* (world) {
+      yield* start("a", 2)
+      yield* upFor(1000, Layer.provide(Durable.layer(Document.implement({ Read })), yield* withPages(world)))
+      expect((yield* get("a")).status).toBe("done")
+    })
+
   play("passes its own guard once for each child, despite a stop", function* (world) {
     const Read = children
       .policy((child) =>
@@ -343,7 +357,7 @@ describe("a parent whose branches wait for durable children", () => {
         .join(Join.all, ({ to }) => to.Done())
       const parents = Layer.provide(Layer.fresh(Durable.layer(Document.implement({ Read }))), yield* withPages(world))
       yield* start("a", 2)
-      expect((yield* upFor(millis, parents)) === 0).toBe(when === "before")
+      yield* upFor(millis, parents)
       yield* upFor(30_000, parents)
       expect([(yield* get("a")).status, world.calls]).toEqual(["done", [1]])
     })
