@@ -318,6 +318,11 @@ describe("a parent whose branches wait for durable children", () => {
       .policy((child) => child.timeout("1 minute"))
       .join(Join.all, ({ to }) => to.Done()),
     "a join with a time limit": children.join(Join.allSettled({ within: "1 minute" }), ({ to }) => to.Done()),
+    "objects without a name": Document.forEach(
+      "Read",
+      () => [{ page: 1 }],
+      Workflow.call(Page, () => 20_000)
+    ).join(Join.all, ({ to }) => to.Done()),
     "a join that stops losers": children.join(Join.any, ({ to }) => to.Done())
   }))
     play(`ends its step before a stop if it has ${what}`, function* (world) {
