@@ -161,7 +161,12 @@ export class Cluster {
   /** Calls `work` when it asks for that, and at least every 15 s. */
   private calls(layer: AnyLayer, timeout: number): Effect.Effect<never> {
     const { world } = this.business
-    const call = Effect.orElseSucceed(Durable.work(layer, { timeout }), () => undefined)
+    const call = Effect.gen(function* () {
+      const cutOffAt = world.now + 0.9 * timeout
+      const next = yield* Effect.orElseSucceed(Durable.work(layer, { timeout }), () => undefined)
+      world.hasCallTimedOut ||= world.now >= cutOffAt
+      return next
+    })
     return Effect.forever(
       Effect.flatMap(call, (next) =>
         Effect.sleep(Math.max(200, Math.min(15_000, (next?.epochMilliseconds ?? Number.POSITIVE_INFINITY) - world.now)))

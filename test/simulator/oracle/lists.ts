@@ -22,7 +22,8 @@ export const judgeList = ({ bank, books, diary, world }: Business, release: Rele
       world.violate("list differs from what was read", line)
   }
   if (run.status !== "done" || order.isMoved) return
-  if (!world.isDisturbed && order.attempts.length === 1)
+  // A restart forgets the changes of a failed branch that were not yet written.
+  if (!world.isDisturbed && !world.hasCallTimedOut && order.attempts.length === 1)
     for (const [id, own] of diary.ofBranches)
       if (orderOf(id) === order.id && bank.refused.has(id) && !own.some((line) => lines.includes(line)))
         world.violate("line of a failed branch lost", id)

@@ -48,6 +48,8 @@ export class World {
   isMended = false
   /** Whether a process was replaced, or has lost its journal. */
   isDisturbed = false
+  /** Whether a call of `work` has used up its time, so that the next one restarts its steps. */
+  hasCallTimedOut = false
   /** Time at which the journal has first stored the job. */
   jobStoredAt: number | undefined
   /** Step that has begun last. Writes to the journal count as its moments. */
