@@ -10,7 +10,7 @@ import { metadataIn } from "../records/metadata.ts"
 export const isFreed = (run: LoadedRun, signal: string, n: number): Effect.Effect<boolean> => {
   const isFree = behindEntry.read(run.cells)[n]
   if (isFree !== false) return Effect.succeed(isFree === true)
-  const warning = `Signal '${signal}' to run '${run.id}' of workflow '${run.workflow}' is ignored for its \`id\`. A retry has gone behind it, but what its handler or a later step has done is final, or not undone. To have that done a second time, send another \`id\``
+  const warning = `Signal '${signal}' to run '${run.id}' of workflow '${run.workflow}' is ignored for its \`id\`. A retry went back to before this signal, but what its handler or a later step has done is final, or not undone. To have that done a second time, send another \`id\``
   return Effect.as(Effect.logWarning(warning), false)
 }
 
