@@ -121,6 +121,7 @@ const reportOn = Effect.fnUntraced(function* (
     source,
     before: published.graph,
     now: graph,
+    specs: deployed.specs,
     names: { migration: isAlone ? `fromV${version}` : `from${from}`, from, to },
     compared: compareWith(
       published,

@@ -6,7 +6,7 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { migrationsOption } from "../../durable/versions/migrationsOption.ts"
 import { drawChange } from "../../observe/diagram/changeDiagram.ts"
 import { type Decisions, type Difference, waysOf } from "./compareDecisions.ts"
-import type { Compared, Problem, Remark } from "./compareDefinition.ts"
+import type { Compared, Deployed, Problem, Remark } from "./compareDefinition.ts"
 import { isMigratable, type MigrationNames, writeMigration } from "./missingMigration.ts"
 
 /** Published definition, and the result of its comparison with the present code. */
@@ -15,6 +15,7 @@ export interface Reported {
   readonly source: string
   readonly before: Graph
   readonly now: Graph
+  readonly specs?: Deployed["specs"]
   /** Names for the code of a missing migration. */
   readonly names: MigrationNames
   readonly compared: Compared
@@ -175,12 +176,12 @@ const adviceOnUnsafe = ({ compared, now }: Reported): ReadonlyArray<string> =>
       ]
 
 /** Returns advice on the change, with code. */
-const adviceOn = ({ before, compared, isCovered, names, now }: Reported): ReadonlyArray<string> => {
+const adviceOn = ({ before, compared, isCovered, names, now, specs }: Reported): ReadonlyArray<string> => {
   const isSame = before.version === now.version
   if (isCovered && !(isSame && compared.problems.some(isMigratable))) return []
   const version = isSame ? `Give '${visible(now.name)}' \`{ version: ${now.version + 1} }\`, and add` : "Add"
   return [
-    `${version} this migration to the option ${migrationsOption(now)}:`,
+    `${version} this migration to the option ${migrationsOption(now, specs)}:`,
     writeMigration(before, now, names, compared.problems)
   ]
 }

@@ -179,6 +179,11 @@ describe("a change", () => {
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
 
+  it("of a workflow with Effect's schemas and an async task names `open` for the missing migration", async () => {
+    const { stdout } = await check(shop.change(orderModule(2, { "Charge: (": "Charge: async (" })))
+    expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
+  })
+
   it("against a revision without definitions says that the check is incomplete", async () => {
     const unpublished = makeShop(orderModule(1))
     unpublished.commit()
