@@ -258,6 +258,44 @@ describe("a parent whose branches wait for durable children", () => {
   const withPages = (world: World) =>
     Effect.map(Layer.build(world.process(Durable.layer(page, { concurrency: 2000 }))), Layer.succeedContext)
 
+  /** Starts the run `a`, and 499 others of one page. */
+  const inBacklog = (pages: number) =>
+    Effect.forEach(Array.range(0, 499), (n) => (n === 0 ? start("a", pages) : start(`big-${n}`, 1)))
+
+  play("stops its other children if one fails during a stop", function* (world) {
+    const failing = Page.implement({
+      *Ask({ payload, to }) {
+        yield* Effect.sleep(payload * 2000)
+        world.calls.push(payload)
+        return payload === 1 ? yield* Effect.die("unreadable") : to.Read()
+      }
+    })
+    const each = Workflow.call(Page, ({ item }: { readonly item: number }) => item)
+    const Read = Document.forEach("Read", pagesOf, each).join(Join.all, ({ to }) => to.Done())
+    yield* start("a", 3)
+    yield* upFor(
+      1000,
+      world.process(Layer.provide(Durable.layer(Document.implement({ Read })), Durable.layer(failing)))
+    )
+    expect([(yield* get("a")).status, world.calls]).toEqual(["failed", [1]])
+  })
+
+  for (const [what, guard] of Object.entries({ "a stop": oneEach(1), "a stop at a shared rate": oneEach(2000) }))
+    play(`reads its items once, despite ${what}`, function* (world) {
+      const unread = [1, 2, 3, 4]
+      const Read = Document.forEach(
+        "Read",
+        () => unread.splice(0, 2),
+        Workflow.call(Page, () => 20_000)
+      )
+        .policy((child) => child.guard(guard))
+        .join(Join.all, ({ to }) => to.Done())
+      const parents = Layer.provide(Layer.fresh(Durable.layer(Document.implement({ Read }))), yield* withPages(world))
+      yield* start("a", 2)
+      for (const millis of [1000, 30_000]) yield* upFor(millis, parents)
+      expect([(yield* get("a")).status, unread]).toEqual(["done", [3, 4]])
+    })
+
   play("holds up no other run, even with 999 more", function* (world) {
     yield* Layer.build(Layer.provide(Durable.layer(document), yield* withPages(world)))
     for (let n = 0; n < 1000; n++) yield* start(`big-${n}`, 1)
@@ -275,42 +313,45 @@ describe("a parent whose branches wait for durable children", () => {
     expect((yield* get("small")).queuedFor).toBe("a process with a free slot: see the `concurrency` of 'Document'")
   })
 
-  play("lets its process stop at once, and takes no permits for its children again", function* (world) {
+  play("in a backlog lets its process stop at once, and takes no permits for its children again", function* (world) {
     const Read = children
-      .policy((child) => child.guard(Guard.rateLimiter({ key: "pages", limit: 3, window: "1 day" })))
+      .policy((child) => child.guard(Guard.rateLimiter({ key: "pages", limit: 502, window: "1 day" })))
       .join(Join.all, ({ to }) => to.Done())
     const parents = Layer.provide(Layer.fresh(Durable.layer(Document.implement({ Read }))), [
       yield* withPages(world),
       Guard.layer()
     ])
-    yield* start("a", 3)
+    yield* inBacklog(3)
     expect(yield* upFor(1000, parents)).toBe(0)
     yield* upFor(20_000, parents)
     expect((yield* get("a")).status).toBe("done")
   })
 
-  play("in a split lets its process stop at once", function* (world) {
+  play("in a backlog lets its process stop at once, also in a split", function* (world) {
     const Read = Document.split("Read", {
       front: Workflow.call(Page, () => 10),
       back: Workflow.call(Page, () => 20_000)
     }).join(Join.all, ({ to }) => to.Done())
-    yield* start("a", 1)
+    yield* inBacklog(1)
     expect(
       yield* upFor(1000, Layer.provide(Durable.layer(Document.implement({ Read })), yield* withPages(world)))
     ).toBe(0)
   })
 
-  play("ends its step before a stop that would take it through the guard of its state again", function* (world) {
-    const Read = children
-      .join(Join.all, ({ to }) => to.Done())
-      .guard(Guard.rateLimiter({ key: "documents", limit: 1, window: "1 day" }))
-    yield* start("a", 2)
-    yield* upFor(
-      1000,
-      Layer.provide(Durable.layer(Document.implement({ Read })), [yield* withPages(world), Guard.layer()])
-    )
-    expect((yield* get("a")).status).toBe("done")
-  })
+  play(
+    "in a backlog ends its step before a stop that would take it through the guard of its state again",
+    function* (world) {
+      const Read = children
+        .join(Join.all, ({ to }) => to.Done())
+        .guard(Guard.rateLimiter({ key: "documents", limit: 500, window: "1 day" }))
+      yield* inBacklog(2)
+      yield* upFor(
+        1000,
+        Layer.provide(Durable.layer(Document.implement({ Read })), [yield* withPages(world), Guard.layer()])
+      )
+      expect((yield* get("a")).status).toBe("done")
+    }
+  )
 
   for (const [what, Read] of Object.entries({
     "a timeout": children.join(Join.all, ({ to }) => to.Done()).timeout("1 minute"),
@@ -325,13 +366,13 @@ describe("a parent whose branches wait for durable children", () => {
     ).join(Join.all, ({ to }) => to.Done()),
     "a join that stops losers": children.join(Join.any, ({ to }) => to.Done())
   }))
-    play(`ends its step before a stop if it has ${what}`, function* (world) {
-      yield* start("a", 2)
+    play(`in a backlog ends its step before a stop if it has ${what}`, function* (world) {
+      yield* inBacklog(2)
       yield* upFor(1000, Layer.provide(Durable.layer(Document.implement({ Read })), yield* withPages(world)))
       expect((yield* get("a")).status).toBe("done")
     })
 
-  play("passes its own guard once for each child, despite a stop", function* (world) {
+  play("in a backlog passes its own guard once for each child, despite a stop", function* (world) {
     const Read = children
       .policy((child) =>
         child.guard((work, { item }) =>
@@ -343,16 +384,16 @@ describe("a parent whose branches wait for durable children", () => {
       )
       .join(Join.all, ({ to }) => to.Done())
     const parents = Layer.provide(Layer.fresh(Durable.layer(Document.implement({ Read }))), yield* withPages(world))
-    yield* start("a", 2)
+    yield* inBacklog(2)
     for (const millis of [1000, 30_000]) yield* upFor(millis, parents)
-    expect([(yield* get("a")).status, world.calls]).toEqual(["done", [1, 2]])
+    expect([(yield* get("a")).status, world.calls.length]).toEqual(["done", 501])
   })
 
   for (const [when, millis] of [
     ["before", 100],
     ["after", 1000]
   ] as const)
-    play(`executes the catch of a child once, with a stop ${when} it`, function* (world) {
+    play(`in a backlog executes the catch of a child once, with a stop ${when} it`, function* (world) {
       const Read = children
         .policy((child) =>
           child
@@ -361,18 +402,18 @@ describe("a parent whose branches wait for durable children", () => {
         )
         .join(Join.all, ({ to }) => to.Done())
       const parents = Layer.provide(Layer.fresh(Durable.layer(Document.implement({ Read }))), yield* withPages(world))
-      yield* start("a", 2)
+      yield* inBacklog(2)
       yield* upFor(millis, parents)
       yield* upFor(30_000, parents)
-      expect([(yield* get("a")).status, world.calls]).toEqual(["done", [1]])
+      expect([(yield* get("a")).status, world.calls.length]).toEqual(["done", 500])
     })
 
-  play("ends its step before a stop that would lose the value of another branch", function* (world) {
+  play("in a backlog ends its step before a stop that would lose the value of another branch", function* (world) {
     const Read = Document.split("Read", { front: () => Effect.void, back: Workflow.call(Page, () => 20_000) }).join(
       Join.all,
       ({ to }) => to.Done()
     )
-    yield* start("a", 1)
+    yield* inBacklog(1)
     yield* upFor(1000, Layer.provide(Durable.layer(Document.implement({ Read })), yield* withPages(world)))
     expect((yield* get("a")).status).toBe("done")
   })
