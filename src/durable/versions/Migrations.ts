@@ -8,6 +8,7 @@ import type { CompletedBranch } from "../../core/engine/model.ts"
 import { timerOf } from "../../core/engine/storedNames.ts"
 import { orUnreadable } from "../../core/engine/undo/unreadable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
+import type { Spec } from "../../core/graph/Spec.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
 import { asAccepted, isAccepted, readSignal } from "../encoding/acceptedSignals.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
@@ -37,16 +38,22 @@ export class Migrations {
   private readonly olderSignals: ReadonlySet<string>
   private readonly places: ReadonlySet<string>
   private readonly codecs: Codecs
-  private readonly graph: Graph
+  /** Name of the option for migrations, in messages. */
+  readonly option: string
 
-  constructor(graph: Graph, migrations: ReadonlyArray<AnyMigration>, codecs: Codecs) {
+  constructor(
+    graph: Graph,
+    migrations: ReadonlyArray<AnyMigration>,
+    codecs: Codecs,
+    specs?: ReadonlyMap<string, Spec>
+  ) {
     this.steps = new Map(migrations.map((migration) => [migration.from.version, new VersionStep(migration)]))
     this.versions = [graph.version, ...[...this.steps.keys()].sort((a, b) => b - a)]
     this.signals = new Set(graph.signals.map(({ name }) => name))
     this.olderSignals = new Set(migrations.flatMap(({ from }) => from.signals.map(({ name }) => name)))
     this.places = new Set(graph.places.map(({ name }) => name))
     this.codecs = codecs
-    this.graph = graph
+    this.option = migrationsOption(graph, specs)
   }
 
   /**
@@ -259,9 +266,7 @@ export class Migrations {
   /** Returns the migrations from the version of a run to the present one. Throws if an older version has no migration. */
   private leadingFrom(version: number): ReadonlyArray<VersionStep> {
     if (this.versions.includes(version)) return this.from(version)
-    throw new Error(
-      `No migration from version ${version} to ${this.versions[0]}: add one to ${migrationsOption(this.graph)}`
-    )
+    throw new Error(`No migration from version ${version} to ${this.versions[0]}: add one to ${this.option}`)
   }
 
   /** Returns the migrations from a version to the present one, in order. */

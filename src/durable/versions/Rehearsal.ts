@@ -67,7 +67,7 @@ export class Rehearsal {
   constructor({ graph, migrations: given, specs }: Served) {
     this.graph = graph
     this.codecs = codecsOf(graph)
-    const migrations = new Migrations(graph, given, this.codecs)
+    const migrations = new Migrations(graph, given, this.codecs, specs)
     this.reader = new Reader(graph, this.codecs, migrations)
     this.parts = specs && new Parts(specs, this.codecs, migrations, () => noEnding)
   }

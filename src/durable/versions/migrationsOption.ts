@@ -1,12 +1,15 @@
 /** The functions that a message names when it asks for a migration. */
 import { isAsync } from "../../core/engine/call/performing.ts"
+import { branchSpecs } from "../../core/engine/split/branchSpecs.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Spec } from "../../core/graph/Spec.ts"
 import { sourceOf } from "../../core/graph/standard/convert.ts"
 
-/** Names the option for migrations. A program with async tasks, or with schemas of another library such as Zod, probably calls `open`. */
+const hasAsyncWork = ({ work }: Spec): boolean =>
+  [...Object.values(work), ...branchSpecs(work).map(({ each }) => each)].some(isAsync)
+
+/** Names the option for migrations. A program with async functions, or with schemas of another library such as Zod, probably calls `open`. */
 export const migrationsOption = ({ places }: Graph, specs: ReadonlyMap<string, Spec> = new Map()): string =>
-  places.some(({ payload }) => sourceOf(payload) !== undefined) ||
-  [...specs.values()].some(({ work }) => work._tag === "task" && isAsync(work.run))
+  places.some(({ payload }) => sourceOf(payload) !== undefined) || [...specs.values()].some(hasAsyncWork)
     ? "`migrations` of `open` or `Durable.layer`"
     : "`migrations` of `Durable.layer`"

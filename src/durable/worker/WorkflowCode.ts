@@ -30,7 +30,7 @@ export const compileCode = (
   const machine = compile(definition, specs, shared)
   const graph = withWork(definition, specs, shared)
   const codecs = codecsOf(definition)
-  const migrations = new Migrations(definition, given, codecs)
+  const migrations = new Migrations(definition, given, codecs, specs)
   return {
     graph,
     // An older version of the code may have had compensations. The journal has the steps to undo.

@@ -697,6 +697,27 @@ it.effect("a Layer warns once of runs of older versions that no migration leads 
   })
 )
 
+it.effect("the warning of a missing migration names `open` if a branch is an async function", () =>
+  Effect.gen(function* () {
+    const mail = (version: number) =>
+      Workflow.define("Mail", { version }).state("Send", Schema.Void, ["Sent"]).exit("Sent").start("Send")
+    class MailV1 extends mail(1) {}
+    class Mail extends mail(2) {}
+    const Send = Mail.split("Send", { customer: async () => {} })
+      .join(Join.all, ({ to }) => to.Sent())
+      .catch(({ to }) => to.Sent())
+    const messages: Array<unknown> = []
+    const logger = Logger.layer([Logger.make(({ message }) => void messages.push(message))])
+    const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+    yield* Effect.provide(Durable.start(MailV1, undefined), Layer.provide(Durable.client(MailV1), journal))
+    yield* Effect.provide(
+      TestClock.adjust(1),
+      Layer.provide(Durable.layer(Mail.implement({ Send })), [journal, logger])
+    )
+    assert.include(String(messages), "`migrations` of `open` or `Durable.layer`")
+  })
+)
+
 it.effect("a Layer warns of runs of a later version, as after a deploy that is taken back", () =>
   Effect.gen(function* () {
     const messages: Array<unknown> = []

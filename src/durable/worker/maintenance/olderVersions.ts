@@ -5,16 +5,15 @@ import { count } from "../../../core/base/words.ts"
 import type { VersionCount } from "../../journal/Journal.ts"
 import type { Answer } from "../../records/Stored.ts"
 import { fingerprintNote } from "../../versions/fingerprint.ts"
-import { migrationsOption } from "../../versions/migrationsOption.ts"
 import type { Host } from "../Host.ts"
 
 /** Number of runs that one transaction reads. */
 const page = 1000
 
 /** Warns of open runs of later versions, and of older ones without a migration. They wait for a process that has the code for them. */
-export const warnOfOlder = ({ code: { graph }, journal }: Host, served: ReadonlyArray<number>): Answer<void> =>
+export const warnOfOlder = ({ code, journal }: Host, served: ReadonlyArray<number>): Answer<void> =>
   Effect.gen(function* () {
-    const { name, version: present } = graph
+    const { name, version: present } = code.graph
     const servesAllOlder = new Set(served.filter((version) => version < present)).size === present - 1
     // Most starts need not count all runs: no process has had the next version, and the newest open run has no later one.
     if (servesAllOlder && (yield* fingerprintNote(journal, name, present + 1).text) === undefined) {
@@ -38,7 +37,7 @@ export const warnOfOlder = ({ code: { graph }, journal }: Host, served: Readonly
     const [older, later] = [left((version) => version < present), left((version) => version > present)]
     if (older !== "")
       yield* Effect.logWarning(
-        `This process cannot continue ${older} of workflow '${name}': add a migration to ${migrationsOption(graph)}, or run a process with the old version until they end`
+        `This process cannot continue ${older} of workflow '${name}': add a migration to ${code.migrations.option}, or run a process with the old version until they end`
       )
     if (later !== "")
       yield* Effect.logWarning(
