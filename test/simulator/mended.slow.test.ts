@@ -729,6 +729,18 @@ it.each<[string, Life]>([
       events: [{ act: "deploy", change: "final", of: "S1", step: "S1", on: "answer" }],
       acts: [{ act: "deploy", change: "remove", of: "S1" }]
     }
+  ],
+  [
+    "the events of a `once` are kept if a migration gives its result another target",
+    {
+      steps: [{ id: "S0", undo: true }, { id: "S1", kind: "once" }, { id: "S2" }],
+      events: [
+        { act: "deploy", change: "remove", of: "S2", step: "S1" },
+        { act: "cancel", step: "S1", on: "write" }
+      ],
+      acts: [{ act: "retry" }],
+      stream: true
+    }
   ]
 ])("%s", async (_, life) => {
   const { violation } = await withStorages((storages) => play(life, storages))

@@ -40,9 +40,12 @@ export const judgeStream = (world: World, run: Run, { entries, states }: StreamR
   if (keepVisits) return
 
   const targets = kept.flatMap(({ target }) => target ?? [])
-  // The result of a `once` may become a transition only after a deploy has renamed its target.
+  // The result of a `once` may become a transition only after a deploy has renamed or removed its target.
   const idOf = (state: string) => state.replaceAll("_", "")
-  if (!isWithin(targets.map(idOf), states.slice(1).map(idOf)))
+  const hasOnce = steps.some(({ kind }) => kind === "once")
+  const removed = [...acts, ...events].flatMap(({ change, of }) => (hasOnce && change === "remove" ? [of] : []))
+  const remaining = targets.map(idOf).filter((id) => !removed.includes(id))
+  if (!isWithin(remaining, states.slice(1).map(idOf)))
     world.violate("events kept without their transition", String(targets))
   if ([...acts, ...events].some(({ act }) => moving.includes(act))) return
 
