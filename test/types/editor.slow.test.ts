@@ -244,7 +244,11 @@ describe("with the packed library", () => {
       ["the options of a compensation", 'Purchase.task("Rest", ({ to }) => to.Done("")).compensate({}, { | })', undo],
       ["the exits of a call", 'Purchase.call("Pay", Payment, () => ({ sum: 1 }), { | })', ["Declined", "Paid"]],
       ["the options of a run", "purchase.run(null as never, { | })", ["compensationTimeout", "from", "id", "timeout"]],
-      ["the options of a workflow", "Import.implement(handlers, { | })", ["check", "except", "policy", "rollback"]],
+      [
+        "the options of a workflow",
+        "Import.implement(handlers, { | })",
+        ["check", "except", "onFailure", "policy", "rollback"]
+      ],
       [
         "a tag of the policy of all",
         'Import.implement(handlers, { policy: (step) => step.catchTag("|") })',
