@@ -60,6 +60,7 @@ describe("each public type that takes a definition", () => {
   const argumentFor = ({ constraint }: ts.TypeParameterDeclaration): string => {
     const text = constraint?.getText() ?? ""
     if (text.endsWith("AnyDefinition")) return "typeof Shop"
+    if (text === "PathRule") return '{ reach: "Declined"; without: "Charge" }'
     if (/Exit\w*</.test(text)) return '"Declined"'
     if (/Signal\w*</.test(text)) return '"Approval"'
     if (/Event\w*</.test(text)) return '"Progress"'

@@ -1,0 +1,131 @@
+/** The rules of `.never` at run time. `test/types/pathRules.slow.test.ts` compares them with a brute-force search. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Workflow, WorkflowDefinitionError } from "sluice"
+
+const draft = Workflow.define("Order")
+  .state("Check", Schema.Void, ["Quote"])
+  .state("Quote", Schema.Void, ["Approve", "Express"])
+  .state("Approve", Schema.Void, ["Ship", "Edit", "Dropped"])
+  .state("Edit", Schema.Void, ["Approve"])
+  .state("Express", Schema.Void, ["Shipped"])
+  .state("Ship", Schema.Void, ["Shipped"])
+  .exit("Shipped")
+  .exit("Dropped")
+
+/** A builder as plain JavaScript sees it, so that the compiler does not reject the definition first. */
+interface Untyped {
+  never(rule: object): Untyped
+  start(...entries: ReadonlyArray<string>): unknown
+}
+
+const problemsOf = (builder: unknown, rules: ReadonlyArray<object>, entries = ["Check"]) => {
+  try {
+    rules.reduce<Untyped>((current, rule) => current.never(rule), builder as Untyped).start(...entries)
+    return []
+  } catch (error) {
+    if (error instanceof WorkflowDefinitionError) return error.problems
+    throw error
+  }
+}
+
+describe("`.start`", () => {
+  it.each([
+    [
+      { reach: "Shipped", without: "Approve -> Ship" },
+      "'Shipped' can be reached without 'Approve -> Ship': Check → Quote → Express → Shipped"
+    ],
+    [
+      { reach: "any exit", after: "Quote -> Approve", without: ["Ship", "Edit"] },
+      "'Dropped' can be reached after 'Quote -> Approve' without 'Ship' or 'Edit': Quote → Approve → Dropped"
+    ],
+    [{ reach: "Edit", after: "Edit" }, "'Edit' can be reached after 'Edit': Edit → Approve → Edit"],
+    [{ reach: "Check" }, "'Check' can be reached: Check"]
+  ])("throws with a shortest path if %j is broken", (rule, message) => {
+    expect(problemsOf(draft, [rule])).toEqual([`rule broken: ${message}`])
+  })
+
+  it.each([
+    { reach: "Ship", without: "Approve -> Ship" },
+    { reach: "Ship", after: "Edit", without: "Approve" },
+    { reach: "Ship", after: "Ship" },
+    { reach: "any exit", without: "Check" },
+    { reach: "any exit", after: "Approve -> Ship", without: ["Shipped"] }
+  ])("accepts %j, which holds", (rule) => {
+    expect(problemsOf(draft, [rule])).toEqual([])
+  })
+
+  it.each([
+    [{ reach: "Shiped" }, "reach: 'Shiped', which is not declared"],
+    [{ reach: "Ship", after: "Shipped" }, "after: 'Shipped', which is not a state or a transition"],
+    [{ reach: "Ship", after: "Check -> Ship" }, "after: 'Check -> Ship', which is not a state or a transition"],
+    [
+      { reach: "Ship", without: "Approve->Ship" },
+      "without: 'Approve->Ship', which is not a state, an exit or a transition"
+    ],
+    [{ reach: "Ship", without: ["Approve", "Ship"] }, "without: 'Ship', which it also has as reach"],
+    [{ reach: "Ship", afer: "Edit", without: "Approve" }, "'afer', which is not 'reach', 'after' or 'without'"],
+    [{ without: "Approve" }, "reach: 'undefined', which is not declared"]
+  ])("rejects the invalid rule %j", (rule, message) => {
+    expect(problemsOf(draft, [rule])).toEqual([`a rule has ${message}`])
+  })
+
+  it("reports every broken rule", () => {
+    const rules = [{ reach: "Shipped", without: "Ship" }, { reach: "Ship", after: "Ship" }, { reach: "Dropped" }]
+    expect(problemsOf(draft, rules)).toHaveLength(2)
+  })
+
+  it("searches from every start state", () => {
+    expect(problemsOf(draft, [{ reach: "Ship", without: "Approve" }], ["Check", "Ship"])).toEqual([
+      "rule broken: 'Ship' can be reached without 'Approve': Ship"
+    ])
+  })
+
+  it("follows the transitions of the fallback", () => {
+    expect(problemsOf(draft.fallback(["Dropped"]), [{ reach: "Dropped", without: "Approve" }])).toEqual([
+      "rule broken: 'Dropped' can be reached without 'Approve': Check → Dropped"
+    ])
+  })
+
+  it("checks a rule against places that are declared after it", () => {
+    const shared = Workflow.define("Order").never({ reach: "Shipped", without: "Approve" })
+    const extended = shared
+      .state("Check", Schema.Void, ["Approve", "Shipped"])
+      .state("Approve", Schema.Void, ["Shipped"])
+    expect(problemsOf(extended.exit("Shipped"), [])).toEqual([
+      "rule broken: 'Shipped' can be reached without 'Approve': Check → Shipped"
+    ])
+  })
+
+  describe.each(["any exit", "A -> B"] as const)("with a place named '%s'", (name) => {
+    const ambiguous = Workflow.define("Odd").state("Check", Schema.Void, [name]).exit(name)
+
+    it("rejects a rule that mentions the place", () => {
+      const message = `a rule cannot mention '${name}', because that name is ambiguous: rename the place`
+      expect(problemsOf(ambiguous, [{ reach: name }])).toEqual([message])
+      expect(problemsOf(ambiguous, [{ reach: "Check", after: `Check -> ${name}` }])).toEqual([message])
+    })
+
+    it("accepts other rules", () => {
+      expect(problemsOf(ambiguous, [{ reach: "Check", after: "Check" }])).toEqual([])
+    })
+  })
+})
+
+it("the graph lists the rules, and has no `rules` if there are none", () => {
+  expect(draft.start("Check").graph).not.toHaveProperty("rules")
+  expect(draft.never({ reach: "Ship", without: "Approve" }).start("Check").graph.rules).toStrictEqual([
+    { reach: "Ship", without: ["Approve"] }
+  ])
+})
+
+it.effect("a workflow with rules runs like any other", () =>
+  Effect.gen(function* () {
+    class Order extends Workflow.define("Order")
+      .places({ Approve: { to: { Shipped: true } }, Shipped: {} })
+      .never({ reach: "Shipped", without: "Approve -> Shipped" })
+      .start("Approve") {}
+    const outcome = yield* Order.implement({ Approve: ({ to }) => to.Shipped() }).run()
+    expect(outcome._tag).toBe("Shipped")
+  })
+)
