@@ -1,6 +1,7 @@
 /** The limits of `Guard.sharedRate`, within one process and among several. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Clock, Effect, Fiber, Logger, Random } from "effect"
+import { TestClock } from "effect/testing"
 import * as Guard from "sluice/guard"
 import type { SharedRateOptions } from "sluice/types"
 import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
@@ -32,6 +33,18 @@ describe("Guard.sharedRate", () => {
     expect(peakOf(yield* flood(30, { limits: { calls, tokens: { ...calls, limit: 1000, tokens: 100 } } }))).toBe(10)
   })
 
+  play("counts fractions of a token", function* () {
+    expect(peakOf(yield* flood(30, { limits: { tokens: { ...calls, limit: 2, tokens: 0.25 } } }))).toBe(8)
+  })
+
+  it.effect("starts every call whose turn falls within a single adjustment of a TestClock", () =>
+    Effect.gen(function* () {
+      const calling = yield* Effect.forkChild(flood(5, { limits: { calls: { limit: 1, window: "1 minute" } } }))
+      yield* TestClock.adjust("10 minutes")
+      expect(yield* calling.pollUnsafe()!).toEqual([0, 60_000, 123_000, 186_000, 249_000])
+    })
+  )
+
   play("with a plan for each tenant leaves the rest of the common limit to others", function* () {
     const withPlan = (limit: number) =>
       flood(4 * limit, { tenant: `${limit}`, limits: { calls, plan: { ...calls, limit, perTenant: true } } })
@@ -55,6 +68,7 @@ describe("Guard.sharedRate", () => {
     [{ limit: 0 }, "`calls.limit`"],
     [{ window: 0 }, "`calls.window`"],
     [{ tokens: Number.NaN }, "`calls.tokens`"],
+    [{ tokens: -0.5 }, "`calls.tokens` must be a finite number of at least 0"],
     [{ tokens: 41 }, "a call takes 41 tokens of 'calls', whose limit is 40"]
   ] as const)
     play(`with an invalid limit fails only that call: ${words}`, function* () {

@@ -9,3 +9,12 @@ it("Guard.sharedRate in an object delays the calls of all its runs", async () =>
   expect(delays).toHaveLength(6)
   expect(Math.max(...delays)).toBeGreaterThanOrEqual(5 * 300)
 })
+
+it("Guard.sharedRate without a journal paces concurrent requests, and answers each of them", async () => {
+  const workerd = await startWorkerd({ entry: join(import.meta.dirname, "rate.ts"), objects: { SCANS: "Scans" } })
+  onTestFinished(() => workerd.stop())
+  const request = async (): Promise<Array<number>> => JSON.parse(await (await workerd.fetch("/memory")).text())
+  const times = [...(await Promise.all([request(), request(), request()])).flat(), ...(await request())]
+  expect(times).toHaveLength(12)
+  expect(Math.max(...times) - Math.min(...times)).toBeGreaterThanOrEqual(11 * 300)
+})

@@ -4,7 +4,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import * as Guard from "sluice/guard"
-import { open } from "sluice/promise"
+import { open, toPromise } from "sluice/promise"
 
 class Scan extends Workflow.define("Scan")
   .state("Read", Schema.Void, ["Done"])
@@ -23,7 +23,9 @@ const Read = Scan.forEach(
 export class Scans extends ObjectJournal.make(() => Durable.layer(Scan.implement({ Read }))) {}
 
 export default {
-  fetch: async (_: Request, { SCANS }: { SCANS: Parameters<typeof ObjectJournal.layer>[0] }) => {
+  fetch: async ({ url }: Request, { SCANS }: { SCANS: Parameters<typeof ObjectJournal.layer>[0] }) => {
+    if (url.endsWith("/memory"))
+      return Response.json((await toPromise(Scan.implement({ Read }).run(undefined))).payload)
     await using scans = await open.client(Scan, { journal: ObjectJournal.layer(SCANS, "all") })
     const since = Date.now()
     const ends = await Promise.all([1, 2].map(async () => scans.wait(await scans.start(undefined))))

@@ -1,0 +1,83 @@
+/** Turns the options of a shared rate into what one call costs under each limit, and keeps that up to date while the call waits. */
+import { type Clock, Duration, Record, Result } from "effect"
+import { bindAsyncContext } from "../core/base/asyncHooks.ts"
+import { InvalidOptions } from "../core/base/Errors.ts"
+import { hash } from "../core/base/hash.ts"
+import { countProblems, periodProblems } from "../core/base/numbersAndTimes.ts"
+import type { SharedRateOptions } from "./options.ts"
+
+type Limits = SharedRateOptions["limits"]
+
+/** What one call costs under one limit. */
+export interface Charge {
+  /** Name of the limit in the journal note. */
+  readonly name: string
+  /** For how long the call uses the limit up. */
+  readonly millis: number
+  /** How far calls may get ahead of an even pace. */
+  readonly burstMillis: number
+  /** Whether all tenants share the limit. */
+  readonly isCommon: boolean
+  readonly retryAfter: Limits[string]["retryAfter"]
+}
+
+const rereadIntervalMillis = 1000
+
+/**
+ * Reads the options of a call, and throws `InvalidOptions` if they are invalid.
+ *
+ * A backlog can wait for hours, so `charges` rereads each `limit` and `window` once they are a second old. The pacer calls it from its own
+ * fiber. We therefore restore the caller's async context, or a plan read from an `AsyncLocalStorage` would be another tenant's.
+ */
+export const readCall = (
+  readOptions: () => SharedRateOptions,
+  clock: Clock.Clock
+): { readonly tenant: string; readonly charges: () => ReadonlyArray<Charge> } => {
+  const { limits, tenant = "" } = readOptions()
+  let current = chargesOf(limits, tenant)
+  let readAt = clock.currentTimeMillisUnsafe()
+  const reread = bindAsyncContext(() => {
+    const latest = readOptions()
+    if ((latest.tenant ?? "") !== tenant) return current
+    const updated = Record.map(limits, (original, name) => {
+      const { limit, window } = latest.limits[name] ?? original
+      return { ...original, limit, window }
+    })
+    return chargesOf(updated, tenant)
+  })
+  const charges = () => {
+    const now = clock.currentTimeMillisUnsafe()
+    if (Math.abs(now - readAt) < rereadIntervalMillis) return current
+    readAt = now
+    // The call was valid when it began to wait, so a later mistake in the settings must not fail it.
+    current = Result.getOrElse(Result.try(reread), () => current)
+    return current
+  }
+  return { tenant, charges }
+}
+
+const chargesOf = (limits: Limits, tenant: string): ReadonlyArray<Charge> =>
+  Object.entries(limits).map(([name, { limit, perTenant = false, retryAfter, tokens = 1, window }]) => {
+    const problems = [
+      ...countProblems(`\`${name}.limit\``, limit, 1),
+      ...(Number.isFinite(tokens) && tokens >= 0
+        ? []
+        : [`\`${name}.tokens\` must be a finite number of at least 0, not ${tokens}`]),
+      ...periodProblems(`\`${name}.window\``, window),
+      ...(tokens > limit
+        ? [`a call takes ${tokens} tokens of '${name}', whose limit is ${limit}: divide the call`]
+        : [])
+    ]
+    if (problems.length > 0) throw new InvalidOptions({ of: "Guard.sharedRate", problems })
+    const windowMillis = Duration.toMillis(window)
+    const burstMillis = windowMillis / 20
+    return {
+      // A journal's codec does not apply to notes, so the names of tenants are hashed.
+      name: hash(JSON.stringify(perTenant ? [name, tenant] : [name])),
+      // The pace is slowed by the size of a burst, so that no window exceeds the limit.
+      millis: ((windowMillis + burstMillis) * tokens) / limit,
+      burstMillis,
+      isCommon: !perTenant,
+      retryAfter
+    }
+  })

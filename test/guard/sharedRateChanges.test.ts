@@ -1,0 +1,216 @@
+/** `Guard.sharedRate` when the world changes under a backlog: the service asks for a break, a limit changes, or a clock is wrong. */
+import { AsyncLocalStorage } from "node:async_hooks"
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, type Duration, Effect, Fiber, Logger, Random } from "effect"
+import { TestClock } from "effect/testing"
+import * as Guard from "sluice/guard"
+import type { SharedRateOptions } from "sluice/types"
+import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
+import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { Journal } from "../../src/durable/journal/Journal.ts"
+import { rateName } from "../../src/durable/journal/names.ts"
+import { passing, patientClock } from "../support/processes.ts"
+import { peakOf } from "../support/rates.ts"
+
+const perSecond = (limit: number) => ({ limit, window: "1 second" }) as const
+const together = { concurrency: "unbounded" } as const
+
+/** Makes many calls at the same moment, and returns their start times. */
+const flood = (count: number, optionsOf: () => SharedRateOptions) =>
+  Effect.replicateEffect(Guard.sharedRate("model", optionsOf)(Clock.currentTimeMillis), count, together)
+
+const countBetween = (times: ReadonlyArray<number>, from: number, to: number) =>
+  times.filter((at) => at >= from && at < to).length
+
+const play = <A>(name: string, scenario: (warnings: Array<string>) => Effect.fn.Return<A, unknown>) =>
+  it.live(name, () => {
+    const warnings: Array<string> = []
+    const logger = Logger.make(({ message }) => void warnings.push(String(message)))
+    return passing(Effect.gen(() => scenario(warnings))).pipe(
+      Random.withSeed(1),
+      Effect.provide(Logger.layer([logger]))
+    )
+  })
+
+const inNewProcess = (memory: Memory) => Effect.provideService(Journal, make(memory))
+
+describe("retryAfter", () => {
+  const retryAfter = (error: unknown) => (typeof error === "number" ? error : undefined)
+  const calls = { ...perSecond(40), retryAfter }
+  const reject = (error: unknown, options: SharedRateOptions = { limits: { calls } }) =>
+    Effect.flip(Guard.sharedRate("model", () => options)(Effect.fail(error)))
+
+  play("stops the backlog of every process, apart from one reservation of each other process", function* () {
+    const memory = new Memory()
+    const [own, other] = [inNewProcess(memory), inNewProcess(memory)]
+    const backlogs = [own, other].map((inProcess) => inProcess(flood(100, () => ({ limits: { calls } }))))
+    const both = yield* Effect.forkChild(Effect.all(backlogs, together))
+    yield* Effect.sleep(1000)
+    expect(yield* own(reject(5000, { tenant: "unlucky", limits: { calls } }))).toBe(5000)
+    const closedAt = yield* Clock.currentTimeMillis
+    const [ownTimes, otherTimes] = yield* Fiber.join(both)
+    expect(countBetween(ownTimes!, closedAt + 1, closedAt + 5000)).toBe(0)
+    expect(countBetween(otherTimes!, closedAt + 1, closedAt + 5000)).toBeLessThanOrEqual(5)
+    expect(countBetween([...ownTimes!, ...otherTimes!], closedAt + 5000, closedAt + 6200)).toBeGreaterThan(38)
+    expect(peakOf([...ownTimes!, ...otherTimes!])).toBeLessThanOrEqual(41)
+  })
+
+  play("closes a `perTenant` limit only for the tenant that was rejected", function* () {
+    const of = (tenant: string) => ({ tenant, limits: { all: perSecond(40), plan: { ...calls, perTenant: true } } })
+    yield* reject(5000, of("north"))
+    const [north, south] = yield* Effect.all([flood(1, () => of("north")), flood(1, () => of("south"))], together)
+    expect(north[0]).toBeGreaterThan(5000)
+    expect(south[0]).toBeLessThan(100)
+  })
+
+  for (const [error, from, to] of [
+    ["another error", 0, 100],
+    [0, 0, 100],
+    [-5000, 0, 100],
+    [Number.NaN, 0, 100],
+    [1e12, 3_600_000, 3_600_200],
+    [Number.POSITIVE_INFINITY, 3_600_000, 3_600_200]
+  ] as const)
+    play(`given ${error}, lets the next call start after ${from} ms`, function* () {
+      yield* reject(error)
+      expect(countBetween(yield* flood(1, () => ({ limits: { calls } })), from, to)).toBe(1)
+    })
+
+  play("does not let a short delay reopen a limit that a longer one has closed", function* () {
+    const slowly = Guard.sharedRate("model", () => ({ limits: { calls } }))(Effect.delay(Effect.fail(1000), 500))
+    yield* Effect.all([Effect.flip(slowly), reject(60_000)], together)
+    expect((yield* flood(1, () => ({ limits: { calls } })))[0]).toBeGreaterThan(60_000)
+  })
+
+  for (const [mistake, retryAfter] of Object.entries({
+    throws: () => JSON.parse("{"),
+    "returns no duration": () => "soon" as Duration.Input
+  }))
+    play(`that ${mistake} causes a warning, and the call keeps its own error`, function* (warnings) {
+      expect(yield* reject("429", { limits: { calls: { ...calls, retryAfter } } })).toBe("429")
+      expect(warnings).toEqual([expect.stringContaining("`retryAfter` of the shared rate 'model'")])
+    })
+
+  play("holds in its own process even if an outage prevents the write", function* () {
+    const journal = make(new Memory())
+    let isDown = false
+    const down = Effect.fail(new JournalUnavailable({ reason: "down" }))
+    const inProcess = Effect.provideService(Journal, {
+      ...journal,
+      note: (name) => (isDown ? down : journal.note(name))
+    })
+    const rejected = Effect.failSync(() => {
+      isDown = true
+      return 5000
+    })
+    yield* inProcess(Effect.timeoutOption(Guard.sharedRate("model", () => ({ limits: { calls } }))(rejected), 500))
+    isDown = false
+    expect((yield* inProcess(flood(1, () => ({ limits: { calls } }))))[0]).toBeGreaterThan(5000)
+  })
+})
+
+describe("a limit that changes while calls wait", () => {
+  /** Starts a backlog at 10 calls a second, changes the options after 2 s, and counts the calls from 4 s to 6 s. */
+  const callsAfter = Effect.fnUntraced(function* (change: () => SharedRateOptions) {
+    let optionsOf = (): SharedRateOptions => ({ limits: { calls: perSecond(10) } })
+    const backlog = yield* Effect.forkChild(flood(300, () => optionsOf()))
+    yield* Effect.sleep(2000)
+    optionsOf = change
+    return countBetween(yield* Fiber.join(backlog), 4000, 6000)
+  })
+
+  for (const [what, change, expected] of [
+    ["a higher limit", () => ({ limits: { calls: perSecond(42) } }), 80],
+    ["a lower limit", () => ({ limits: { calls: perSecond(2) } }), 4],
+    ["a longer window", () => ({ limits: { calls: { limit: 10, window: 5000 } } }), 4]
+  ] as const)
+    play(`applies ${what} to the backlog`, function* () {
+      expect(Math.abs((yield* callsAfter(change)) - expected)).toBeLessThanOrEqual(2)
+    })
+
+  for (const [what, change] of Object.entries<() => SharedRateOptions>({
+    throws: () => JSON.parse("{"),
+    "names another tenant": () => ({ tenant: "other", limits: { calls: perSecond(40) } }),
+    "returns an invalid limit": () => ({ limits: { calls: perSecond(0) } }),
+    "omits the limit": () => ({ limits: {} }),
+    "returns other tokens": () => ({ limits: { calls: { ...perSecond(10), tokens: 5 } } })
+  }))
+    play(`keeps the previous pace if the function ${what}`, function* () {
+      expect(yield* callsAfter(change)).toBe(19)
+    })
+
+  it.effect("reads each tenant's plan in the async context of that tenant's call", () =>
+    Effect.gen(function* () {
+      const plan = new AsyncLocalStorage<number>()
+      const run = Effect.runForkWith(yield* Effect.context())
+      const [small, large] = [1, 20].map((limit) => {
+        const optionsOf = () => ({
+          tenant: `${limit}`,
+          limits: { plan: { ...perSecond(plan.getStore()!), perTenant: true } }
+        })
+        return plan.run(limit, () => run(flood(5 * limit, optionsOf)))
+      })
+      yield* TestClock.adjust("10 seconds")
+      expect([peakOf(yield* Fiber.join(small!)), peakOf(yield* Fiber.join(large!))]).toEqual([1, 20])
+      expect(Math.max(...(yield* Fiber.join(large!)))).toBeLessThan(5300)
+    }).pipe(Effect.provide(patientClock))
+  )
+})
+
+describe("a wrong clock", () => {
+  const options = { limits: { calls: perSecond(20) } }
+  /** Makes calls from a process whose clock is ahead, and returns their true start times. */
+  const floodAhead = (memory: Memory, count: number, skew: () => number) =>
+    Clock.clockWith((clock) => {
+      const now = () => clock.currentTimeMillisUnsafe() + skew()
+      const wrong = { ...clock, currentTimeMillisUnsafe: now, currentTimeMillis: Effect.sync(now) }
+      const call = Guard.sharedRate("model", () => options)(clock.currentTimeMillis)
+      return Effect.replicateEffect(call, count, together).pipe(
+        Effect.provideService(Clock.Clock, wrong),
+        inNewProcess(memory)
+      )
+    })
+
+  for (const skew of [3000, 3_600_000])
+    play(`that is ${skew} ms ahead leaves another process its share, and the limit holds`, function* () {
+      const memory = new Memory()
+      const times = yield* Effect.all(
+        [
+          floodAhead(memory, 200, () => skew),
+          Effect.delay(
+            floodAhead(memory, 200, () => 0),
+            500
+          )
+        ],
+        together
+      )
+      for (const own of times) expect(countBetween(own, 1000, 9000)).toBeGreaterThan(60)
+      expect(peakOf(times.flat())).toBeLessThanOrEqual(22)
+    })
+
+  play("that has made one call does not delay the calls of a later process", function* () {
+    const memory = new Memory()
+    yield* floodAhead(memory, 1, () => 3_600_000)
+    expect(Math.max(...(yield* floodAhead(memory, 5, () => 0)))).toBeLessThan(500)
+  })
+
+  for (const correctedAt of [500, 530, 560, 590])
+    play(`that is corrected after ${correctedAt} ms does not stall its own backlog`, function* () {
+      let skew = 3_600_000
+      const backlog = yield* Effect.forkChild(floodAhead(new Memory(), 40, () => skew))
+      yield* Effect.sleep(correctedAt)
+      skew = 0
+      expect(Math.max(...(yield* Fiber.join(backlog)))).toBeLessThan(2500)
+    })
+
+  play("is recorded in a note that version 0.3 can read, and a note of that version still counts", function* () {
+    const memory = new Memory()
+    const journal = make(memory)
+    yield* floodAhead(memory, 1, () => 0)
+    const text = (yield* journal.note(rateName("model")))!
+    const [[name, usedUntil]] = [...new Map<string, number>(JSON.parse(text))] as [[string, number]]
+    expect(usedUntil).toBe(53.5)
+    yield* journal.replaceNote(rateName("model"), text, JSON.stringify([[name, 5050]]))
+    expect(yield* floodAhead(memory, 1, () => 0)).toEqual([5000])
+  })
+})
