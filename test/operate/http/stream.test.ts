@@ -8,6 +8,7 @@ import * as Http from "sluice/http"
 import { open } from "sluice/promise"
 import { afterAll, expect, it } from "vitest"
 import { z } from "zod"
+import { makeShop, Order } from "../../durable/worker/blocks/orders.ts"
 
 class Chat extends Workflow.define("Chat")
   .event("Token", z.string(), { keep: "all" })
@@ -108,4 +109,27 @@ it("is on the dashboard, without markup and secrets", async () => {
   const [card] = /<section class="card" id="stream".*?<\/section>/s.exec(await (await get("/ops/Chat/ended")).text())!
   expect(card).toMatch(/group 3, kept.*>bye<.*Token, Login.*group 0, kept.*&#60;a&#62;\nLogin .*redacted/s)
   expect(card).not.toContain("hunter2")
+})
+
+it("with `unlessBlocked` ends after the entries of a blocked run, and tells a browser without giving the reason", async () => {
+  await using orders = await open(makeShop().order, { journal: MemoryJournal.layer, logger: false })
+  const serve = orders.handler({ api: "/orders", endpoints: ["stream"] })
+  await orders.start(40, { id: "o" })
+  const read = (headers: Record<string, string>) => get("/orders/o/stream?unlessBlocked=true", headers, serve)
+  const blocked = ["event: blocked", 'data: {"workflow":"Order","runId":"o"}']
+  expect(await linesOf(await read({ accept: "text/event-stream" }))).toEqual([
+    ...["id: 0", expect.stringContaining("printed"), "id: 1", expect.stringContaining("Discarded")],
+    ...blocked
+  ])
+  expect(await linesOf(await read({ "last-event-id": "1" }))).toEqual(blocked)
+
+  const api = HttpApi.make("Api").add(Http.group(Order, { path: "/orders", endpoints: ["stream"] }))
+  const entries = await HttpApiClient.make(api, { baseUrl: "http://localhost" }).pipe(
+    Effect.flatMap((client) => client.Order.stream({ params: { id: "o" }, query: { unlessBlocked: true } })),
+    Effect.flatMap(Stream.runCollect),
+    Effect.provide(FetchHttpClient.layer),
+    Effect.provideService(FetchHttpClient.Fetch, (url, init) => serve(new Request(url, init))),
+    Effect.runPromise
+  )
+  expect(entries.map(({ _tag }) => _tag)).toEqual(["Emitted", "Discarded"])
 })

@@ -36,6 +36,24 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(ends).toEqual(["Discarded", "Discarded", "Kept"])
   })
 
+  it("a stream with unlessBlocked delivers its entries and then fails, and can continue after a retry", async () => {
+    const { carrier, orders } = await blocked()
+    const tags: Array<string> = []
+    const read = async (after?: number) => {
+      for await (const { _tag } of orders.stream("o", { ...unlessBlocked, after })) tags.push(_tag)
+    }
+    await expect(read()).rejects.toThrow(down)
+    expect(tags.splice(0)).toEqual(["Emitted", "Discarded"])
+    await orders.retry("o")
+    await expect(read(1)).rejects.toThrow(down)
+    expect(tags.splice(0)).toEqual(["Emitted", "Discarded"])
+    carrier.isDown = false
+    await orders.signal("o", { signal: "Tip", payload: 2 })
+    await orders.retry("o")
+    await read(3)
+    expect(tags).toEqual(["Emitted", "Kept"])
+  })
+
   it("cancel undoes a blocked run for good, and wait does not take it for blocked", async () => {
     const { calls, orders } = await blocked()
     await orders.cancel("o")

@@ -1,0 +1,62 @@
+/** `unlessBlocked` for the readers of a stream whose run waits for a child. */
+import { expect, it } from "@effect/vitest"
+import { Clock, Effect, Layer, Logger, Schema, Stream, Struct } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../../support/processes.ts"
+
+class Search extends Workflow.define("Search")
+  .failure(Schema.String)
+  .state("Ask", Schema.Void, ["Found"])
+  .exit("Found")
+  .start("Ask") {}
+
+class Chat extends Workflow.define("Chat")
+  .failure(Schema.Unknown)
+  .event("Token", Schema.String, { keep: "all" })
+  .state("Greet", Schema.Void, ["LookUp"])
+  .state("LookUp", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Greet") {}
+
+const search = Search.implement(
+  { Ask: ({ to }) => Effect.as(Effect.delay(Effect.fail("the index is down"), "20 seconds"), to.Found()) },
+  { onFailure: "block" }
+)
+const chat = Chat.implement({
+  Greet: ({ emit, to }) => Effect.as(emit.Token("Let me see"), to.LookUp()),
+  LookUp: Workflow.call(Search, () => undefined, { Found: ({ to }) => to.Done() })
+})
+
+const play = <A>(journal: Durable.Journal, scenario: Effect.Effect<A, unknown, Chat>) =>
+  Effect.andThen(Durable.start(Chat, undefined, { id: "c" }), scenario).pipe(
+    Effect.provide(Layer.provide(Durable.layer(chat), Durable.layer(search))),
+    Effect.provide([Layer.succeed(Durable.Journal, journal), Logger.layer([])]),
+    passing
+  )
+
+for (const [kind, newJournal] of Object.entries({
+  "with stamps": () => make(new Memory()),
+  "without stamps": () => Struct.omit(make(new Memory()), ["stamps"])
+}))
+  it.live(`in a journal ${kind}, all readers get the entries, and learn of a blocked child within seconds`, () => {
+    const read = Effect.gen(function* () {
+      const tags: Array<string> = []
+      const entries = Durable.stream(Chat, "c", { unlessBlocked: true })
+      const error = yield* Effect.flip(Stream.runForEach(entries, ({ _tag }) => Effect.sync(() => tags.push(_tag))))
+      expect(tags).toEqual(["Emitted", "Kept"])
+      expect(error.message).toContain("of workflow 'Search' is blocked: state 'Ask' has failed: the index is down")
+      expect(yield* Clock.currentTimeMillis).toBeLessThan(25_000)
+    })
+    return play(newJournal(), Effect.replicateEffect(read, 10, { concurrency: "unbounded" }))
+  })
+
+it.live("a reader without `unlessBlocked` keeps waiting for a blocked child", () =>
+  play(
+    make(new Memory()),
+    Effect.map(Effect.timeoutOption(Stream.runDrain(Durable.stream(Chat, "c")), "1 minute"), ({ _tag }) =>
+      expect(_tag).toBe("None")
+    )
+  )
+)
