@@ -78,7 +78,8 @@ export class DurableService implements Service {
   }
 
   readonly ended: Effect.Effect<void> = Effect.gen({ self: this }, function* () {
-    const { isRetried }: Disturbance = disturbances[this.scenario.disturbance]
+    const { blocks, isRetried }: Disturbance = disturbances[this.scenario.disturbance]
+    if (blocks) yield* this.unblock
     const wait = this.operate(Effect.exit(Durable.wait(this.Order, this.id)))
     if (Exit.isSuccess(yield* wait) || !isRetried) return
     yield* Effect.delay(this.retry, "3 seconds")
@@ -135,6 +136,19 @@ export class DurableService implements Service {
     const newer = yield* Effect.delay(this.operate(Durable.start(Order, 1)), "1 second")
     if (newer === id) world.facts.isReplaced = true
     else yield* this.operate(Durable.cancel(Order, newer))
+  })
+
+  /** Waits until the run ends or is blocked. In the second case it skips the failed signal, or retries the run if there is none. */
+  private readonly unblock = Effect.gen({ self: this }, function* () {
+    const { Order, id, world } = this
+    yield* this.operate(Effect.exit(Durable.wait(Order, id, { unlessBlocked: true })))
+    const { reason = "", status } = yield* Effect.delay(this.operate(Durable.get(Order, id)), "3 seconds")
+    if (status !== "blocked") return
+    const at = world.time.now
+    world.facts.retried = { at, isRewound: false }
+    const skipSignal = reason.includes("at signal")
+    if (skipSignal) world.facts.skipped = { id: world.calls.at(-1)!.id, at }
+    yield* this.operate(Durable.retry(Order, id, { skipSignal }))
   })
 
   private readonly end = Effect.suspend(() => {

@@ -44,6 +44,8 @@ export class World {
   readonly sent: Array<Sent> = []
   /** Times at which work of the state under test has begun. */
   readonly work: Array<number> = []
+  /** Times at which a shared rate has let an item start. */
+  readonly turns: Array<number> = []
   /** Calls of a join function after `within`, with the number of votes that it was given. */
   readonly counts: Array<{ readonly at: number; readonly votes: number }> = []
   /** Functions that have seen a change of the store by work that had not ended. */
@@ -60,6 +62,8 @@ export class World {
     forgotten?: Gap
     /** Time of `Durable.retry`, whether the run went back to an earlier visit, and whether the operator had to name it. */
     retried?: { readonly at: number; readonly isRewound: boolean; namesVisit?: boolean }
+    /** Id of the signal that an operator has skipped, and the time. */
+    skipped?: { readonly id: string; readonly at: number }
     /** Whether a later start has replaced the input of the run. */
     isReplaced?: boolean
   } = {}

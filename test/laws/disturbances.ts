@@ -15,6 +15,8 @@ export interface Disturbance {
   readonly isPatient?: true
   /** Whether an operator retries the run when it has failed. */
   readonly isRetried?: boolean
+  /** Whether a failure blocks the run. An operator then skips the signal whose handler has failed, or else retries the run. */
+  readonly blocks?: true
   /** Whether a failure means that the partner has done nothing. The states then have no `unfinished`. */
   readonly isCertain?: true
   /** Whether a call of the partner fails or hangs. */
@@ -40,6 +42,7 @@ export const disturbances = {
     ...{ ...failure, needsJournal: true, isRetried: true, isCertain: true },
     at: /^before (?!write)/
   },
+  "failure, block and skipSignal": { ...failure, needsJournal: true, blocks: true },
   pause: { ...everywhere, strike: (service) => service.pause(long) },
   cancel: { at: /./, cancels: true, strike: (service) => service.cancel },
   death: { ...everywhere, strike: (service) => service.kill(1) },

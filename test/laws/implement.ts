@@ -15,7 +15,7 @@ const retry = { times: 3, schedule: Schedule.spaced("6 seconds") }
 /** `death` is aborted when the process dies. */
 export const implement = (world: World, scenario: Scenario, Order: Order, Callee: Callee, death: AbortSignal) => {
   const place: Place = places[scenario.place]
-  const { policy }: Disturbance = disturbances[scenario.disturbance]
+  const { blocks, policy }: Disturbance = disturbances[scenario.disturbance]
   const isWork = place.endedBy === "work"
   // A backlog lasts beyond the deadline, unless the state has work to finish before then.
   const parts = makeParts(world, scenario, Order, Callee, { abort: place.abort, death, perSignal: isWork ? 0.05 : 1 })
@@ -51,14 +51,17 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
     Effect.map(world.time.sleepUntil(seconds), () => {
       world.facts.opened = world.time.now
     })
-  const order = Order.implement({
-    Open: ({ to }) => Effect.as(openAt(10), to.Pay(Order.graph.version)),
-    Hold: ({ payload, to }) =>
-      Effect.as(world.facts.retried ? world.time.sleepUntil(payload) : openAt(payload), to.Shipped()),
-    // The policies keep the state of a handler, and no timeout outlasts its retries.
-    Pay: step as never,
-    Ship: guarded(Ship as unknown as Step, 40) as unknown as typeof Ship
-  })
+  const order = Order.implement(
+    {
+      Open: ({ to }) => Effect.as(openAt(10), to.Pay(Order.graph.version)),
+      Hold: ({ payload, to }) =>
+        Effect.as(world.facts.retried ? world.time.sleepUntil(payload) : openAt(payload), to.Shipped()),
+      // The policies keep the state of a handler, and no timeout outlasts its retries.
+      Pay: step as never,
+      Ship: guarded(Ship as unknown as Step, 40) as unknown as typeof Ship
+    },
+    blocks && { onFailure: "block" }
+  )
   const callee = Callee.implement({
     Announce: ({ run, to }) => Effect.as(world.ask("notice", "announcement", run.idempotencyKey, 1), to.Charge()),
     Charge: Callee.task("Charge", (context) =>

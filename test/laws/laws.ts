@@ -2,7 +2,7 @@
 import { Array } from "effect"
 import { type Circumstance, circumstances, deadline, isRequest } from "./circumstances.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
-import { type Place, places } from "./places.ts"
+import { type Place, places, rateWindow } from "./places.ts"
 import type { Play } from "./play.ts"
 import { type Call, type Entry, isWork, type Sent } from "./World.ts"
 
@@ -14,7 +14,7 @@ const never = Number.POSITIVE_INFINITY
 /** Adds to a play what follows from its record. */
 const study = (play: Play) => {
   const { scenario, world } = play
-  const { gap, opened = never, retried, struck = never } = world.facts
+  const { gap, opened = never, retried, skipped, struck = never } = world.facts
   const place: Place = places[scenario.place]
   const circumstance: Circumstance = circumstances[scenario.circumstance]
   const disturbance: Disturbance = disturbances[struck === never ? "none" : scenario.disturbance]
@@ -40,7 +40,9 @@ const study = (play: Play) => {
   const expiredAt = Math.min(calledAt("deadline"), world.counts[0]?.at ?? never)
   const isVote = ({ id }: Sent) => id.startsWith("vote")
   /** Signals for a function that the run has to take, unless the state ends before their turn. */
-  const owed = world.sent.filter((sent) => !isVote(sent) && /^(accepted|reply)/.test(sent.told?.what ?? ""))
+  const owed = world.sent.filter(
+    (sent) => !isVote(sent) && sent.id !== skipped?.id && /^(accepted|reply)/.test(sent.told?.what ?? "")
+  )
   /** Whether the store should have a signal. A run that goes back keeps what has stayed, unless an operator names the visit. */
   const isBookable = ({ id }: Sent) =>
     !retried?.isRewound || calledAt(id) > retried.at || (id !== "card" && !retried.namesVisit)
@@ -154,6 +156,10 @@ const truth: Law = function* ({ disturbance, end, isBookable, isForgotten, place
       if (told.at > returned + slack) yield `the reply of \`stay\` is late: '${id}'`
     }
   }
+  const { skipped } = world.facts
+  if (skipped && world.calls.some(({ began, id }) => id === skipped.id && began >= skipped.at))
+    yield `a skipped signal is handled again: '${skipped.id}'`
+  if (skipped && end.booked.includes(skipped.id)) yield `a skipped signal has changed the store: '${skipped.id}'`
   const { from = 0, to = 0 } = world.facts.gap ?? {}
   const hadTime = disturbance.policy !== "timeout" && disturbance.policy !== "catch" && to - from < 10
   if (end.result === "Expired" && place.endedBy === "work" && vote?.told?.what === "accepted" && hadTime)
@@ -166,6 +172,9 @@ const limits: Law = function* ({ circumstance, disturbance, earliest, expiredAt,
   if (circumstance.isQueued && first < opened && !isForgotten(first))
     yield "the run works before the run ahead of it has ended"
   else if (expiredAt < earliest) yield `the deadline is early: by ${Math.round(earliest - expiredAt)} seconds`
+  for (const [before, at] of Array.zip(world.turns, world.turns.slice(1)))
+    if (at - before < rateWindow - 0.01 && !isForgotten(before))
+      yield `two calls exceed a shared rate: ${Math.round(at - before)} seconds apart`
   if (expiredAt === never || disturbance.policy === "timeout") return
   // The deadline waits for a process, and for the functions before it.
   const busy = world.calls.flatMap(({ began, ended = began }) => (began < expiredAt ? ended : []))
@@ -179,7 +188,7 @@ const progress: Law = function* ({ disturbance, end: { reason, result }, scenari
   // Every state has a deadline, and every version has code, so each run has to end.
   if (!hasEnded(result)) yield `the run does not end: ${result}, ${reason}`
   // No retry policy applies to the functions of `.on` and `.after`.
-  const mayFail = disturbance.fails && !disturbance.isRetried && /Down/.test(reason ?? "")
+  const mayFail = disturbance.fails && !disturbance.isRetried && !disturbance.blocks && /Down/.test(reason ?? "")
   if (result === "failed" && !mayFail) yield `the run fails without a cause: ${reason}`
   if (result === "cancelled" && !disturbance.cancels) yield "the run is cancelled without a cause"
   if (world.facts.struck === undefined && result !== (scenario.ending === "exit" ? "Shipped" : "SoldOut"))
