@@ -1,0 +1,48 @@
+/** The rules of a workflow in a real browser. */
+import { AxeBuilder } from "@axe-core/playwright"
+import { expect, layer } from "@effect/vitest"
+import { Effect, Layer } from "effect"
+import { HttpServer } from "effect/http"
+import type { Page } from "playwright-core"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Pages from "sluice/page"
+import { Chrome, open } from "../../support/chrome.ts"
+import { served } from "../http/shop.ts"
+import { Order, order } from "../refunds.ts"
+
+const runs = Layer.provide(Durable.layer(order), MemoryJournal.layer)
+const site = Layer.provideMerge(served(Layer.provide(Pages.layer({ workflows: [order] }), runs)), runs)
+
+const accessibilityProblems = async (page: Page) =>
+  (await new AxeBuilder({ page }).setLegacyMode().analyze()).violations.map(({ help }) => help)
+
+layer(Layer.provideMerge(Chrome.layer, site), { excludeTestServices: true })("an operator", (it) => {
+  it.effect("must confirm a retry with another payload that may break a rule", () =>
+    Effect.gen(function* () {
+      yield* Durable.start(Order, "Refund", { id: "o" })
+      yield* Effect.flip(Durable.wait(Order, "o"))
+      const page = yield* HttpServer.addressFormattedWith((url) => open(url))
+      yield* Effect.promise(async () => {
+        await page.goto("/runs/Order")
+        expect(await page.getByRole("region", { name: "Rules" }).getByRole("listitem").count()).toBe(3)
+        expect(await accessibilityProblems(page)).toEqual([])
+
+        await page.goto("/runs/Order/o")
+        await page.getByText("Retry with another payload", { exact: true }).click()
+        // If Enter submitted this amount, the run would end with it.
+        await page.getByLabel("cents").fill("1")
+        await page.getByLabel("cents").press("Enter")
+        await page.getByLabel("cents").fill("5")
+        await page.getByRole("button", { name: "Retry with this…" }).click()
+        expect(await page.getByRole("dialog").textContent()).toContain(
+          "This may break a rule. 'Refund' can be reached after 'Refund': Refund → Refund"
+        )
+        expect(await accessibilityProblems(page)).toEqual([])
+        await page.getByRole("button", { name: "Retry anyway" }).click()
+        await page.locator("#standing", { hasText: "Done at Refunded" }).waitFor()
+      })
+      expect((yield* Durable.history(Order, "o")).at(-2)).toMatchObject({ payload: { cents: 5 } })
+    })
+  )
+})
