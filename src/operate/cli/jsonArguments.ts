@@ -1,0 +1,20 @@
+/** Reads flags and arguments that contain JSON. */
+import { Option } from "effect"
+import { errorLine, messageOf } from "../../core/base/errorLine.ts"
+import { visible } from "../../core/base/visible.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import { fromRequest } from "../../core/graph/requests.ts"
+import { textCodec } from "../../durable/encoding/codecs.ts"
+
+/** Returns the value of a flag or an argument unchanged, if it is JSON. */
+export const jsonText = (text: string): Option.Option<string> =>
+  Option.as(Option.liftThrowable((text: string): unknown => JSON.parse(text))(text), text)
+
+export const noJson = (text: string): string => `Expected JSON, such as '"a text"' or '{"sum":3}', not ${visible(text)}`
+
+/** Decodes the payload of a place, which must exist. Throws an error that describes the mismatch. */
+export const readPayload = ({ places }: Graph, place: string, json: string): unknown =>
+  fromRequest(JSON.parse(json), textCodec(places.find(({ name }) => name === place)!.payload).admit(json))
+
+/** Describes what a schema has thrown, in one line. */
+export const issueOf = (error: unknown): string => errorLine(messageOf(error) ?? error)
