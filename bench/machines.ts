@@ -10,11 +10,12 @@
  *
  * - `plain`: handlers are functions.
  * - `record`: as `plain`, with the states and exits declared as a record.
+ * - `blocking`: as `plain`, but declared with `Workflow.durable`.
  * - `effects`: handlers are generators that use services, fail, and catch by tag.
  * - `versions`: as `plain`, with the definition of an older version.
  * - `durable`: as `versions`, with a migration from the older version, and a Layer over a journal.
  */
-export type Variant = "plain" | "record" | "effects" | "versions" | "durable"
+export type Variant = "plain" | "record" | "blocking" | "effects" | "versions" | "durable"
 
 const header = `import { Context, Data, Effect, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -123,6 +124,10 @@ export const live = Durable.layer(machine, { migrations: [migration] })
 
 /** Returns the source of a module that defines and implements a workflow with this number of states. */
 export const machineSource = (states: number, variant: Variant): string => {
+  if (variant === "blocking")
+    return machineSource(states, "plain")
+      .replace('Workflow.define("Machine")', 'Workflow.durable("Machine", { timeout: "7 days" })')
+      .replace("machine.run(", "Machine.run(")
   const indices = Array.from({ length: states }, (_, i) => i)
   const handler = variant === "effects" ? effectsHandler : plainHandler
   const hasVersions = variant === "versions" || variant === "durable"

@@ -16,6 +16,7 @@ const sizes = [1, 10, 50, 100, 200, 400, 800]
 const variants: Readonly<Record<Variant, ReadonlyArray<number>>> = {
   plain: sizes,
   record: [1, 100, 400],
+  blocking: [1, 100, 400],
   effects: sizes,
   versions: [1, 100],
   durable: [1, 100]

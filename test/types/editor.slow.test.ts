@@ -260,6 +260,27 @@ describe("with the packed library", () => {
     assert.deepStrictEqual(await completions(source), names)
   })
 
+  const rent = 'import { Rent } from "./right/durable.ts"\n'
+  const collect = `${rent}Rent.task("Collect", ({ to }) => to.Collected())`
+  long.it.each(
+    inFiles([
+      ["a durable definition", 'Workflow.durable("A", { | })', ["timeout", "version"]],
+      ["a durable handler", `${rent}Rent.task("Collect", ({ to }) => to.|)`, ["Collected", "Owed"]],
+      ["a durable run", `${rent}Rent.task("Collect", ({ run }) => run.|)`, ["id", "idempotencyKey"]],
+      ["an undo", `${collect}.undo(({ | }) => {})`, ["abortSignal", "cause", "input", "run", "store"]],
+      ["the options of an undo", `${collect}.undo(() => {}, { | })`, ["grace", "retry", "timeout"]],
+      ["the branches of an undo", `${rent}Rent.split("Collect", { a: () => 1, b: () => 2 }).undo({ | })`, ["a", "b"]],
+      ["the options of a durable compensation", `${collect}.compensate({}, { | })`, undo],
+      [
+        "the options of durable items",
+        `${rent}Rent.forEach("Collect", () => [{}], () => 1, { | })`,
+        ["concurrency", "name"]
+      ]
+    ])
+  )("offers the names for %s", async (_, source, names) => {
+    assert.deepStrictEqual(await completions(source), names)
+  })
+
   const kit = 'import * as Testing from "sluice/testing"\nimport { Gather } from "./right/handlers.ts"\n'
 
   long.it.each(

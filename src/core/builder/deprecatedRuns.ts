@@ -1,5 +1,6 @@
 /** Replaced methods that start a run at another entry. The option `from` of `run` and `fork` has replaced them. */
 import type { Effect, Scope } from "effect"
+import type { Enforce, NeedsJournal } from "../types/DurableRules.ts"
 import type { OnePlace } from "../types/OneName.ts"
 import type { RunIdInUseOf, RunOptions, RunTimeoutOf, StringId, TimeLimit } from "../types/RunOptions.ts"
 import type { AnyDefinition, EntryName, Input, Outcome, Payload } from "../types/Table.ts"
@@ -17,6 +18,7 @@ export interface DeprecatedRuns<D extends AnyDefinition, out E, out R> {
     const T extends TimeLimit = undefined,
     const I extends StringId = undefined
   >(
+    this: Enforce<NeedsJournal<D>>,
     entry: N,
     payload: Payload<D, N> & OnePlace<D, N>,
     input: Input<D>,
@@ -33,6 +35,7 @@ export interface DeprecatedRuns<D extends AnyDefinition, out E, out R> {
     const T extends TimeLimit = undefined,
     const I extends StringId = undefined
   >(
+    this: Enforce<NeedsJournal<D>>,
     entry: N,
     payload: Payload<D, N> & OnePlace<D, N>,
     input: Input<D>,

@@ -90,7 +90,7 @@ const undo = (machine: Machine, step: CalleeStep, { cause, retrying, run }: Undo
     const ofItem = label.index === undefined ? [] : (["item"] as const)
     for (const part of ["input", "payload", ...ofBranch, ...ofItem] as const) {
       const get = () => read(step, `\`${part}\``, schemas[part], texts[part])
-      Object.defineProperty(context, part, { get, enumerable: texts[part] !== null })
+      Object.defineProperty(context, part, { get, configurable: true, enumerable: texts[part] !== null })
     }
     return context
   }

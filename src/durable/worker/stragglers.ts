@@ -30,12 +30,16 @@ export const awaitStragglers = Effect.fnUntraced(function* (
 
 const abandon = (execution: Execution): Effect.Effect<void> => {
   const { id, state, workflow } = execution.run
-  return Effect.andThen(
-    Effect.logWarning(
-      `Run '${id}' of workflow '${workflow}' is left to the next process, although a Promise of state '${state}' has not settled. Compensated work stays in \`toUndo\` until a repetition succeeds`
-    ),
-    execution.abandon()
+  const open = [...execution.promises.open]
+  const pending = open.some(({ kind }) => kind === "Promise")
+    ? `a Promise of state '${state}' has not settled`
+    : `an Effect of state '${state}' is still in its \`grace\``
+  const warning = Effect.logWarning(
+    `Run '${id}' of workflow '${workflow}' is left to the next process, although ${pending}. Compensated work stays in \`toUndo\` until a repetition succeeds`
   )
+  // Work in its grace period must not outlive the services of the Layer.
+  const cutOff = Effect.forEach(open, (work) => work.cutOff, { concurrency: "unbounded", discard: true })
+  return Effect.andThen(Effect.andThen(warning, execution.abandon()), cutOff)
 }
 
 const warnOfDelay = ({ run: { id, state, workflow } }: Execution): Effect.Effect<void> =>

@@ -15,7 +15,7 @@ import {
 import type { Answer, Note } from "../../records/Stored.ts"
 import { type Code, longestDeploy, noteAdded, unfinishedIn } from "../../versions/addedCompensations.ts"
 import { noteConverted } from "../../versions/deletedMigrations.ts"
-import { changes, fingerprint, fingerprintNote } from "../../versions/fingerprint.ts"
+import { changes, fingerprintAfter, fingerprintNote } from "../../versions/fingerprint.ts"
 import type { AnyMigration } from "../../versions/Migration.ts"
 import type { Host } from "../Host.ts"
 
@@ -38,11 +38,12 @@ export const compare = ({ code, journal }: Host, migrations: ReadonlyArray<AnyMi
   Effect.gen(function* () {
     const { name, version } = code.graph
     const note = fingerprintNote(journal, name, version)
-    const now = fingerprint(code.graph)
-    const text = JSON.stringify(now)
     const kept = yield* note.text
-    const before = kept === text ? now : (note.parse(kept) ?? now)
-    const changed = before === now ? [] : changes(before, now)
+    const stored = note.parse(kept)
+    const now = fingerprintAfter(stored, code.graph)
+    const text = JSON.stringify(now)
+    const before = stored ?? now
+    const changed = kept === text ? [] : changes(before, now)
     if (changed.length > 0)
       yield* Effect.logWarning(
         withReasons(

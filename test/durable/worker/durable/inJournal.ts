@@ -1,0 +1,223 @@
+/** What `Workflow.durable` and `.undo` do in every journal. */
+import { setTimeout as sleep } from "node:timers/promises"
+import { Effect, type Layer, Logger, Schema } from "effect"
+import { SqlClient } from "effect/sql"
+import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { open } from "sluice/promise"
+import type { UndoRunInfo } from "sluice/types"
+import { expect, it, onTestFinished, vi } from "vitest"
+import { z } from "zod"
+import { makeBank, makeShop } from "./shop.ts"
+
+const unlessBlocked = { unlessBlocked: true }
+const forms = ["effect", "async"] as const
+const refunded = ["0: 40", "0/refund: -40"]
+const patiently = { timeout: 20_000, interval: 10 }
+
+const recordWarnings = () => {
+  const warnings: Array<string> = []
+  const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+  return { warnings, provide: [Logger.layer([logger])] as const }
+}
+
+/** `newJournal` returns a Layer whose builds all have the same runs. */
+export const durableIn = (newJournal: () => Layer.Layer<Durable.Journal, unknown>): void => {
+  const openShop = async (shop = makeShop(), journal = newJournal(), options = {}) => {
+    const { provide, warnings } = recordWarnings()
+    const orders = await open(shop.order, { journal, provide, ...options })
+    onTestFinished(() => orders.close())
+    return { ...shop, orders, warnings }
+  }
+
+  it("a failure blocks the run until it is retried, or refunds when it is cancelled", async () => {
+    const { bank, carrier, orders } = await openShop()
+    for (const id of ["cancelled", "retried"]) {
+      await orders.start({ cents: 40, form: "async", isSlow: false }, { id })
+      await expect(orders.wait(id, unlessBlocked)).rejects.toThrow("is blocked: state 'Ship' has failed")
+    }
+    await orders.cancel("cancelled")
+    await expect(orders.wait("cancelled")).rejects.toThrow("cancelled")
+    carrier.isDown = false
+    await orders.retry("retried")
+    expect(await orders.wait("retried")).toMatchObject({ _tag: "Shipped" })
+    expect(bank.entries()).toEqual(["0: 40", ...refunded])
+  })
+
+  it.each(forms)("a charge (%s) that lands after a cancellation is refunded once", async (form) => {
+    const { bank, orders, warnings } = await openShop()
+    await orders.start({ cents: 40, form, isSlow: true }, { id: "o" })
+    await vi.waitUntil(() => bank.pending.length, patiently)
+    await orders.cancel("o")
+    await sleep(200)
+    bank.land()
+    await expect(orders.wait("o")).rejects.toThrow("cancelled")
+    expect([bank.entries(), warnings]).toEqual([refunded, []])
+  })
+
+  it.each(forms)("a charge (%s) that outlasts its grace is cut off, and a warning names its key", async (form) => {
+    const { bank, orders, warnings } = await openShop(makeShop({ grace: "50 millis" }))
+    await orders.start({ cents: 40, form, isSlow: true }, { id: "o" })
+    await vi.waitUntil(() => bank.pending.length, patiently)
+    await orders.cancel("o")
+    await expect(orders.wait("o")).rejects.toThrow("cancelled")
+    expect(warnings).toEqual([expect.stringMatching(/`grace` of 50ms has expired.*check the key 'o\/\w+\/0'$/)])
+  })
+
+  it.each(forms)(
+    "a shutdown does not wait out the grace of a charge (%s), which the next process repeats",
+    async (form) => {
+      const [shop, journal] = [makeShop({ grace: "1 hour" }), newJournal()]
+      const first = await openShop(shop, journal, { shutdownTimeout: 0 })
+      await first.orders.start({ cents: 40, form, isSlow: true }, { id: "o" })
+      await vi.waitUntil(() => shop.bank.pending.length, patiently)
+      await first.orders.close()
+      expect(first.warnings).toEqual([expect.stringContaining("is left to the next process")])
+      const { bank, orders } = await openShop(shop, journal)
+      await vi.waitUntil(() => bank.pending.length === 2, patiently)
+      bank.land()
+      await expect(orders.wait("o", unlessBlocked)).rejects.toThrow("state 'Ship' has failed")
+      await orders.cancel("o")
+      await expect(orders.wait("o")).rejects.toThrow("cancelled")
+      expect([bank.entries(), await orders.toUndo("o")]).toEqual([refunded, []])
+    }
+  )
+
+  it("runs in flight continue after a switch to `durable` and back, with the same keys and no warning", async () => {
+    const [bank, journal, { provide, warnings }] = [makeBank(), newJournal(), recordWarnings()]
+    class Down extends Schema.TaggedError<Down>()("Down", {}) {}
+    class Before extends Workflow.define("Trip")
+      .signal("Go", z.void())
+      .state("Deposit", z.int(), ["Book", "Declined"])
+      .state("Book", z.void(), ["Wait"])
+      .state("Wait", z.void(), ["Done"])
+      .exit("Done")
+      .exit("Declined")
+      .failure(Down)
+      .failure(Rejected)
+      .failure(CompensationFailed)
+      .start("Deposit") {}
+    class After extends Workflow.durable("Trip", { timeout: "7 days" })
+      .signal("Go", z.void())
+      .state("Deposit", z.int(), ["Book", "Declined"])
+      .state("Book", z.void(), ["Wait"])
+      .state("Wait", z.void(), ["Done"])
+      .exit("Done")
+      .exit("Declined")
+      .start("Deposit") {}
+    const byHand = ({ run }: { readonly run: UndoRunInfo }) =>
+      bank.refund({ run: { ...run, idempotencyKey: `${run.workKey}/refund` } })
+    const hotel = ({ run }: { readonly run: { readonly idempotencyKey: string } }) => bank.charge(7, run.idempotencyKey)
+    const before = Before.implement(
+      {
+        Deposit: Before.task("Deposit", async ({ payload, run, to }) => {
+          await bank.charge(payload, run.idempotencyKey)
+          return payload > 0 ? to.Book() : to.Declined()
+        }).compensate({ Book: byHand }, { unfinished: byHand }),
+        Book: Before.split("Book", { hotel })
+          .compensate({ hotel: byHand }, { unfinished: true })
+          .journal({ hotel: z.void() })
+          .join(Join.all, ({ to }) => to.Wait()),
+        Wait: Before.wait("Wait", { Go: ({ to }) => to.Done() })
+      },
+      { onFailure: "block" }
+    )
+    const after = After.implement({
+      Deposit: After.task("Deposit", async ({ payload, run, to }) => {
+        await bank.charge(payload, run.idempotencyKey)
+        return payload > 0 ? to.Book() : to.Declined()
+      }).undo(bank.refund),
+      Book: After.split("Book", { hotel })
+        .undo({ hotel: bank.refund })
+        .journal({ hotel: z.void() })
+        .join(Join.all, ({ to }) => to.Wait()),
+      Wait: After.wait("Wait", { Go: ({ to }) => to.Done() })
+    })
+    const openBefore = () => open(before, { journal, provide })
+    const openAfter = () => open(after, { journal, provide })
+    for (const [round, openTrips] of [openBefore, openAfter, openBefore].entries()) {
+      await using trips = await openTrips()
+      if (round > 0) {
+        await trips.cancel(`t${round - 1}`)
+        await expect(trips.wait(`t${round - 1}`)).rejects.toThrow("cancelled")
+      }
+      if (round === 2) continue
+      await trips.start(40, { id: `t${round}` })
+      await trips.wait(`t${round}`, { until: "Wait" })
+    }
+    const trip = ["0: 40", "1/1.hotel: 7", "1/1.hotel/refund: -7", "0/refund: -40"]
+    expect([bank.entries(), warnings]).toEqual([[...trip, ...trip], []])
+  })
+}
+
+/** `newDatabase` returns a journal together with a client for the same database. */
+export const onceUnderGraceIn = (
+  newDatabase: () => Layer.Layer<Durable.Journal | SqlClient.SqlClient, unknown>
+): void => {
+  class Transfer extends Workflow.durable("Transfer", { timeout: "7 days" })
+    .state("Book", z.string(), ["Booked", "Late"])
+    .exit("Booked")
+    .exit("Late")
+    .start("Book") {}
+
+  const play = async (id: string, { grace, millis, retries }: { grace: number; millis: number; retries: number }) => {
+    let calls = 0
+    const transfer = Transfer.implement({
+      Book: Transfer.task(
+        "Book",
+        Durable.once(function* ({ payload, run, to }) {
+          const sql = yield* SqlClient.SqlClient
+          calls++
+          yield* sql`insert into grace_bookings values (${payload}, ${run.idempotencyKey}, 40)`
+          yield* Effect.sleep(millis)
+          return to.Booked()
+        })
+      )
+        .timeout(({ attempt }) => (attempt === 1 ? "300 millis" : "1 minute"))
+        .retry({ times: retries })
+        .undo(
+          Durable.once(({ run }) =>
+            SqlClient.SqlClient.use(
+              (sql) =>
+                sql`insert into grace_bookings select id, ${run.idempotencyKey}, -cents from grace_bookings where work = ${run.workKey}`
+            )
+          ),
+          { grace }
+        )
+        .catchTag("StateTimeout", ({ to }) => to.Late())
+    })
+    const { provide, warnings } = recordWarnings()
+    const program = Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      yield* sql`create table if not exists grace_bookings (id text, work text, cents integer)`
+      const { _tag } = yield* Effect.provide(Transfer.run(id), Durable.layer(transfer))
+      const rows = yield* sql<{ cents: number }>`select cents from grace_bookings where id = ${id} order by cents desc`
+      return { exit: _tag, cents: rows.map(({ cents }) => cents), calls, warnings }
+    })
+    return Effect.runPromise(program.pipe(Effect.provide(newDatabase()), Effect.provide(provide[0])))
+  }
+
+  it("`Durable.once` that commits within its grace is undone exactly once", async () => {
+    expect(await play("undone", { grace: 60_000, millis: 600, retries: 0 })).toEqual({
+      exit: "Late",
+      cents: [40, -40],
+      calls: 1,
+      warnings: []
+    })
+  })
+
+  it("`Durable.once` that commits within its grace is not repeated by a retry", async () => {
+    expect(await play("retried", { grace: 60_000, millis: 600, retries: 1 })).toEqual({
+      exit: "Booked",
+      cents: [40],
+      calls: 1,
+      warnings: []
+    })
+  })
+
+  // The grace is longer than three seconds, so the run records its wait while the transaction is still open.
+  it("`Durable.once` that outlasts its grace is rolled back", async () => {
+    const played = await play("cut", { grace: 3500, millis: 3_600_000, retries: 0 })
+    expect(played).toMatchObject({ exit: "Late", cents: [], warnings: [expect.stringContaining("has expired")] })
+  }, 30_000)
+}

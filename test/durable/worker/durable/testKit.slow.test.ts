@@ -1,0 +1,71 @@
+/** The test kit with `Workflow.durable` and `.undo`. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Logger, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Testing from "sluice/testing"
+import type { UndoRunInfo } from "sluice/types"
+
+class Payment extends Workflow.durable("Payment", { timeout: "1 day" })
+  .state("Charge", Schema.Int, ["Paid"])
+  .exit("Paid")
+  .start("Charge") {}
+
+class Order extends Workflow.durable("Order", { timeout: "7 days" })
+  .state("Pay", Schema.Int, ["Book"])
+  .state("Book", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Shipped"])
+  .exit("Shipped")
+  .start("Pay") {}
+
+const ledger = new Map<string, number>()
+const charge = (key: string, cents: number) =>
+  Effect.delay(
+    Effect.sync(() => void ledger.set(key, cents)),
+    "1 second"
+  )
+const refund = ({ run }: { readonly run: UndoRunInfo }) =>
+  Effect.sync(() => void (ledger.has(run.workKey) && ledger.set(run.idempotencyKey, -ledger.get(run.workKey)!)))
+const world = { reset: () => ledger.clear(), effects: () => [...ledger.values()].sort() }
+
+const payment = Payment.implement({
+  Charge: Payment.task("Charge", ({ payload, run, to }) =>
+    Effect.as(charge(run.idempotencyKey, payload), to.Paid())
+  ).undo(refund)
+})
+
+const order = Order.implement({
+  Pay: Workflow.call(Payment, ({ payload }) => payload, { Paid: ({ to }) => to.Book() }),
+  Book: Order.forEach(
+    "Book",
+    () => [1, 2],
+    ({ item, run }) => charge(run.idempotencyKey, item)
+  )
+    .undo(refund)
+    .journal(Schema.Void)
+    .join(Join.all, ({ to }) => to.Ship()),
+  Ship: ({ to }) => Effect.as(Effect.fail("carrier is down"), to.Shipped())
+})
+
+const refunded = [-1, -2, -40, 1, 2, 40]
+const quiet = Effect.provide(Logger.layer([]))
+
+it.effect("`Testing.run` undoes a failed run and its child from `Testing.inMemory` immediately", () =>
+  Effect.gen(function* () {
+    world.reset()
+    const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
+    expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
+  })
+)
+
+it.effect("`Testing.crashes` shows the block, and refunds everything once after a crash at any point", () =>
+  Effect.gen(function* () {
+    const blocked = new Set<string>()
+    const onBlocked = ({ state }: { readonly state: string }) => {
+      blocked.add(state)
+      return "cancel" as const
+    }
+    yield* Testing.crashes(order, 40, { ...world, onBlocked, process: Durable.layer(payment) })
+    expect([[...blocked], world.effects()]).toEqual([["Ship"], refunded])
+  }).pipe(quiet)
+)

@@ -1,0 +1,63 @@
+/** The command with definitions from `Workflow.durable`. */
+import { rmSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { Effect } from "effect"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { afterAll, expect, it } from "vitest"
+import { makeSourceProject, runHere } from "./project.ts"
+
+const project = makeSourceProject()
+afterAll(() => rmSync(project, { recursive: true }))
+
+const writeOrder = (file: string, [begin, task, items, options]: ReadonlyArray<string>) =>
+  writeFileSync(
+    join(project, file),
+    `import { Schema } from "effect"
+    import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
+    export class Order extends ${begin}
+      .state("Charge", Schema.Int, ["Book", "Declined"]).state("Book", Schema.Void, ["Booked"])
+      .exit("Booked").exit("Declined").start("Charge") {}
+    const refund = () => {}
+    export const order = Order.implement({
+      Charge: Order.task("Charge", ({ payload, to }) => (payload > 0 ? to.Book() : to.Declined())).${task},
+      Book: Order.forEach("Book", () => [1], () => {}).${items}.journal(Schema.Void).join(Join.all, ({ to }) => to.Booked())
+    }, ${options})`
+  )
+
+writeOrder("before.mjs", [
+  'Workflow.define("Order").failure(Rejected).failure(CompensationFailed)',
+  "compensate({ Book: refund }, { unfinished: refund })",
+  "compensate(refund, { unfinished: true })",
+  '{ onFailure: "block" }'
+])
+writeOrder("after.mjs", ['Workflow.durable("Order", { timeout: "7 days" })', "undo(refund)", "undo(refund)", "{}"])
+
+const sluice = (line: string) => runHere(project, line.split(" "))
+
+it("`check --against` accepts the switch from `define` without a new version", async () => {
+  const published = join(project, "published.mjs")
+  expect(await sluice(`publish before.mjs --out ${published}`)).toMatchObject({ code: 0 })
+  await sluice("publish after.mjs")
+  const { code, stderr, stdout } = await sluice(`check after.mjs --against ${published}`)
+  expect([code, stderr]).toEqual([0, ""])
+  expect(stdout).not.toMatch(/warning|version 2/)
+})
+
+it("`diagram` marks the steps that `.undo` covers, and its JSON has the timeout", async () => {
+  const { stdout } = await sluice("diagram after.mjs")
+  expect(stdout).toContain("undo unfinished")
+  expect(JSON.parse((await sluice("diagram after.mjs --format json")).stdout).durable).toEqual({ timeout: 604_800_000 })
+})
+
+it("`runs start` applies the definition's timeout", async () => {
+  const journal = SqliteJournal.layer({ filename: join(project, "orders.db") })
+  const find = Effect.provide(
+    Durable.Journal.use(({ find }) => find("Order", "o")),
+    journal
+  )
+  await Effect.runPromise(find)
+  expect(await sluice("runs start after.mjs --db orders.db --id o --input 40")).toMatchObject({ code: 0 })
+  const run = await Effect.runPromise(find)
+  expect(run!.deadline! - run!.startedAt).toBe(604_800_000)
+})

@@ -1,0 +1,78 @@
+import { Effect } from "effect"
+import { Join, Workflow } from "sluice"
+import { z } from "zod"
+
+class Order extends Workflow.durable("Order", { timeout: "7 days" })
+  .signal("Stop", z.void())
+  .state("Charge", z.int(), ["Paid", "Unpaid"])
+  .exit("Paid")
+  .exit("Unpaid")
+  .start("Charge") {}
+
+class Draft extends Workflow.define("Draft").state("Charge", z.int(), ["Paid"]).exit("Paid").start("Charge") {}
+
+declare const refund: (...data: ReadonlyArray<string | number>) => Promise<void>
+
+const task = Order.task("Charge", async ({ to }) => to.Paid())
+const caught = task.catchTag("Rejected", ({ to }) => to.Unpaid())
+const split = Order.split("Charge", { card: async () => 1, mail: async () => 2 })
+const items = Order.forEach(
+  "Charge",
+  () => ["a"],
+  async ({ item }) => item
+)
+const draft = Draft.task("Charge", ({ to }) => to.Paid())
+
+// Rejects `.undo` after a catch, however many policies lie between them.
+export const beforeCatch = task
+  .timeout("1 minute")
+  .retry({ times: 2 })
+  .undo(() => refund())
+  .catch(({ to }) => to.Unpaid())
+export const afterOrDie = task.orDie().undo(() => refund())
+export const afterSignal = task.on({ Stop: ({ to }) => to.Unpaid() }).undo(() => refund())
+export const afterCatch = task.catch(({ to }) => to.Unpaid()).undo(() => refund()) // expect: ".undo after a catch would miss the failed work of state 'Charge': put it before the catch"
+export const afterTag = caught.undo(() => refund()) // expect: "put it before the catch"
+export const afterTags = task.catchTags({ Rejected: ({ to }) => to.Unpaid() }).undo(() => refund()) // expect: "put it before the catch"
+export const afterRetry = caught
+  .timeout("1 minute")
+  .retry({ times: 2 })
+  .guard((work) => work)
+  .orDie()
+  .undo(() => refund()) // expect: "put it before the catch"
+export const afterTimer = caught
+  .on({ Stop: ({ stay }) => stay() })
+  .after("1 day", ({ stay }) => stay())
+  .undo(() => refund()) // expect: "put it before the catch"
+
+// Rejects `.undo` after a join.
+export const beforeJoin = split
+  .undo({ card: () => refund() })
+  .undo({ mail: () => refund() })
+  .join(Join.all, ({ to }) => to.Paid())
+export const afterJoin = split.join(Join.all, ({ to }) => to.Paid()).undo(() => refund()) // expect: ".undo after .join would not get the keys of the branches of state 'Charge'"
+export const afterItems = items.join(Join.all, ({ to }) => to.Paid()).undo(() => refund()) // expect: "put it before .join"
+
+// Rejects a second `.undo`, also with `define`.
+export const withDefine = draft.undo(() => refund())
+export const twice = task.undo(() => refund()).undo(() => refund()) // expect: "state 'Charge' already has .undo or .compensate: remove one"
+export const afterCompensate = draft.compensate({ Paid: () => refund() }).undo(() => refund()) // expect: "already has .undo or .compensate"
+export const branchTwice = split.undo({ card: () => refund() }).undo({ card: () => refund() }) // expect: "state 'Charge' compensates 'card' twice"
+export const itemsTwice = items.undo(() => refund()).undo(() => refund()) // expect: "'undo' does not exist"
+export const noBranch = split.undo({ crad: () => refund() }) // expect: "state 'Charge' has no branch 'crad'"
+
+// The function receives only what finished and unfinished work have in common.
+export const ofTask = task.undo(({ input, run }) => refund(input, run.workKey, run.idempotencyKey))
+export const ofBranch = split.undo({ card: ({ payload }) => refund(payload) })
+export const ofItem = items.undo(({ index, item, payload }) => refund(item, index, payload))
+export const payload = task.undo(({ payload }) => refund(payload)) // expect: "'payload' does not exist", "UndoContext"
+export const value = split.undo({ card: ({ value }) => refund(value) }) // expect: "'value' does not exist", "BranchUndoContext"
+
+// Rejects wrong options, and results that nothing runs.
+export const options = task.undo(() => Effect.void, {
+  grace: 0,
+  retry: { times: 3, delay: "1 second" },
+  timeout: "5 seconds"
+})
+export const unfinished = task.undo(() => refund(), { grace: 0, unfinished: true }) // expect: "'unfinished' is not an option"
+export const uncalled = task.undo(() => refund) // expect: "the function of .undo returns a function, which nothing calls"
