@@ -79,6 +79,8 @@ const describeWaiting = (waiting: RecordedWait): string =>
     .with({ for: "transition" }, () => "its transition to take effect")
     .with({ for: "retry" }, () => "the time of its next attempt")
     .with({ for: "run" }, () => "a run that it called")
+    .with({ for: "blocked" }, { for: "paused" }, () => "an operator")
+    .with({ for: "queued" }, () => "its turn")
     .exhaustive()
 
 /** Returns whether a run waits only for signals and stubs, so that no real work can continue it. */

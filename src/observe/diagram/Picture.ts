@@ -31,10 +31,10 @@ export interface PictureNode {
 export type Change = "added" | "gone"
 
 /**
- * Status of a node in the picture of a run. The run has missed or visited the node, or is there now. Otherwise, it has failed or was
- * interrupted there.
+ * Status of a node in the picture of a run. The run has missed or visited the node, is there now, or is blocked there. Otherwise, it
+ * has failed or was interrupted there.
  */
-export type NodeStatus = "missed" | "visited" | "current" | "failed" | "interrupted"
+export type NodeStatus = "missed" | "visited" | "current" | "blocked" | "failed" | "interrupted"
 
 /** Permitted transition, start of a run, fallback from any state after a failure, or call. */
 export interface PictureEdge {

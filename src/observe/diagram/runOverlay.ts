@@ -4,6 +4,7 @@ import { count, undoMark } from "../../core/base/words.ts"
 import type { RunEvent } from "../../core/types/Event.ts"
 import {
   calleesOf,
+  holdOf,
   nameBranch,
   type RecordedBranch,
   type RecordedRun,
@@ -61,7 +62,10 @@ const overlay = (picture: Picture, runs: ReadonlyArray<RecordedRun>, now: number
 const describeRuns = (runs: ReadonlyArray<RecordedRun>, now: number): ReadonlyArray<string> => {
   if (runs.length === 0) return ["no run"]
   if (runs.length > 1) return [count(runs.length, "run"), sumOf(runs, now)]
-  return [sumOf(runs, now), ...runs.flatMap((run) => (run.end === undefined ? "running" : (nameEnding(run) ?? [])))]
+  return [
+    sumOf(runs, now),
+    ...runs.flatMap((run) => (run.end === undefined ? (holdOf(run) ?? "running") : (nameEnding(run) ?? [])))
+  ]
 }
 
 const sumOf = (all: ReadonlyArray<Stretch>, now: number): string => {
@@ -110,6 +114,7 @@ const describeExit = (runs: ReadonlyArray<RecordedRun>, arrivals: number): Descr
 }
 
 const statusOf = (runs: ReadonlyArray<RecordedRun>): NodeStatus => {
+  if (runs.some((run) => holdOf(run) === "blocked")) return "blocked"
   if (runs.some(({ end }) => end === undefined)) return "current"
   if (runs.some(({ ending }) => ending === "failed")) return "failed"
   return runs.some(({ ending }) => ending === "interrupted") ? "interrupted" : "visited"

@@ -3,7 +3,7 @@
  * happened yet, or were not stored.
  */
 import type { Cause } from "effect"
-import type { BranchStarted, Caller, Joined, Waiting } from "../../core/types/Event.ts"
+import type { BranchStarted, Caller, Joined, RunParked, Waiting } from "../../core/types/Event.ts"
 
 /** History of some runs. */
 export interface History {
@@ -92,9 +92,17 @@ export interface RecordedBranch extends Stretch {
   undoing?: RecordedUndo
 }
 
+/** Status in which a run does no work although its state waits for nothing. */
+export type Hold = "blocked" | "paused" | "queued"
+
+/** The engine reports only blocks. The dashboard reads the other holds from the journal, and reports them with this event. */
+export interface RunHeld extends RunParked {
+  readonly hold: Hold
+}
+
 /** Time during which a visit only waits. */
 export interface RecordedWait extends Stretch {
-  readonly for: Waiting<string>["for"] | "retry"
+  readonly for: Waiting<string>["for"] | "retry" | Hold
   readonly signals: ReadonlyArray<string>
   /** Latest end of the wait, in milliseconds since the epoch. */
   readonly until: number | undefined
@@ -122,6 +130,13 @@ export const keyOf = ({ runId, workflow }: { readonly runId: string; readonly wo
 
 export const visitsOf = ({ steps }: RecordedRun): ReadonlyArray<RecordedVisit> =>
   steps.filter((step) => step.kind === "visit")
+
+/** Returns the hold in which a run is at the end of the history. */
+export const holdOf = (run: RecordedRun): Hold | undefined => {
+  const wait = visitsOf(run).at(-1)?.waits.at(-1)
+  if (wait === undefined || wait.end !== undefined) return undefined
+  return wait.for === "blocked" || wait.for === "paused" || wait.for === "queued" ? wait.for : undefined
+}
 
 export const calleesOf = (run: RecordedRun): ReadonlyArray<RecordedRun> =>
   visitsOf(run)

@@ -70,6 +70,7 @@ export const describeWait = (wait: RecordedWait | undefined): string | undefined
     .with("answer", () => "waits for a poll result")
     .with("retry", () => "waits for a retry")
     .with("run", () => "waits for a run that it has called")
+    .with("blocked", "paused", "queued", (hold) => hold)
     .exhaustive()
 }
 

@@ -5,12 +5,14 @@ import {
   type Clock,
   type Ending,
   type History,
+  holdOf,
   keyOf,
   type RecordedAttempt,
   type RecordedBranch,
   type RecordedRun,
   type RecordedUndo,
   type RecordedVisit,
+  type RunHeld,
   type Stretch
 } from "./History.ts"
 
@@ -59,9 +61,12 @@ class Recorder {
         run.reportedAt = event.time
         break
       case "RunParked":
+        recordHold(run, event)
+        break
       case "RunStalled":
         break
       case "RunResumed":
+        if (holdOf(run) !== undefined) endWait(run.steps.findLast(isVisit)!, event.time)
         run.isResumed = true
         run.reportedAt = event.time
         break
@@ -344,6 +349,17 @@ const recordWait = (run: RecordedRun, event: EventOf<"Waiting">): void => {
   visit.end = undefined
   const { for: reason, signals = [], time, until } = event
   visit.waits.push({ for: reason, signals, until, start: time })
+}
+
+const recordHold = (run: RecordedRun, event: EventOf<"RunParked"> | RunHeld): void => {
+  const hold = "hold" in event ? event.hold : event.blocked === undefined ? undefined : "blocked"
+  if (hold === undefined) return
+  const { state, time } = event
+  const last = run.steps.findLast(isVisit)
+  // A run can be blocked before it enters its state, for example after a deploy.
+  const visit = last?.state === state && last.target === undefined ? last : addVisit(run, state, time)
+  endWait(visit, time)
+  visit.waits.push({ for: hold, signals: [], until: undefined, start: time })
 }
 
 const recordSignal = (run: RecordedRun, { signal, state, time }: EventOf<"Signalled">): void => {

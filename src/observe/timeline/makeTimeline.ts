@@ -5,6 +5,7 @@ import { count, undoMark } from "../../core/base/words.ts"
 import {
   calleesOf,
   type History,
+  holdOf,
   nameBranch,
   type RecordedAttempt,
   type RecordedRun,
@@ -50,7 +51,7 @@ const laneOfRun = (run: RecordedRun, now: Now): Lane => {
   const steps = run.steps.map((step) => (step.kind === "visit" ? laneOfVisit(step, now) : laneOfUndoing(step, now)))
   const spans = [...steps, ...undoingsOfCallees(run, now)].flatMap((step) => step.spans)
   const lane = laneOf("run", [run.workflow, shortId(run)].join(" ").trimEnd(), run, now)
-  const place = run.end === undefined ? `in ${run.place}` : run.place
+  const place = run.end === undefined ? `${holdOf(run) ?? ""} in ${run.place}`.trimStart() : run.place
   return {
     ...lane,
     spans: spans.length === 0 ? lane.spans : spans,

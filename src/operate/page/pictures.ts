@@ -4,8 +4,11 @@
 import { DateTime, Effect } from "effect"
 import type { RunEvent } from "../../core/types/Event.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/actions.ts"
-import * as Diagram from "../../observe/diagram/index.ts"
+import { writeDot } from "../../observe/diagram/dot.ts"
+import { dotToSvg } from "../../observe/diagram/graphviz.ts"
 import type { DiagramOptions, Drawable } from "../../observe/diagram/options.ts"
+import { makePicture } from "../../observe/diagram/Picture.ts"
+import { overlayRun } from "../../observe/diagram/runOverlay.ts"
 import { readHistory } from "../../observe/history/readHistory.ts"
 import { makeTimeline } from "../../observe/timeline/makeTimeline.ts"
 import { writeSvg } from "../../observe/timeline/svg.ts"
@@ -17,17 +20,24 @@ const widest = 900
 /** Largest width of a picture that is still readable if it shrinks to a phone, in pixels. A wider one scrolls. */
 const widestSmall = 480
 
+interface Overlay extends Pick<DiagramOptions, "run" | "now" | "notes"> {
+  /** States to highlight because runs are blocked in them. */
+  readonly blocked?: ReadonlyArray<string>
+}
+
 /**
  * Draws a workflow for a wide screen and, if necessary, in another form for a narrow one. Without the package that draws diagrams, it
  * returns a message.
  */
-export const drawDiagram = (
-  workflow: Drawable,
-  options: Pick<DiagramOptions, "run" | "now" | "notes">
-): Effect.Effect<Html> =>
+export const drawDiagram = (workflow: Drawable, { blocked = [], notes, now, run }: Overlay): Effect.Effect<Html> =>
   Effect.gen(function* () {
-    const right = yield* Diagram.svg(workflow, { ...options, direction: "right", id: "right" })
-    const down = yield* Diagram.svg(workflow, { ...options, direction: "down", id: "down" })
+    const plain = makePicture(workflow.graph, [], notes)
+    const nodes = plain.nodes.map((node) =>
+      blocked.some((state) => state === node.place) ? { ...node, status: "blocked" as const } : node
+    )
+    const picture = run === undefined ? { ...plain, nodes } : overlayRun(plain, run, now)
+    const right = yield* dotToSvg(() => writeDot(picture, "LR", "right"))
+    const down = yield* dotToSvg(() => writeDot(picture, "TB", "down"))
     const name = `Diagram of ${workflow.graph.name}`
     const isWide = sizeOf(right).width > widest
     return isWide

@@ -1,9 +1,9 @@
 /** Texts and signs for runs. */
 import { String } from "effect"
-import type { RunStatus } from "../../core/base/status.ts"
+import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
-import { type Html, html, short } from "./html.ts"
+import { type Content, type Html, html, short } from "./html.ts"
 import type { Shown } from "./Site.ts"
 
 /** Draws a status: a word with a shape and a colour. */
@@ -29,23 +29,31 @@ export const awaitedBy = ({ picture }: Shown, run: Run<AnyDefinition>): Readonly
   return waitsFor.filter((signal) => signals.includes(signal))
 }
 
-/** Returns a text for what a run waits for, or for the reason of its status. */
-export const whyOf = (workflow: Shown, run: Run<AnyDefinition>): string | undefined => {
-  const { attempt, callee, queuedFor, stalled } = run
-  const awaited = awaitedBy(workflow, run)
-  const why = reasonOf(run) ?? stalled
-  if (why !== undefined) return short(why)
-  if (queuedFor !== undefined) return `for ${queuedFor}`
-  if (awaited.length > 0) return `for ${awaited.join(" or ")}`
-  if (callee !== undefined) return "for a child workflow"
+/** Draws "Waiting for Approval in Approve", or "Done at Shipped". `place` is the drawn name of the state or exit. */
+export const statusAt = (workflow: Shown, run: Run<AnyDefinition>, place: Content): Html => {
+  const awaited = run.callee === undefined ? awaitedBy(workflow, run).join(" or ") : "a child workflow"
+  const isAwaiting = run.status === "waiting" && awaited !== ""
+  return html`${statusOf(run.status)}${isAwaiting && ` for ${awaited}`} ${isEnded(run.status) ? "at" : "in"} ${place}`
+}
+
+/** Says what else delays a run that has no error. */
+export const delayOf = ({ attempt, queuedFor, stalled }: Run<AnyDefinition>): string | undefined => {
+  if (stalled !== undefined) return short(stalled)
+  if (queuedFor !== undefined) return `waiting for ${queuedFor}`
   return attempt > 1 ? `attempt ${attempt}` : undefined
+}
+
+/** A browser would hide the spaces that tell `"acme "` from `"acme"`, so such a value is shown in quotes. */
+export const tagText = (value: unknown): string => {
+  const text = `${value}`
+  return short(text === text.trim() ? text : JSON.stringify(text))
 }
 
 export const tagsOf = ({ tags }: Run<AnyDefinition>): Html | undefined => {
   const all = Object.entries(tags)
   if (all.length === 0) return undefined
   return html`<span class="tags">${all.map(
-    ([name, value]) => html`<span class="tag"><b>${name}</b> ${short(`${value}`)}</span>`
+    ([name, value]) => html`<span class="tag"><b>${name}</b> ${tagText(value)}</span>`
   )}</span>`
 }
 

@@ -193,7 +193,7 @@ it("the list shows a parent of an older page by its id, and its children by work
   await documents.signal("first", { signal: "Approval" })
   await documents.wait("old", { until: "Approve" })
   expect(await show("")).toMatch(
-    / old Document \w+ at Approve .* 2 called runs on this page Done 2 Page back .* Page cover\.png /
+    / old Document (Running|Waiting for Approval) in Approve .* 2 called runs on this page Done 2 Page back .* Page cover\.png /
   )
   expect(await show("?workflow=Page")).toContain("old › Page cover.png")
   expect(await show("/Document/old")).toContain("Has called Page back Done Page cover.png Done")
@@ -203,7 +203,7 @@ it("a blocked child comes first, in the list and on the page of its parent, howe
   const { pages, show, start } = await service()
   await start("a", "big", ["torn", ...numbered(21)])
   await expect.poll(() => pages.list({ status: ["done", "blocked"] }), patience).toHaveLength(22)
-  expect(await show("")).toContain("Blocked 1 Done 21 Page torn Blocked at Ask")
+  expect(await show("")).toContain("Blocked 1 Done 21 Page torn Blocked in Ask")
   expect(await show("/Document/a")).toContain("Has called Page torn Blocked")
   expect(await show("/Document/a")).toContain("its child workflow Page torn is blocked")
 })

@@ -1,0 +1,62 @@
+/** A link or a bulk action for a tag value selects the runs with exactly that value. */
+import { Schema } from "effect"
+import { Workflow } from "sluice"
+import * as MemoryJournal from "sluice/durable/memory"
+import { open } from "sluice/promise"
+import { afterAll, expect, it } from "vitest"
+
+class Order extends Workflow.define("Order")
+  .tag("crm:customer", Schema.String, { concurrency: 1 })
+  .tag("shelf", Schema.Int)
+  .signal("Approval")
+  .state("Approve", Schema.Int, ["Done"])
+  .exit("Done")
+  .start("Approve") {}
+
+const customers = [
+  ...["acme", "acme ", " acme", "acme\u00a0", "ACME", "acme:", "a+b&c=d%20", "", " "],
+  ...["ac\nme", "acme\n", "acme\t", '"acme"', '"acme\\n"', "acme\ud800", "acme\ufffd"]
+]
+
+const orders = await open(Order.implement({ Approve: Order.wait("Approve", { Approval: ({ to }) => to.Done() }) }), {
+  journal: MemoryJournal.layer,
+  tags: ({ input }) => ({ "crm:customer": customers[input]!, shelf: input })
+})
+afterAll(() => orders.close())
+for (const index of customers.keys()) await orders.start(index, { id: `o-${index}` })
+
+const handler = orders.handler({ page: "/runs" })
+const request = async (path: string, init?: RequestInit) =>
+  (await handler(new Request(`http://localhost${path}`, init))).text()
+const unescaped = (text: string) => text.replace(/&#(\d+);/g, (_, code) => String.fromCodePoint(Number(code)))
+const listed = async (path: string) =>
+  [...(await request(path)).matchAll(/href="\/runs\/Order\/(o-\d+)"/g)].map(([, id]) => id)
+const search = (text: string) => `/runs?${new URLSearchParams({ search: text })}`
+
+it("each link in the backlog lists only the runs with its value, and survives the search field", async () => {
+  const links = [...(await request("/runs/Order")).matchAll(/href="([^"]*search=[^"]*)"/g)].map(([, a]) =>
+    unescaped(a!)
+  )
+  const found = await Promise.all(links.map(listed))
+  expect(found.toSorted()).toEqual(customers.map((_, index) => [`o-${index}`]).toSorted())
+  for (const link of links) expect(new URL(link, "http://localhost").searchParams.get("search")).not.toMatch(/[\r\n]/)
+})
+
+it("the backlog quotes a value whose spaces would be invisible", async () => {
+  expect(unescaped(await request("/runs/Order"))).toContain('>"acme "</a>')
+})
+
+it("a typed search ignores spaces before the name of a tag, after a number, and around an id", async () => {
+  expect(await listed(search(" crm:customer:acme"))).toEqual(["o-0"])
+  expect(await listed(search("shelf:3 "))).toEqual(["o-3"])
+  expect(await listed(search(" o-4 "))).toEqual(["o-4"])
+})
+
+it("'Cancel all' for a value with a trailing space spares the runs of the value without it", async () => {
+  const address = search("crm:customer:acme ")
+  const fields = (await request(`${address}&do=cancel`)).matchAll(/ name="([^"]+)" value="([^"]*)"/g)
+  const body = new URLSearchParams([...fields].map(([, name, value]) => [name!, unescaped(value!)]))
+  expect(await request(address, { method: "POST", body })).toContain("1 run changed")
+  await expect(orders.wait("o-1")).rejects.toThrow("cancelled")
+  expect((await orders.list({ status: "cancelled" })).map(({ id }) => id)).toEqual(["o-1"])
+})
