@@ -43,6 +43,10 @@ export class PoisonRuns {
     return [runs.filter((run) => !wait.includes(run)), wait]
   }
 
+  has(key: number): boolean {
+    return this.active.has(key)
+  }
+
   /** Removes a suspect that has made progress, or that only waits. Returns whether the run was a suspect. */
   clear(key: number): boolean {
     return this.active.delete(key)
