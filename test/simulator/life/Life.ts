@@ -199,6 +199,8 @@ export interface Life {
   readonly orders?: number
   /** Limit of the tag of the customer: a `concurrency`, or one run a minute. */
   readonly limit?: 1 | 2 | "rate"
+  /** `concurrency` of each worker of orders. */
+  readonly slots?: 1 | 2
   readonly localStart?: true
   readonly startInTransaction?: true
   readonly startAt?: true

@@ -76,6 +76,8 @@ export const generate = (seed: number, { forward, journal = journalOf(seed), wit
   const whole: Life = {
     ...life,
     ...(life.orders && dice.allows("limit") && { limit: dice.pick([1, 1, 2, "rate"]) }),
+    // These dice are separate, so that the feature does not change the rest of any seed's life.
+    ...(life.orders && new Dice(seed + 0.5e9, without).features<Life>({ slots: [0.8, 1, 1, 2] })),
     ...randomTroubles(dice, life),
     ...dice.features<Life>({ appends: [0.4, "append", "append", "update"] }),
     ...dice.features<Life>({ stream: [0.6] })

@@ -2,6 +2,7 @@
 import { Effect, Exit } from "effect"
 import type { Step } from "../life/Life.ts"
 import { judgePrices } from "../oracle/conversions.ts"
+import { Slots } from "../oracle/Slots.ts"
 import type { Bank, Request } from "../world/Bank.ts"
 import type { Books } from "../world/Books.ts"
 import type { Process, World } from "../world/World.ts"
@@ -54,18 +55,28 @@ export class Program {
   readonly business: Business
   readonly release: Release
   readonly process: Process
+  private readonly slots: Slots
 
   constructor(business: Business, release: Release, process: Process) {
     this.business = business
     this.release = release
     this.process = process
+    this.slots = new Slots(business.world)
   }
 
   /** Makes a function in the style of a step. */
-  function({ async }: Pick<Step, "async">, given: Body): (context: Context) => unknown {
+  function(step: Pick<Step, "async">, given: Body): (context: Context) => unknown {
+    const { async } = step
     const body = emitting(given)
-    if (async === undefined) return (context) => Effect.suspend(() => asEffect(body(context)))
+    const occupySlot = (context: Context) => this.slots.enter(context, () => this.counts(step, context))
+    if (async === undefined)
+      return (context) =>
+        Effect.suspend(() => {
+          const release = occupySlot(context)
+          return Effect.ensuring(asEffect(body(context)), Effect.sync(release))
+        })
     return async (context) => {
+      using _ = { [Symbol.dispose]: occupySlot(context) }
       const code = body(context)
       const signal = async === "aborts" ? context.abortSignal : undefined
       let at = code.next()

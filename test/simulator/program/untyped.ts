@@ -55,7 +55,7 @@ export interface Result {
 export interface Context {
   readonly input: Payload
   readonly payload: Payload
-  readonly run: { readonly idempotencyKey: string; readonly workKey: string }
+  readonly run: { readonly id: string; readonly idempotencyKey: string; readonly workKey: string }
   readonly to: Record<string, ((payload: unknown) => Transition) & { after(date: Date, payload: unknown): Transition }>
   readonly store: {
     get(key: "account" | "lines"): Effect.Effect<unknown>

@@ -1,0 +1,30 @@
+/** Checks that a worker executes no more orders at a time than its `concurrency` allows. */
+import type { Context } from "../program/untyped.ts"
+import type { World } from "../world/World.ts"
+
+interface Call {
+  readonly order: string
+  /** False once the engine has abandoned the call. An async function cannot be stopped, so it may still be running. */
+  readonly isAwaited: () => boolean
+}
+
+export class Slots {
+  private readonly calls = new Set<Call>()
+  private readonly world: World
+
+  constructor(world: World) {
+    this.world = world
+  }
+
+  /** Records that a handler or compensation has started, and returns a function that records its end. */
+  enter({ run }: Context, isAwaited: () => boolean): () => void {
+    const { slots } = this.world.life
+    // Children have their own workers, and their ids contain a slash.
+    if (slots === undefined || run.id.includes("/")) return () => {}
+    const call = { order: run.id, isAwaited }
+    this.calls.add(call)
+    const orders = new Set([...this.calls].filter((one) => one.isAwaited()).map(({ order }) => order))
+    if (orders.size > slots) this.world.violate("a worker exceeds its concurrency", [...orders].join(", "))
+    return () => this.calls.delete(call)
+  }
+}
