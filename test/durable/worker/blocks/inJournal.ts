@@ -1,8 +1,10 @@
 /** What `onFailure: "block"` does in every journal. */
 import { type Layer, Logger } from "effect"
+import { Rejected, Workflow } from "sluice"
 import type { Journal } from "sluice/durable"
 import { open, work } from "sluice/promise"
 import { expect, it, onTestFinished } from "vitest"
+import { z } from "zod"
 import { makeShop, Order } from "./orders.ts"
 
 const unlessBlocked = { unlessBlocked: true }
@@ -52,6 +54,27 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     await orders.retry("o")
     await read(3)
     expect(tags).toEqual(["Emitted", "Kept"])
+  })
+
+  it("retry makes a run queue for the rate of its tag again, unless no other run of that tag is blocked", async () => {
+    class Payment extends Workflow.define("Payment")
+      .tag("bank", z.string(), { rate: { limit: 2, window: "1 hour" } })
+      .failure(Rejected)
+      .state("Book", z.void(), ["Booked"])
+      .exit("Booked")
+      .start("Book") {}
+    let isDown = true
+    const payment = Payment.implement(
+      { Book: async ({ to }) => (isDown ? Promise.reject(new Error("503")) : to.Booked()) },
+      { onFailure: "block" }
+    )
+    await using payments = await open(payment, { journal: newJournal(), provide, tags: () => ({ bank: "north" }) })
+    for (const id of ["a", "b"])
+      await expect(payments.wait(await payments.start(undefined, { id }), unlessBlocked)).rejects.toThrow("503")
+    isDown = false
+    for (const id of ["a", "b"]) await payments.retry(id)
+    await payments.wait("b")
+    await expect.poll(() => payments.get("a"), { timeout: 60_000, interval: 5 }).toMatchObject({ status: "queued" })
   })
 
   it("cancel undoes a blocked run for good, and wait does not take it for blocked", async () => {

@@ -1,0 +1,191 @@
+/** What happens when many runs are blocked: observers learn of each, and retrying them respects the rate limit of their tag. */
+import { describe, expect, it } from "@effect/vitest"
+import { Array, Clock, Effect, Layer, Logger, Metric, Schema, type Scope } from "effect"
+import { PrometheusMetrics } from "effect/observability"
+import { type Event, Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
+import * as Durable from "sluice/durable"
+import * as Metrics from "sluice/metrics"
+import * as Observer from "sluice/observer"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../../support/processes.ts"
+import { peakOf } from "../../../support/rates.ts"
+
+const block = { onFailure: "block" } as const
+
+const play = (name: string, scenario: (memory: Memory) => Effect.fn.Return<void, unknown, Scope.Scope>) =>
+  it.live(name, () => passing(Effect.gen(() => scenario(new Memory()))).pipe(Effect.provide(Logger.layer([]))))
+
+const inProcess = <A, E>(memory: Memory, layer: Layer.Layer<A, E, Durable.Journal>) =>
+  Layer.fresh(Layer.provide(layer, Layer.succeed(Durable.Journal, make(memory))))
+
+describe("retrying blocked runs", () => {
+  const rate = { limit: 10, window: "1 hour" } as const
+
+  /** Blocks one run for each bank, retries them all, and returns when each called its bank, in milliseconds since the retry. */
+  const retryAll = Effect.fnUntraced(function* (
+    memory: Memory,
+    limits: { readonly concurrency?: number; readonly rate: { readonly limit: number; readonly window: "1 hour" } },
+    banks: ReadonlyArray<string>,
+    { concurrency = 1, outage = 10 * 3_600_000 } = {}
+  ) {
+    class Payment extends Workflow.define("Payment")
+      .tag("bank", Schema.String, limits)
+      .failure(Schema.String)
+      .state("Book", Schema.String, ["Booked"])
+      .exit("Booked", Schema.Finite)
+      .start("Book") {}
+    const Book = Payment.task("Book", ({ to }) =>
+      Effect.flatMap(Clock.currentTimeMillis, (now) =>
+        now <= outage ? Effect.fail("503") : Effect.succeed(to.Booked(now - outage - 1))
+      )
+    )
+    const payments = Durable.layer(Payment.implement({ Book }, block), { tags: ({ input }) => ({ bank: input }) })
+    return yield* Effect.gen(function* () {
+      const ids = yield* Effect.forEach(banks, (bank) => Durable.start(Payment, bank))
+      yield* Effect.sleep(outage)
+      const blocked = yield* Durable.list(Payment, { status: "blocked", limit: 100 })
+      yield* Effect.forEach(blocked.toReversed(), ({ id }) => Durable.retry(Payment, id), { concurrency })
+      return yield* Effect.forEach(ids, (id) => Effect.map(Durable.wait(Payment, id), ({ payload }) => payload))
+    }).pipe(Effect.provide(inProcess(memory, payments)))
+  })
+
+  for (const concurrency of [1, 50])
+    play(`${concurrency} at a time keeps the rate of their tag, apart from the last one`, function* (memory) {
+      const times = yield* retryAll(memory, { rate }, Array.replicate("north", 50), { concurrency })
+      expect(peakOf(times, 3_600_000)).toBeLessThanOrEqual(11)
+      expect(Math.max(...times)).toBeLessThan(4.1 * 3_600_000)
+    })
+
+  play("continues the only blocked run of each tag value immediately, despite its recent start", function* (memory) {
+    const times = yield* retryAll(memory, { rate: { ...rate, limit: 1 } }, ["north", "south"], { outage: 60_000 })
+    expect(times).toEqual([0, 0])
+  })
+
+  play("under `concurrency` lets each keep its slot, so that no queued run overtakes it", function* (memory) {
+    const limits = { concurrency: 2, rate: { ...rate, limit: 2 } }
+    const times = yield* retryAll(memory, limits, Array.replicate("north", 3), { outage: 60_000 })
+    expect(times.slice(0, 2)).toEqual([0, 0])
+    expect(times[2]).toBeGreaterThan(0)
+  })
+})
+
+class Bill extends Workflow.define("Bill")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.Int, ["Paid"])
+  .exit("Paid")
+  .start("Pay") {}
+
+const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.fail("declined"), 1000), to.Paid()))
+const declined = Bill.implement({ Pay }, block)
+
+play("retrying a parent names its blocked child", function* (memory) {
+  class Order extends Workflow.define("Order")
+    .failure(Schema.Unknown)
+    .state("Settle", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Settle") {}
+  const order = Order.implement({ Settle: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
+  yield* Effect.gen(function* () {
+    yield* Durable.start(Order, undefined, { id: "o" })
+    yield* Effect.sleep(5000)
+    const [child] = yield* Durable.list(Bill)
+    expect((yield* Effect.flip(Durable.retry(Order, "o"))).message).toBe(
+      `Run 'o' of workflow 'Order' is waiting: \`retry\` needs a run that is failed, blocked or cancelled. This run waits for run '${child!.id}' of workflow 'Bill', which is blocked: retry that run instead`
+    )
+  }).pipe(Effect.provide(inProcess(memory, Layer.provideMerge(Durable.layer(order), Durable.layer(declined)))))
+})
+
+describe("`RunParked`", () => {
+  const observed = <A, E>(events: Array<Event.RunEvent>, layer: Layer.Layer<A, E, Durable.Journal>) =>
+    Layer.provide(layer, [Observer.layer((event) => void events.push(event)), Metrics.layer])
+  const parks = (events: ReadonlyArray<Event.RunEvent>) => events.filter((event) => event._tag === "RunParked")
+
+  play("has the reason of a block, and comes after the journal has stored it", function* (memory) {
+    const journal = make(memory)
+    const slow = {
+      ...journal,
+      commit: (change: Parameters<typeof journal.commit>[0]) => Effect.delay(journal.commit(change), 500)
+    }
+    const seen: Array<unknown> = []
+    const observer = Observer.layer((event) =>
+      event._tag === "RunParked"
+        ? Effect.map(journal.find("Bill", "b"), (run) => seen.push(event.blocked, event.duration, run?.status))
+        : undefined
+    )
+    const bills = Layer.provide(Durable.layer(declined), [observer, Layer.succeed(Durable.Journal, slow)])
+    yield* Effect.provide(Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.sleep(5000)), bills)
+    expect(seen).toEqual(["state 'Pay' has failed: declined", 1000, "blocked"])
+  })
+
+  play("has no `blocked` if a cancellation arrives before the block is written", function* (memory) {
+    const journal = make(memory)
+    const cancel = Effect.orDie(Effect.provide(Durable.cancel(Bill, "b"), inProcess(memory, Durable.client(Bill))))
+    const commit: typeof journal.commit = (change) =>
+      Effect.andThen(change.standing?.status === "blocked" ? cancel : Effect.void, journal.commit(change))
+    const events: Array<Event.RunEvent> = []
+    const bills = Layer.provide(
+      observed(events, Durable.layer(declined)),
+      Layer.succeed(Durable.Journal, { ...journal, commit })
+    )
+    const started = Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.delay(Durable.get(Bill, "b"), 5000))
+    expect((yield* Effect.provide(started, bills)).status).toBe("cancelled")
+    expect(parks(events)).toHaveLength(1)
+    expect(parks(events)[0]).not.toHaveProperty("blocked")
+  })
+
+  play("makes a diagram of the events show the run as blocked until it is retried", function* (memory) {
+    const events: Array<Event.RunEvent> = []
+    yield* Effect.gen(function* () {
+      yield* Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.sleep(5000))
+      expect(Diagram.mermaid(Bill, { run: events })).toContain("class Pay blocked")
+      yield* Effect.andThen(Durable.retry(Bill, "b"), Effect.sleep(500))
+      expect(Diagram.mermaid(Bill, { run: events })).toContain("class Pay current")
+    }).pipe(Effect.provide(inProcess(memory, observed(events, Durable.layer(declined)))))
+  })
+
+  play("reports a run that a deploy has blocked by moving its timers", function* (memory) {
+    class Invoice extends Workflow.define("Invoice")
+      .signal("Payment")
+      .state("Open", Schema.Void, ["Closed"])
+      .exit("Closed")
+      .start("Open") {}
+    const withTimers = (fee: number | undefined, deadline: number) => {
+      const waiting = Invoice.wait("Open", { Payment: ({ to }) => to.Closed() })
+      const charged =
+        fee === undefined
+          ? waiting
+          : waiting.after(fee * 1000, ({ run, stay }) => Effect.as(Effect.log(run.idempotencyKey), stay()))
+      return Durable.layer(Invoice.implement({ Open: charged.after(deadline * 1000, ({ to }) => to.Closed()) }))
+    }
+    const events: Array<Event.RunEvent> = []
+    const started = Effect.andThen(Durable.start(Invoice, undefined), Effect.sleep("1 minute"))
+    yield* Effect.provide(started, inProcess(memory, withTimers(10, 300)))
+    yield* Effect.provide(Effect.sleep("10 minutes"), inProcess(memory, observed(events, withTimers(undefined, 200))))
+    expect(events).toMatchObject([
+      { _tag: "RunResumed" },
+      { _tag: "RunParked", blocked: expect.stringContaining("a deploy has moved or replaced it") }
+    ])
+  })
+
+  play("reports a run that a deploy has blocked once, and leaves no run counted as active", function* (memory) {
+    class Changed extends Workflow.define("Bill").state("Pay", Schema.String, ["Paid"]).exit("Paid").start("Pay") {}
+    yield* Effect.provide(Durable.start(Bill, 1, { id: "b" }), inProcess(memory, Durable.client(Bill)))
+    const events: Array<Event.RunEvent> = []
+    const changed = Durable.layer(Changed.implement({ Pay: ({ to }) => to.Paid() }))
+    yield* Effect.gen(function* () {
+      yield* Effect.sleep(5000)
+      yield* Effect.andThen(Durable.cancel(Changed, "b"), Effect.sleep("10 minutes"))
+      const { reason, status } = yield* Durable.get(Changed, "b")
+      expect(status).toBe("blocked")
+      expect(events).toMatchObject([
+        { _tag: "RunResumed", workflow: "Bill", runId: "b", state: "Pay" },
+        { _tag: "RunParked", workflow: "Bill", runId: "b", state: "Pay", duration: 0, blocked: reason }
+      ])
+      expect(yield* PrometheusMetrics.format()).toMatch(/active\S*\{workflow_name="Bill"\} 0/)
+    }).pipe(
+      Effect.provide(inProcess(memory, observed(events, changed))),
+      Effect.provideService(Metric.MetricRegistry, new Map())
+    )
+  })
+})

@@ -1,0 +1,183 @@
+/** Pausing a run that waits for `Guard.sharedRate`: it stops calling the service, unless parking it would break it. */
+import { describe, expect, it } from "@effect/vitest"
+import { Array, DateTime, Deferred, Effect, Layer, Logger, Random, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Guard from "sluice/guard"
+import { passing } from "../../../support/processes.ts"
+
+class Document extends Workflow.define("Document")
+  .failure(Schema.Unknown)
+  .state("Read", Schema.Int, ["File"])
+  .state("File", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Read") {}
+
+class Cover extends Workflow.define("Cover").state("Draw", Schema.Void, ["Done"]).exit("Done").start("Draw") {}
+
+const cover = Cover.implement({ Draw: ({ to }) => Effect.as(Effect.sleep("20 seconds"), to.Done()) })
+const File = Document.task("File", ({ to }) => to.Done())
+const everySecond = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "1 second" } } }))
+const toFile = ({ to }: Pick<Workflow.Context<typeof Document, "Read">, "to">) => to.File()
+
+/** The handlers of `Read`, which record their calls. A call takes `millis`. */
+const reading = (millis = 100) => {
+  const calls: Array<number> = []
+  const call = (value: number) =>
+    Effect.suspend(() => {
+      calls.push(value)
+      return Effect.delay(Effect.succeed(value), millis)
+    })
+  const task = Document.task("Read", ({ payload, to }) => Effect.as(call(payload), to.File()))
+  const pages = Document.forEach(
+    "Read",
+    ({ payload }) => Array.range(1, payload),
+    ({ item }) => call(item),
+    { concurrency: 4 }
+  )
+  return { call, calls, pages, task }
+}
+
+const play = <E>(
+  workflow: Workflow.Workflow<typeof Document, E, Cover>,
+  scenario: () => Effect.fn.Return<void, unknown, Document>
+) =>
+  Effect.gen(scenario).pipe(
+    Effect.provide(
+      Durable.layer(workflow).pipe(Layer.provide(Durable.layer(cover)), Layer.provide(MemoryJournal.layer))
+    ),
+    Effect.provide(Logger.layer([])),
+    passing,
+    Random.withSeed(1)
+  )
+
+const get = (id: string) => Effect.map(Durable.get(Document, id), ({ state, status }) => `${status} in ${state}`)
+
+/** Starts a run, pauses it after 2.5 seconds, and waits for ten minutes. */
+const pauseSoon = (pages: number) =>
+  Effect.gen(function* () {
+    yield* Durable.start(Document, pages, { id: "d" })
+    yield* Effect.delay(Durable.pause(Document, "d"), 2500)
+    return yield* Effect.delay(get("d"), "10 minutes")
+  })
+
+const resume = Effect.andThen(Durable.resume(Document, "d"), Durable.wait(Document, "d"))
+
+describe("pausing parks a run that waits for a shared rate", () => {
+  for (const [when, at] of [
+    ["immediately", undefined],
+    ["at a date", DateTime.makeUnsafe(200)]
+  ] as const)
+    it.live(
+      `so that a backlog started ${when} makes no further call, and each run makes its own after resuming`,
+      () => {
+        const { calls, task } = reading()
+        return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
+          const ids = yield* Effect.forEach(Array.range(1, 10), (n) => Durable.start(Document, n, { at }))
+          yield* Effect.sleep(2900)
+          const waiting = ids.slice(3)
+          for (const id of waiting) yield* Durable.pause(Document, id)
+          yield* Effect.sleep("10 minutes")
+          expect(calls).toEqual([1, 2, 3])
+          for (const id of waiting) expect(yield* get(id)).toBe("paused in Read")
+          for (const id of waiting) yield* Durable.resume(Document, id)
+          for (const id of waiting) yield* Durable.wait(Document, id)
+          expect(calls).toEqual(Array.range(1, 10))
+        })
+      }
+    )
+
+  for (const millis of [100, 3000])
+    it.live(`and keeps its stored branches, if each call takes ${millis} ms`, () => {
+      const { calls, pages } = reading(millis)
+      const Read = pages
+        .policy((page) => page.timeout("30 seconds").guard(everySecond))
+        .journal(Schema.Int)
+        .join(Join.all, toFile)
+      return play(Document.implement({ Read, File }), function* () {
+        expect(yield* pauseSoon(20)).toBe("paused in Read")
+        expect(calls).toEqual([1, 2, 3])
+        yield* resume
+        expect(calls).toEqual(Array.range(1, 20))
+      })
+    })
+
+  it.live("and keeps the count of its attempts", () => {
+    const attempts: Array<number> = []
+    const Read = Document.task("Read", ({ attempt }) => Effect.fail(attempts.push(attempt)))
+      .guard(everySecond)
+      .retry({ times: 5 })
+      .catch(toFile)
+    return play(Document.implement({ Read, File }), function* () {
+      expect([yield* pauseSoon(1), attempts]).toEqual(["paused in Read", [1, 2, 3]])
+      yield* resume
+      expect(attempts).toEqual([1, 2, 3, 4, 5, 6])
+    })
+  })
+})
+
+describe("a paused run finishes its state first", () => {
+  type Reading = ReturnType<typeof reading>
+  const stored = ({ pages }: Reading) => pages.policy((page) => page.guard(everySecond)).journal(Schema.Int)
+  const cases = {
+    "has unstored values": ({ pages }: Reading) =>
+      pages.policy((page) => page.guard(everySecond)).join(Join.all, toFile),
+    "has a timeout": (parts: Reading) => stored(parts).join(Join.all, toFile).timeout("1 minute"),
+    "has a timer": (parts: Reading) =>
+      stored(parts)
+        .join(Join.all, toFile)
+        .after("1 minute", () => Effect.fail("too late")),
+    "has a join with a time limit": (parts: Reading) =>
+      stored(parts).join(Join.allSettled({ within: "1 minute" }), toFile),
+    "has a timeout around the wait of each item": ({ pages }: Reading) =>
+      pages
+        .policy((page) => page.guard(everySecond).timeout("6 seconds"))
+        .journal(Schema.Int)
+        .join(Join.all, toFile),
+    "waits within another guard": (parts: Reading) =>
+      stored(parts)
+        .join(Join.all, toFile)
+        .guard((work) => work)
+  }
+  for (const [what, handlerOf] of Object.entries(cases))
+    it.live(`if it ${what}`, () => {
+      const parts = reading()
+      return play(Document.implement({ Read: handlerOf(parts), File }), function* () {
+        expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in File", Array.range(1, 8)])
+      })
+    })
+
+  const everyTenSeconds = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "10 seconds" } } }))
+
+  it.live("if it has a child, which would not pause with it", () => {
+    const { call, calls } = reading()
+    const Read = Document.split("Read", {
+      cover: Workflow.call(Cover, () => undefined),
+      a: () => call(1),
+      b: () => call(2)
+    })
+      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+      .journal({ a: Schema.Int, b: Schema.Int })
+      .join(Join.all, toFile)
+    return play(Document.implement({ Read, File }), function* () {
+      expect([yield* pauseSoon(1), calls]).toEqual(["paused in File", [1, 2]])
+    })
+  })
+
+  it.live("if a branch that is at work depends on the call that waits", () => {
+    const { call } = reading()
+    const isRead = Deferred.makeUnsafe<void>()
+    const Read = Document.split("Read", {
+      a: () => call(1),
+      b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
+      index: () => Deferred.await(isRead)
+    })
+      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+      .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
+      .join(Join.all, toFile)
+    return play(Document.implement({ Read, File }), function* () {
+      expect(yield* pauseSoon(1)).toBe("paused in File")
+    })
+  })
+})
