@@ -11,11 +11,12 @@
  * - `plain`: handlers are functions.
  * - `record`: as `plain`, with the states and exits declared as a record.
  * - `blocking`: as `plain`, but declared with `Workflow.durable`.
+ * - `rules`: as `plain`, with five rules of `.never`.
  * - `effects`: handlers are generators that use services, fail, and catch by tag.
  * - `versions`: as `plain`, with the definition of an older version.
  * - `durable`: as `versions`, with a migration from the older version, and a Layer over a journal.
  */
-export type Variant = "plain" | "record" | "blocking" | "effects" | "versions" | "durable"
+export type Variant = "plain" | "record" | "rules" | "blocking" | "effects" | "versions" | "durable"
 
 const header = `import { Context, Data, Effect, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -84,7 +85,13 @@ const parts = (name: string, options: string, calls: ReadonlyArray<string>): str
     .join("\n")
 }
 
-const table = (name: string, options: string, states: number, nameOf: (state: string) => string): string => `${parts(
+const table = (
+  name: string,
+  options: string,
+  states: number,
+  nameOf: (state: string) => string,
+  rules = ""
+): string => `${parts(
   name,
   options,
   Array.from({ length: states }, (_, i) => {
@@ -93,9 +100,20 @@ const table = (name: string, options: string, states: number, nameOf: (state: st
   })
 )}
   .exit("Done", Schema.Void)
-  .exit("Failed", Schema.String)
+  .exit("Failed", Schema.String)${rules}
   .start("S0") {}
 `
+
+/** Returns one rule of each form, for at least ten states. They all hold, and each makes the compiler walk most of the chain. */
+const fiveRules = (states: number): string => {
+  const [beforeLast, last] = [`S${states - 2}`, `S${states - 1}`]
+  return `
+  .never({ reach: "Done", without: "${last}" })
+  .never({ reach: "Done", without: "${beforeLast} -> ${last}" })
+  .never({ reach: "any exit", after: "S1 -> S2", without: ["${last}", "Failed"] })
+  .never({ reach: "S0", after: "S3" })
+  .never({ reach: "Done", after: "S1", without: "${beforeLast}" })`
+}
 
 /** Returns a definition whose states and exits are a record. */
 const record = (states: number): string => `export class Machine extends Workflow.define("Machine")
@@ -134,7 +152,7 @@ export const machineSource = (states: number, variant: Variant): string => {
   const moved = indices.map((i) => `S${i}`).filter((name) => olderName(name) !== name)
   return `${header}${variant === "effects" ? services : ""}
 ${hasVersions ? table("Older", "", states, olderName) : ""}
-${variant === "record" ? record(states) : table("Machine", hasVersions ? ", { version: 2 }" : "", states, (name) => name)}
+${variant === "record" ? record(states) : table("Machine", hasVersions ? ", { version: 2 }" : "", states, (name) => name, variant === "rules" ? fiveRules(states) : "")}
 export const machine = Machine.implement({
 ${indices.map((i) => handler(i, states)).join(",\n")}
 })

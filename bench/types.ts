@@ -2,7 +2,8 @@
  * Cost of a definition with all its handlers for the compiler, from 10 to 800 states, on every supported TypeScript.
  *
  * `npm run bench:types` prints a table, and writes the counts to `type-cost.json` beside this file. The counts are repeatable, so a
- * diff shows the cost of a change of the types. Seconds depend on the machine, and are only printed.
+ * diff shows the cost of a change of the types. Seconds depend on the machine, and are only printed. The command fails if rules cost
+ * more than their budget.
  */
 import { spawnSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
@@ -17,6 +18,7 @@ const variants: Readonly<Record<Variant, ReadonlyArray<number>>> = {
   plain: sizes,
   record: [1, 100, 400],
   blocking: [1, 100, 400],
+  rules: [10, 100, 400],
   effects: sizes,
   versions: [1, 100],
   durable: [1, 100]
@@ -78,3 +80,18 @@ for (const [variant, tried] of Object.entries(variants) as ReadonlyArray<[Varian
 }
 rmSync(project, { recursive: true })
 writeFileSync(join(import.meta.dirname, "type-cost.json"), `${JSON.stringify(counts, null, 2)}\n`)
+
+/** Instantiations of `plain` with 100 states in release 0.3.0, the last one without `.never`. */
+const beforeRules = { "5.9": 78_630, "6.0": 78_630, "7.1": 78_679 }
+
+const checkBudget = (subject: string, count: number, baseline: number, maxPercent: number): void => {
+  const percent = (count / baseline - 1) * 100
+  console.log(`${subject}: ${percent.toFixed(2)} % more instantiations, of at most ${maxPercent} %`)
+  if (percent > maxPercent) process.exitCode = 1
+}
+
+for (const [version, baseline] of Object.entries(beforeRules)) {
+  const countOf = (variant: Variant) => counts[variant]![version]![100]!
+  checkBudget(`TypeScript ${version}, 100 states, no rules against 0.3.0`, countOf("plain"), baseline, 1)
+  checkBudget(`TypeScript ${version}, 100 states, five rules against none`, countOf("rules"), countOf("plain"), 30)
+}
