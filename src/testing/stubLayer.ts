@@ -7,7 +7,7 @@ import type { Spec } from "../core/graph/Spec.ts"
 import type { RunInfo } from "../core/types/Context.ts"
 import type { CheckedCallee, OutcomeParts } from "../core/types/Stubs.ts"
 import type { AnyDefinition, ExitName, Input, ServiceOf } from "../core/types/Table.ts"
-import type { Targets } from "../core/types/Transition.ts"
+import type { OnlyTo } from "../core/types/Transition.ts"
 import { asFunction } from "./stubs.ts"
 
 /** Context of the function that replaces a workflow. */
@@ -17,7 +17,7 @@ export interface CalleeContext<D extends AnyDefinition> {
   /** Information about the run. */
   readonly run: RunInfo
   /** Transitions to the exits: `to.Exit(payload)`. */
-  readonly to: Targets<D, ExitName<D>>
+  readonly to: OnlyTo<ExitName<D>, "exits", D>
 }
 
 /**

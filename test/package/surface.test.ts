@@ -64,7 +64,7 @@ describe("each public type that takes a definition", () => {
     if (/Exit\w*</.test(text)) return '"Declined"'
     if (/Signal\w*</.test(text)) return '"Approval"'
     if (/Event\w*</.test(text)) return '"Progress"'
-    return /^string$|<(D|Old|New|Callee)>/.test(text) ? '"Charge"' : "never"
+    return /^(string|PropertyKey)$|<(D|Old|New|Callee)>/.test(text) ? '"Charge"' : "never"
   }
 
   const types = publicNames

@@ -223,6 +223,16 @@ describe("with the packed library", () => {
         'Workflow.define("A").state("B", Schema.Void, ["C"]).state("C", Schema.Void, ["B", "D"]).exit("D", Schema.Void).start("B", "|")',
         ["B", "C"]
       ],
+      [
+        "the `without` of a rule",
+        'Workflow.define("A").state("B", Schema.Void, ["C"]).exit("C").never({ reach: "C", without: "|" })',
+        ["B", "B -> C", "C"]
+      ],
+      [
+        "the `reach` of a rule",
+        'Workflow.define("A").state("B", Schema.Void, ["C"]).exit("C").never({ reach: "|" })',
+        ["B", "C", "any exit"]
+      ],
       ["an entry of a run", 'shop.runFrom("|")', ["Check", "Ship"]],
       ["a step", 'shop.step("|")', ["Check", "Gather", "Pack", "Ship"]],
       ["the store", 'Shop.task("Check", ({ store }) => store.get("|"))', ["customer", "notes", "total"]],

@@ -164,7 +164,9 @@ describe.each(seeds)("with seed %i", (seed) => {
 
   describe.each(newest)("TypeScript %s", (compiler) => {
     let project: string
-    beforeAll(() => void (project = makeProject()))
+    beforeAll(() => {
+      project = makeProject()
+    })
     afterAll(() => rmSync(project, { recursive: true }))
 
     /** Compiles one line for each case, and returns the rule messages in the errors of a line. Any other error is returned whole. */

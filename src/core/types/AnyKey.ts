@@ -11,4 +11,4 @@ export type AnyPlaceKey<D extends AnyDefinition> = keyof WithAnyKey<D[typeof Def
 export type AnyEventKey<D extends AnyDefinition> = keyof WithAnyKey<D[typeof DefinitionTypes]["written"]["events"]>
 
 // The condition is always true. Without it, the compiler splits `keyof` into a union, and loses the declarations of the keys.
-type WithAnyKey<Written> = Written extends unknown ? Written & Readonly<Record<string, unknown>> : never
+type WithAnyKey<Written> = Written extends unknown ? Written & Readonly<Record<PropertyKey, unknown>> : never
