@@ -37,11 +37,11 @@ const demonstration = (filename: string) =>
 
     yield* Console.log("The shop opens")
     const first = yield* shop
-    yield* Durable.start(Order, { item: "a lamp", price: "40 euros" }, { id: "o-1", timeout: "7 days" })
+    yield* Durable.start(Order, { item: "a lamp", price: "40 euros" }, { id: "o-1" })
     yield* isWaiting("o-1")
-    yield* Durable.start(Order, { item: "a piano", price: "9000 euros" }, { id: "o-2", timeout: "7 days" })
+    yield* Durable.start(Order, { item: "a piano", price: "9000 euros" }, { id: "o-2" })
     yield* isWaiting("o-2")
-    yield* Durable.start(Order, { item: "a desk", price: "120 euros" }, { id: "o-3", timeout: "7 days" })
+    yield* Durable.start(Order, { item: "a desk", price: "120 euros" }, { id: "o-3" })
     yield* town.isDone
     yield* first.kill({ killSignal: "SIGKILL" })
     yield* Console.log("The shop is killed before it hears of that")

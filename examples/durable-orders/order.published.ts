@@ -8,8 +8,8 @@ export class DurableOrder1 extends Workflow.define("DurableOrder", { version: 1 
   .signal("Refusal", Schema.Struct({ by: Schema.String }))
   .fallback(["Cancelled"])
   .state("Reserve", Schema.Struct({ item: Schema.String, price: Schema.String }), ["Charge"])
-  .state("Charge", Schema.Struct({ reservation: Schema.String }), ["Approve"])
-  .state("Approve", Schema.Struct({ charge: Schema.String }), ["Ship", "Cancelled"])
+  .state("Charge", Schema.Void, ["Approve"])
+  .state("Approve", Schema.Void, ["Ship", "Cancelled"])
   .state("Ship", Schema.Void, ["Shipped"])
   .exit("Shipped", Schema.Struct({ parcel: Schema.String }))
   .exit("Cancelled", Schema.Struct({ reason: Schema.String }), { rollback: true })
@@ -17,12 +17,12 @@ export class DurableOrder1 extends Workflow.define("DurableOrder", { version: 1 
 
 // Transitions that have a compensation.
 export const undone = {
-  DurableOrder1: { Reserve: ["Charge"], Charge: ["Approve"] }
+  DurableOrder1: { Reserve: ["Cancelled", "Charge"], Charge: ["Approve", "Cancelled"] }
 }
 
 // Branches and unfinished work that have a compensation.
 export const compensated = {
-  DurableOrder1: { Charge: [["unfinished"]] }
+  DurableOrder1: { Reserve: [["unfinished"]], Charge: [["unfinished"]] }
 }
 
 // Branches of each handler, and its timers in milliseconds.

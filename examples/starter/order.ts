@@ -1,13 +1,12 @@
-import { Rejected, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import { z } from "zod"
 
-export class Order extends Workflow.define("Order")
+export class Order extends Workflow.durable("Order", { timeout: "7 days" })
   .signal("Approval", z.object({ by: z.string() }))
   .state("Reserve", z.string(), ["Approve"]) // a name, its data, and where it may go next
   .state("Approve", z.string(), ["Shipped", "Expired"])
   .exit("Shipped", z.string())
   .exit("Expired")
-  .failure(Rejected) // an async handler may throw
   .start("Reserve") {}
 
 export const order = Order.implement({

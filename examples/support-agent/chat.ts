@@ -1,9 +1,9 @@
 /** One run for each conversation. */
-import { Rejected, Workflow } from "sluice"
+import { type Rejected, Workflow } from "sluice"
 import { z } from "zod"
-import { Claim, Line, type Model } from "./model.ts"
+import { Claim, Line, type Model, Reply, Token } from "./model.ts"
 
-export class Chat extends Workflow.define("Chat")
+export class Chat extends Workflow.durable("Chat", { timeout: Number.POSITIVE_INFINITY })
   // Each turn stores only its new lines. A payload would be stored whole.
   .store({ lines: z.array(Line) }, { lines: [] })
   .event("Token", z.string(), { keep: "all" })
@@ -15,7 +15,6 @@ export class Chat extends Workflow.define("Chat")
   .state("Answer", z.void(), ["Answer", "Claim", "Idle"])
   .state("Claim", Claim, ["Idle"])
   .exit("Closed")
-  .failure(Rejected)
   .start("Idle") {}
 
 /** Starts the refund with this id, unless it has been started. */
@@ -46,9 +45,14 @@ export const makeChat = (model: Model, startRefund: StartRefund): Workflow.Workf
     }).after("30 days", ({ to }) => to.Closed()),
 
     Answer: Chat.task("Answer", async ({ abortSignal, emit, store, to }) => {
-      const { refund, text } = await model(await store.get("lines"), emit.Token, abortSignal)
-      await add({ emit, store }, "assistant", text)
-      return refund === undefined ? to.Idle() : to.Claim(refund)
+      // A value that does not match its schema is a defect, which would block the conversation. So we check everything the model sends.
+      const onToken = (chunk: unknown): void => {
+        const { data: token } = Token.safeParse(chunk)
+        if (token !== undefined) emit.Token(token)
+      }
+      const { refund, text } = Reply.parse(await model(await store.get("lines"), onToken, abortSignal))
+      if (text) await add({ emit, store }, "assistant", text)
+      return refund ? to.Claim(refund) : to.Idle()
     })
       .timeout("2 minutes")
       .retry({ times: 4, delay: "1 second" })

@@ -8,9 +8,15 @@ export type Line = z.infer<typeof Line>
 export const Claim = z.object({ order: z.string(), cents: z.int().positive() })
 export type Claim = z.infer<typeof Claim>
 
-/** Answers a conversation, and passes each piece of its text to `onToken`. The answer has a `refund` if the model has called that tool. */
+/** A chunk of an answer that has text. Many providers also send chunks without text, such as the last one. */
+export const Token = z.string().min(1)
+
+/** A whole answer. It has a `refund` if the model has called that tool, and may then have no text. */
+export const Reply = z.object({ text: z.string().nullish(), refund: Claim.nullish() })
+
+/** Answers a conversation, and passes the text of each chunk to `onToken`. */
 export type Model = (
   lines: Array<Line>,
-  onToken: (token: string) => void,
+  onToken: (token: string | null | undefined) => void,
   abortSignal: AbortSignal
-) => Promise<{ readonly text: string; readonly refund?: Claim | undefined }>
+) => Promise<z.infer<typeof Reply>>

@@ -1,16 +1,16 @@
 /** One run for each refund. The model can only ask for it: a person decides. */
-import { Rejected, Workflow } from "sluice"
+import { type Rejected, Workflow } from "sluice"
 import { z } from "zod"
 import { Claim } from "./model.ts"
 
-export class Refund extends Workflow.define("Refund")
+// An approved refund must be paid however long the bank is down, so it has no timeout.
+export class Refund extends Workflow.durable("Refund", { timeout: Number.POSITIVE_INFINITY })
   .signal("Approve")
   .signal("Decline")
   .state("Decide", Claim.extend({ chat: z.string() }), ["Pay", "Notify"])
   .state("Pay", z.void(), ["Notify"])
   .state("Notify", z.enum(["paid", "declined", "not decided in time"]), ["Ended"])
   .exit("Ended", z.string())
-  .failure(Rejected)
   .start("Decide") {}
 
 /** Both act once for each key. */
@@ -18,22 +18,19 @@ export type Pay = (claim: Claim, key: string) => Promise<void>
 export type Notify = (chat: string, text: string, key: string) => Promise<void>
 
 export const makeRefund = (pay: Pay, notify: Notify): Workflow.Workflow<typeof Refund, Rejected, never> =>
-  Refund.implement(
-    {
-      Decide: Refund.wait("Decide", {
-        Approve: ({ to }) => to.Pay(),
-        Decline: ({ to }) => to.Notify("declined")
-      }).after("3 days", ({ to }) => to.Notify("not decided in time")),
+  Refund.implement({
+    Decide: Refund.wait("Decide", {
+      Approve: ({ to }) => to.Pay(),
+      Decline: ({ to }) => to.Notify("declined")
+    }).after("3 days", ({ to }) => to.Notify("not decided in time")),
 
-      Pay: Refund.task("Pay", async ({ input, run, to }) => {
-        await pay(input, run.idempotencyKey)
-        return to.Notify("paid")
-      }).retry({ times: 10, delay: "1 second" }),
+    Pay: Refund.task("Pay", async ({ input, run, to }) => {
+      await pay(input, run.idempotencyKey)
+      return to.Notify("paid")
+    }).retry({ times: 10, delay: "1 second" }),
 
-      Notify: Refund.task("Notify", async ({ input, payload, run, to }) => {
-        await notify(input.chat, `The refund of order ${input.order} was ${payload}.`, run.idempotencyKey)
-        return to.Ended(payload)
-      }).retry({ times: 10, delay: "1 second" })
-    },
-    { onFailure: "block" }
-  )
+    Notify: Refund.task("Notify", async ({ input, payload, run, to }) => {
+      await notify(input.chat, `The refund of order ${input.order} was ${payload}.`, run.idempotencyKey)
+      return to.Ended(payload)
+    }).retry({ times: 10, delay: "1 second" })
+  })

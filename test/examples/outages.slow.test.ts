@@ -32,6 +32,33 @@ it("support-agent answers the next message after an outage of its model", async 
   })
 })
 
+it.each<[string, unknown, unknown, ReadonlyArray<unknown>]>([
+  ["an undefined chunk", undefined, { text: "Hello" }, ["Hello"]],
+  ["a null chunk", null, { text: "Hello" }, ["Hello"]],
+  ["a chunk that is not a string", { usage: 7 }, { text: "Hello" }, ["Hello"]],
+  ["an answer without text", "", { text: null }, []],
+  [
+    "an invalid tool call",
+    "",
+    { text: "Hello", refund: { order: "17", cents: -1 } },
+    [expect.stringContaining("cannot answer")]
+  ]
+])("support-agent answers the next message after %s", async (_, lastChunk, reply, firstAnswer) => {
+  const chat = makeChat(async ({ length }, onToken) => {
+    onToken("Hello")
+    onToken(lastChunk as string)
+    return length === 1 ? (reply as { text: string }) : { text: "Yes" }
+  }, down)
+  const signals = [
+    { at: "1 second", signal: "Message", payload: "Hi" },
+    { at: "1 minute", signal: "Message", payload: "There?" }
+  ] as const
+  const lines = ["Hi", ...firstAnswer, "There?", "Yes"].map((content) => ({ content }))
+  await expectAlways(Testing.crashes(chat, undefined, { signals, limit: "2 minutes" }), {
+    run: { state: "Idle", status: "waiting", store: { lines } }
+  })
+})
+
 it("support-agent blocks an approved refund while its bank is down", async () => {
   const signals = [{ at: "1 second", signal: "Approve" }] as const
   const test = Testing.crashes(
