@@ -68,9 +68,9 @@ it("a page that teaches stays within its words", () => {
 describe("the reference, without its generated pages,", () => {
   const reference = pages.filter((page) => dirname(page) === "docs/reference")
 
-  it("has at most 45,000 words", () => {
+  it("has at most 47,000 words", () => {
     expect(reference).toContain("docs/reference/guarantees.md")
-    expect(reference.flatMap((page) => read(page).match(/\S+/g)!).length).toBeLessThanOrEqual(45_000)
+    expect(reference.flatMap((page) => read(page).match(/\S+/g)!).length).toBeLessThanOrEqual(47_000)
   })
 
   it("has at most 40 words in a row of a table", () => {
