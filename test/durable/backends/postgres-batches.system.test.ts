@@ -1,6 +1,7 @@
 /** Operations of one moment share a statement in PostgreSQL, and each still gets its own result. */
 import { expect, it } from "@effect/vitest"
 import { Array, Effect } from "effect"
+import { lastJoinCell } from "../../../src/durable/journal/names.ts"
 import { newRun, standing } from "../journal/journal.ts"
 import { connect, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
 
@@ -100,5 +101,27 @@ it.live("a message concerns only the owner of its run, unless it wakes the run",
     yield* owner!.commit({ run: key, seq: 0, standing: standing("waiting", { waitsFor: ["Pay"] }) })
     expect(yield* send("Note")).toEqual([0, 0])
     expect(yield* send("Pay")).toEqual([1, 1])
+  })
+)
+
+it.live.each([
+  ["only transitions", {}],
+  ["a change of the store", { total: "7" }]
+] as const)("a join summary is written exactly if its transition is, in a batch with %s", ([, store]) =>
+  Effect.gen(function* () {
+    const journal = yield* owning
+    const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
+    const summary = (text: string) => ({ [lastJoinCell]: JSON.stringify([text]) })
+    // A run that has parked in its split has written a summary for this visit before.
+    yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
+    const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]
+    const results = yield* Effect.forEach(
+      runs,
+      ({ key }, at) => journal.commit({ run: key, seq: at === 1 ? 1 : 0, next, cells: cells[at] }),
+      atOnce
+    )
+    expect(results).toEqual(["Written", "Lost", "Written", "Written"])
+    const stored = yield* Effect.forEach(runs, ({ key }) => journal.cellsAt(key, 2))
+    expect(stored).toEqual([cells[0], {}, {}, cells[3]])
   })
 )

@@ -1,0 +1,31 @@
+/** Stored summaries of joins stay readable, and a run continues beside them. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+import { serverOfTests } from "../postgres.ts"
+import { inFile, inServer } from "./copies.ts"
+import { Tour, tours } from "./joins/runs.ts"
+
+const stored = { name: "format-7-joins", written: "2026-12-29T10:49:48Z" }
+const server = serverOfTests()
+
+const outcomes = Effect.map(Durable.history(Tour, "t", { joins: true }), (visits) =>
+  visits.map(({ join }) =>
+    join?.branches.map(({ attempts, error = "", name, outcome }) => `${name} ${outcome} x${attempts} ${error}`.trim())
+  )
+)
+
+it.live.each([
+  ["a file", inFile(stored, "1 day")],
+  ["a server", Effect.suspend(() => inServer(stored, "1 day", server().url))]
+] as const)("the summaries in %s are read, and the last one is completed when its run continues", ([, copy]) =>
+  Effect.gen(function* () {
+    const asked = ["air succeeded x1", "rail failed x2 strike", "road interrupted x1"]
+    const continued = Effect.gen(function* () {
+      expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote running x1"]])
+      yield* Effect.andThen(Tour.signal("t", "Vote"), Durable.wait(Tour, "t"))
+      expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote succeeded x1"], undefined])
+    })
+    yield* Effect.provide(continued, Layer.provide(tours, yield* copy))
+  }).pipe(Effect.scoped)
+)
