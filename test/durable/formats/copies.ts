@@ -67,7 +67,7 @@ export const inFile = (stored: Stored, age: Duration.Input) =>
   )
 
 /** A journal and the `SqlClient` of its program, in a new database of a server, which has the name of the files unless given. */
-export const inServer = (stored: Stored, age: Duration.Input, url: string, name = stored.name) =>
+export const inServer = (stored: Stored, age: Duration.Input, url: string, name = stored.name.replaceAll(".", "_")) =>
   Effect.gen(function* () {
     const server = yield* connect(url)
     yield* server`create database ${server(name)}`

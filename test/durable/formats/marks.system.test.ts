@@ -1,4 +1,4 @@
-/** Runs of fd202bc2 whose next step depends on a mark of format 7. */
+/** Runs of 0.2.0 and 0.3.0 whose next step depends on a mark of format 7. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
@@ -13,6 +13,7 @@ import { startObject } from "./withObject.ts"
 
 const stored: Stored = { name: "format-7-marks", written: "2026-12-28T19:04:30Z" }
 const asTexts: Stored = { ...stored, written: "2026-12-28T23:29:49Z" }
+const storedBy030: Stored = { name: "format-7-0.3.0-marks", written: "2026-12-29T10:17:30Z" }
 const age = "25 days"
 const continued = continuedBy(resume)
 
@@ -21,7 +22,10 @@ const expected = readFileSync(join(import.meta.dirname, "marks/continued.txt"), 
   .trimEnd()
   .split("\n")
 
-describe("the runs continue under the keys that the external service knows, or are blocked before a second payment", () => {
+describe.each([
+  { stored, asTexts },
+  { stored: storedBy030, asTexts: storedBy030 }
+])("the runs of $stored.name keep their keys, or are blocked before a second payment", ({ asTexts, stored }) => {
   const server = serverOfTests()
   it.live.each([
     ["a file", inFile(stored, age)],

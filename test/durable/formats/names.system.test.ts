@@ -1,4 +1,4 @@
-/** Runs of e4a4cf55 and fd202bc2 that hold each name that e4a4cf55 stores, and each form of a key. */
+/** Runs of e4a4cf55, 0.2.0 and 0.3.0 that hold each name that e4a4cf55 stores, and each form of a key. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
@@ -36,7 +36,9 @@ const format6 = { ...stored, ledger: "names/continued.txt" }
 /** The same runs as fd202bc2 has left them, and what it does when it continues them. */
 const format7 = { name: "format-7-names", written: "2026-12-28T19:04:40Z", ledger: "names/continued-7.txt" }
 
-describe.each([format6, format7])(
+const storedBy030 = { ...format7, name: "format-7-0.3.0-names", written: "2026-12-29T10:17:22Z" }
+
+describe.each([format6, format7, storedBy030])(
   "the runs of $name continue under the keys that the external service knows",
   (stored) => {
     const expected = readFileSync(join(import.meta.dirname, stored.ledger), "utf8")

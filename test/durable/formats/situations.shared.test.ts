@@ -1,4 +1,4 @@
-/** Runs of fd202bc2 in every kind of journal, each with an outcome that depends on one mark. */
+/** Runs of 0.2.0 and 0.3.0 in every kind of journal, each with an outcome that depends on one mark. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { local, system } from "../../support/shares.ts"
@@ -9,13 +9,14 @@ import { outcomeOf, situations } from "./situations/runs.ts"
 import { startObject } from "./withObject.ts"
 
 const stored: Stored = { name: "format-7-situations", written: "2026-12-28T23:33:08Z" }
+const storedBy030: Stored = { name: "format-7-0.3.0-situations", written: "2026-12-29T10:17:15Z" }
 const age = "25 days"
 
 const expectOutcomes = Effect.gen(function* () {
   for (const { name } of situations) expect.soft(yield* outcomeOf(name), name).toEqual(outcomes[name])
 })
 
-describe("the runs make the same requests as in their release, under the same keys, and end alike", () => {
+describe.each([stored, storedBy030])("the runs of $name repeat their release's requests, keys and outcomes", (stored) => {
   local.it.live("in a file", () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy)))
 
   system.describe("in a server", () => {

@@ -1,0 +1,28 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { serverOfTests } from "../postgres.ts"
+import { resume } from "./blocks/runs.ts"
+import { continuedBy } from "./continued.ts"
+import { inFile, inServer, type Stored } from "./copies.ts"
+
+const stored: Stored = { name: "format-7-0.3.0-blocks", written: "2026-12-29T10:39:04Z" }
+const age = "25 days"
+
+/** What 0.3.0 itself does when it continues these runs. */
+const expected = readFileSync(join(import.meta.dirname, "blocks/continued.txt"), "utf8")
+  .trimEnd()
+  .split("\n")
+
+describe("runs that 0.3.0 left blocked or waiting at a shared rate continue under the same keys", () => {
+  const server = serverOfTests()
+  it.live.each([
+    ["SQLite", inFile(stored, age)],
+    ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
+  ] as const)("in %s", ([, copy]) =>
+    Effect.gen(function* () {
+      expect(yield* Effect.provide(continuedBy(resume), yield* copy)).toEqual(expected)
+    }).pipe(Effect.scoped)
+  )
+})
