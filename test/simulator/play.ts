@@ -172,7 +172,9 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
   const story = Effect.gen(function* () {
     yield* cluster.start
     if (post) operator.spawn(post.round)
-    for (const order of orders) yield* Effect.delay(operator.open(order), 100)
+    // Starts only race for a worker's slots if they overlap.
+    const concurrency = life.slots && life.limit === undefined ? "unbounded" : 1
+    yield* Effect.forEach(orders, (order) => Effect.delay(operator.open(order), 100), { concurrency })
     world.onMoment("begin", "start")
     yield* Effect.andThen(rest, judge)
     for (const act of life.acts ?? []) {

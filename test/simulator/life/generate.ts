@@ -24,6 +24,12 @@ const withoutJournal = ({ events = [], faults = [], ...life }: Life): Life => ({
     .map((event) => Struct.omit(event, ["again"]))
 })
 
+/** Limits the worker's `concurrency`. Lives with a single order may get two more, which then compete for the slots without a tag's queue. */
+const withSlots = ({ orders }: Life, dice: Dice): Partial<Life> => {
+  const { slots } = dice.features<Life>({ slots: [orders ? 0.8 : 0.15, 1, 1, 2] })
+  return slots ? { slots, orders: orders ?? 3 } : {}
+}
+
 export interface Choices {
   /** Features that no life has: names of properties, or `name=value`. `unnamed` gives all items a name. */
   readonly without?: ReadonlyArray<string>
@@ -77,7 +83,7 @@ export const generate = (seed: number, { forward, journal = journalOf(seed), wit
     ...life,
     ...(life.orders && dice.allows("limit") && { limit: dice.pick([1, 1, 2, "rate"]) }),
     // These dice are separate, so that the feature does not change the rest of any seed's life.
-    ...(life.orders && new Dice(seed + 0.5e9, without).features<Life>({ slots: [0.8, 1, 1, 2] })),
+    ...withSlots(life, new Dice(seed + 0.5e9, without)),
     ...randomTroubles(dice, life),
     ...dice.features<Life>({ appends: [0.4, "append", "append", "update"] }),
     ...dice.features<Life>({ stream: [0.6] })
