@@ -16,24 +16,29 @@ const expectOutcomes = Effect.gen(function* () {
   for (const { name } of situations) expect.soft(yield* outcomeOf(name), name).toEqual(outcomes[name])
 })
 
-describe.each([stored, storedBy030])("the runs of $name repeat their release's requests, keys and outcomes", (stored) => {
-  local.it.live("in a file", () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy)))
-
-  system.describe("in a server", () => {
-    const server = serverOfTests()
-    it.live("of PostgreSQL", () =>
-      Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
+describe.each([stored, storedBy030])(
+  "the runs of $name repeat their release's requests, keys and outcomes",
+  (stored) => {
+    local.it.live("in a file", () =>
+      Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
     )
-  })
 
-  local.it.live("in browser storage", () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage"))))
+    system.describe("in a server", () => {
+      const server = serverOfTests()
+      it.live("of PostgreSQL", () =>
+        Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
+      )
+    })
 
-  system.it("in a Durable Object", async () => {
-    await using object = await startObject()
-    await object.call("query", textOf(stored, age, "object.sql"))
-    for (const { name } of situations) expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
-  })
-})
+    local.it.live("in browser storage", () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage"))))
+
+    system.it("in a Durable Object", async () => {
+      await using object = await startObject()
+      await object.call("query", textOf(stored, age, "object.sql"))
+      for (const { name } of situations) expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
+    })
+  }
+)
 
 local.it.live.each(situations)("$name has another outcome without the mark $mark", ({ mark, name }) =>
   Effect.gen(function* () {

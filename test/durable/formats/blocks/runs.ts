@@ -52,7 +52,9 @@ const question = Question.implement({
 })
 
 const work = Effect.repeat(
-  Durable.work(Layer.merge(Layer.provide(Durable.layer(batch), Durable.layer(order)), Durable.layer(question)), { timeout: "1 minute" }),
+  Durable.work(Layer.merge(Layer.provide(Durable.layer(batch), Durable.layer(order)), Durable.layer(question)), {
+    timeout: "1 minute"
+  }),
   { times: 10, while: (next) => next !== undefined && next.epochMilliseconds <= Date.now() }
 )
 const clients = Effect.provide([Durable.client(Order), Durable.client(Batch), Durable.client(Question)])

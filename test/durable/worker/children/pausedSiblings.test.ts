@@ -1,0 +1,224 @@
+/** While a parent undoes its children one at a time, the others must not start new steps. */
+import { describe, expect, it } from "@effect/vitest"
+import { Context, Effect, Layer, Logger, Schema, type Scope, Semaphore } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Guard from "sluice/guard"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../../support/processes.ts"
+import { allOrders, Batch, firstOrder, Order, orders, Shop } from "./shop.ts"
+
+const rows = ["a", "b", "c", "d"]
+
+/** Executes the runs until the scope closes: in a long-lived process, or by calling `Durable.work` whenever it asks. */
+const hosts = {
+  "a process": <A, E>(workers: Layer.Layer<A, E, Durable.Journal>) => Effect.asVoid(Layer.build(Layer.fresh(workers))),
+  "`Durable.work`": <A, E>(workers: Layer.Layer<A, E, Durable.Journal>) =>
+    Effect.gen(function* () {
+      const journal = yield* Durable.Journal
+      const isDue = Effect.clockWith((clock) =>
+        Effect.map(
+          journal.nextDue({ Batch: [1], Order: [1] }),
+          (at) => at !== undefined && at <= clock.currentTimeMillisUnsafe()
+        )
+      )
+      yield* Effect.when(Durable.work(workers), isDue).pipe(
+        Effect.andThen(Effect.sleep(500)),
+        Effect.forever,
+        Effect.forkScoped
+      )
+    })
+}
+
+const play = (scenario: () => Effect.fn.Return<void, unknown, Batch | Order | Durable.Journal | Scope.Scope>) => {
+  const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+  const clients = Layer.provideMerge(Layer.merge(Durable.client(Batch), Durable.client(Order)), journal)
+  return passing(Effect.provide(Effect.scoped(Effect.gen(scenario)), [clients, Logger.layer([])]))
+}
+
+const endOfBatch = Effect.andThen(
+  Effect.exit(Durable.wait(Batch, "batch", { unlessBlocked: true })),
+  Effect.map(Durable.get(Batch, "batch"), ({ status }) => status)
+)
+const cancelAfter = (seconds: number) => Effect.delay(Durable.cancel(Batch, "batch"), seconds * 1000)
+const statusesOfOrders = Effect.map(Effect.delay(Durable.list(Order), "1 minute"), (runs) => [
+  ...new Set(runs.map(({ status }) => status))
+])
+
+describe.each(Object.entries(hosts))("in %s", (_, host) => {
+  const retryEach = orders.policy((order) => order.retry({ times: 0 })).join(Join.all, ({ to }) => to.Done())
+
+  it.live.each([
+    { when: "the batch is cancelled", All: allOrders, end: "cancelled", cancels: true },
+    { when: "a batch whose items have policies is cancelled", All: retryEach, end: "cancelled", cancels: true },
+    { when: "the run times out", All: allOrders, end: "failed", timeout: 2000 },
+    { when: "the state times out", All: allOrders.timeout(2000), end: "failed" },
+    { when: "one order fails", All: allOrders, end: "failed", extra: "fails" },
+    { when: "one order wins", All: firstOrder, end: "done", extra: "wins" }
+  ])("no other order ships when $when", ({ All, cancels, end, extra, timeout }) =>
+    play(function* () {
+      const shop = new Shop()
+      shop.rejectsConcurrentRefunds = All !== retryEach
+      yield* Durable.start(Batch, extra ? [...rows, extra] : rows, { id: "batch", timeout })
+      yield* host(shop.layerOf(Batch.implement({ All: All as typeof allOrders })))
+      if (cancels) yield* cancelAfter(2)
+      const winners = extra === "wins" ? ["wins"] : []
+      expect([yield* endOfBatch, shop.kept, [...shop.shipped]]).toEqual([end, winners, winners])
+      if (shop.rejectsConcurrentRefunds) expect(shop.refunded).toEqual(rows.toReversed())
+    })
+  )
+
+  it.live("orders that only wait for a signal are refunded strictly in turn, however slow the refunds are", () =>
+    play(function* () {
+      const shop = new Shop()
+      shop.refundTime = "10 minutes"
+      yield* Durable.start(Batch, rows, { id: "batch" })
+      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+      yield* cancelAfter(20)
+      expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
+    })
+  )
+
+  it.live("no order stays paused after `compensationTimeout`, and `undoAgain` refunds the rest in turn", () =>
+    play(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+      yield* cancelAfter(2)
+      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+      yield* Durable.undoAgain(Batch, "batch")
+      yield* endOfBatch
+      expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
+    })
+  )
+
+  it.live.each([
+    { end: "blocked", batch: Batch.implement({ All: firstOrder }, { onFailure: "block" }) },
+    { end: "failed", batch: Batch.implement({ All: firstOrder }, { rollback: () => false }) }
+  ])("no loser stays paused when a failed refund leaves the batch $end", ({ batch, end }) =>
+    play(function* () {
+      const shop = new Shop()
+      shop.unrefundable.add("d")
+      yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
+      yield* host(shop.layerOf(batch))
+      expect(yield* endOfBatch).toBe(end)
+      expect(yield* statusesOfOrders).not.toContain("paused")
+      expect([...shop.shipped]).toEqual(["wins"])
+    })
+  )
+
+  it.live("a failed batch that is not rolled back lets its other orders continue", () =>
+    play(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
+      yield* host(shop.layerOf(Batch.implement({ All: allOrders }, { rollback: () => false })))
+      yield* Effect.andThen(endOfBatch, statusesOfOrders)
+      expect([...shop.shipped]).toEqual(["a", "b"])
+    })
+  )
+
+  /** Each order takes a shared lock in `Charge`, and releases it in `Ship` or in the compensation. */
+  const withLock = (refundNeedsLock: boolean) => {
+    const lock = { owner: undefined as string | undefined }
+    const refunded: Array<string> = []
+    const acquire = (row: string) =>
+      Effect.suspend(() => {
+        lock.owner ??= row
+        return lock.owner === row ? Effect.void : Effect.fail("locked")
+      })
+    const release = (row: string) =>
+      Effect.sync(() => {
+        if (lock.owner === row) lock.owner = undefined
+      })
+    const refund = ({ payload: row }: { readonly payload: string }) =>
+      Effect.andThen(acquire(row), release(row)).pipe(Effect.map(() => refunded.push(row)))
+    const patiently = { times: 1000, delay: "6 seconds" } as const
+    const order = Order.implement({
+      Charge: Order.task("Charge", ({ payload: row, to }) =>
+        Effect.as(
+          Effect.andThen(
+            row === "a" || !refundNeedsLock
+              ? Effect.retry(Effect.delay(acquire(row), 100), { times: 10_000 })
+              : Effect.void,
+            Effect.sleep("5 seconds")
+          ),
+          to.Ship(row)
+        )
+      ).compensate({ Ship: refund }, { uninterruptible: true, retry: patiently }),
+      Ship: ({ payload: row, to }) => (row === "done" ? to.Done() : Effect.as(release(row), to.Deliver())),
+      Deliver: Order.wait("Deliver", { Delivered: ({ to }) => to.Done() })
+    })
+    return {
+      refunded,
+      workers: Layer.provide(Durable.layer(Batch.implement({ All: allOrders })), Durable.layer(order))
+    }
+  }
+
+  it.live.each([
+    ["its refund", true],
+    ["its current step", false]
+  ] as const)("the rollback ends although a child needs a paused sibling's lock for %s", ([, refundNeedsLock]) =>
+    play(function* () {
+      const { refunded, workers } = withLock(refundNeedsLock)
+      yield* Durable.start(Batch, rows, { id: "batch" })
+      yield* host(workers)
+      yield* cancelAfter(2)
+      expect(yield* Effect.timeout(endOfBatch, "5 minutes")).toBe("cancelled")
+      expect(refunded.toSorted()).toEqual(rows)
+    })
+  )
+})
+
+describe("a cancelled batch is undone without delay if its children share", () => {
+  class Job extends Workflow.define("Job")
+    .failure(CompensationFailed)
+    .tag("shop", Schema.String, { concurrency: 1 })
+    .state("Charge", Schema.String, ["Ship"])
+    .state("Ship", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Charge") {}
+
+  const semaphore = Semaphore.makeUnsafe(1)
+  const Bank = Context.Service<Semaphore.Semaphore>("Bank")
+  const unguarded = <A, E>(work: Effect.Effect<A, E>) => work
+
+  it.live.each([
+    { what: "a tag with `concurrency: 1`", guard: unguarded, sharesTag: true },
+    { what: "a worker with `concurrency: 1`", guard: unguarded, concurrency: 1 },
+    { what: "a semaphore", guard: <A, E>(work: Effect.Effect<A, E>) => semaphore.withPermit(work) },
+    {
+      what: "a bulkhead",
+      guard: <A, E>(work: Effect.Effect<A, E>) => Effect.provideService(Guard.bulkhead(Bank)(work), Bank, semaphore)
+    }
+  ])("$what", ({ concurrency, guard, sharesTag }) =>
+    play(function* () {
+      const [kept, shipped] = [new Set<string>(), new Set<string>()]
+      const useBank = (change: () => unknown) => guard(Effect.andThen(Effect.sleep(1000), Effect.sync(change)))
+      const job = Job.implement({
+        Charge: Job.task("Charge", ({ payload, to }) =>
+          Effect.as(
+            useBank(() => kept.add(payload)),
+            to.Ship()
+          )
+        ).compensate({
+          Ship: ({ input }) => useBank(() => kept.delete(input))
+        }),
+        Ship: ({ input, to }) =>
+          Effect.as(
+            useBank(() => shipped.add(input)),
+            to.Done()
+          )
+      })
+      const All = Batch.forEach(
+        "All",
+        ({ payload }) => payload,
+        Workflow.call(Job, ({ item }) => item)
+      ).join(Join.all, ({ to }) => to.Done())
+      const jobs = Durable.layer(job, { concurrency, tags: ({ input }) => ({ shop: sharesTag ? "one" : input }) })
+      yield* Durable.start(Batch, rows, { id: "batch" })
+      yield* Layer.build(Layer.provide(Durable.layer(Batch.implement({ All })), jobs))
+      yield* cancelAfter(0.5)
+      expect([yield* Effect.timeout(endOfBatch, "15 seconds"), kept.size, shipped.size]).toEqual(["cancelled", 0, 0])
+    })
+  )
+})

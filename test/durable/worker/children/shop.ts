@@ -1,0 +1,84 @@
+/** A batch that calls one durable order per row. Each order charges, ships and then waits until it is delivered. */
+import { type Duration, Effect, Layer, Schema } from "effect"
+import { CompensationFailed, Join, JoinTimeout, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+
+export class Order extends Workflow.define("Order")
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
+  .signal("Delivered")
+  .state("Charge", Schema.String, ["Ship"])
+  .state("Ship", Schema.String, ["Deliver", "Done"])
+  .state("Deliver", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Charge") {}
+
+export class Batch extends Workflow.define("Batch")
+  .failure(Schema.Union([Schema.String, CompensationFailed, JoinTimeout]))
+  .state("All", Schema.Array(Schema.String), ["Done"])
+  .exit("Done")
+  .start("All") {}
+
+export const orders = Batch.forEach(
+  "All",
+  ({ payload }) => payload,
+  Workflow.call(Order, ({ item }) => item),
+  { name: ({ item }) => item }
+)
+
+export const allOrders = orders.join(Join.all, ({ to }) => to.Done())
+
+export const firstOrder = orders.join(Join.any, ({ to }) => to.Done())
+
+/** The row "wins" is done after a second, and "fails" fails then. */
+export class Shop {
+  readonly charged = new Map<string, string>()
+  readonly shipped = new Set<string>()
+  readonly refunded: Array<string> = []
+  chargeTime: Duration.Input = "5 seconds"
+  refundTime: Duration.Input = "10 seconds"
+  /** Rows whose refund fails. */
+  readonly unrefundable = new Set<string>()
+  rejectsConcurrentRefunds = true
+  private isRefunding = false
+
+  readonly order = Order.implement({
+    Charge: Order.task("Charge", ({ payload: row, run, to }) => {
+      if (row === "fails") return Effect.delay(Effect.fail("declined"), "1 second")
+      this.charged.set(run.idempotencyKey, row)
+      return Effect.as(Effect.sleep(row === "wins" ? "1 second" : this.chargeTime), to.Ship(row))
+    }).compensate(
+      { Ship: ({ run }) => this.refund(run.workKey) },
+      { unfinished: ({ run }) => this.refund(run.workKey) }
+    ),
+    Ship: ({ payload: row, to }) => {
+      this.shipped.add(row)
+      return row === "wins" ? to.Done() : to.Deliver()
+    },
+    Deliver: Order.wait("Deliver", { Delivered: ({ to }) => to.Done() })
+  })
+
+  /** Rows that have been charged and not refunded. */
+  get kept(): ReadonlyArray<string> {
+    return [...this.charged.values()].sort()
+  }
+
+  /** The batches differ in their errors, which the tests never decode. */
+  layerOf(batch: Workflow.Workflow<typeof Batch, unknown, Order>) {
+    const workers = Durable.layer(batch as Workflow.Workflow<typeof Batch, never, Order>)
+    return Layer.provideMerge(workers, Durable.layer(this.order))
+  }
+
+  private refund(key: string): Effect.Effect<void, string> {
+    return Effect.gen({ self: this }, function* () {
+      const row = this.charged.get(key)
+      if (row === undefined) return
+      if (this.unrefundable.has(row) || (this.isRefunding && this.rejectsConcurrentRefunds))
+        return yield* Effect.fail("refund rejected")
+      this.isRefunding = true
+      yield* Effect.sleep(this.refundTime)
+      this.isRefunding = false
+      this.charged.delete(key)
+      this.refunded.push(row)
+    })
+  }
+}
