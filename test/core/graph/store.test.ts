@@ -328,3 +328,43 @@ describe("the store of a run", () => {
     })
   )
 })
+
+describe("a list that `append` grows in place", () => {
+  it.effect("never changes after user code has received it", () =>
+    Effect.gen(function* () {
+      const seen = yield* withStore(
+        Effect.fnUntraced(function* (store) {
+          const readers = [
+            store.get("notes"),
+            Effect.map(store.getOption("notes"), Option.getOrThrow),
+            store.update("notes", (notes) => notes),
+            store.modify("notes", (notes) => [notes, notes])
+          ]
+          const lists: Array<ReadonlyArray<string>> = []
+          for (const read of readers) {
+            yield* Effect.andThen(store.append("notes", "a"), store.append("notes", "b"))
+            lists.push(yield* read)
+          }
+          yield* store.append("notes", "last")
+          return lists.map(({ length }) => length)
+        })
+      )
+      expect(seen).toEqual([3, 5, 7, 9])
+    })
+  )
+
+  it.effect("is never the array that was given to `set`, or the items of an Effect that runs twice", () =>
+    Effect.gen(function* () {
+      const given = [1]
+      const lines = yield* withStore(
+        Effect.fnUntraced(function* (store) {
+          const appendTwo = store.append("lines", 2)
+          yield* Effect.all([store.set("lines", given), appendTwo, appendTwo, store.remove("lines")])
+          yield* Effect.all([appendTwo, appendTwo, appendTwo])
+          return yield* store.get("lines")
+        })
+      )
+      expect([given, lines]).toEqual([[1], [2, 2, 2]])
+    })
+  )
+})
