@@ -285,6 +285,16 @@ describe("a function dies, and no retry repeats it,", () => {
     })
   )
 
+  it.effect("if a loop emits too many events without awaiting them", () =>
+    Effect.gen(function* () {
+      const defect = yield* defectOf(async (emit) => {
+        await emit.Token("first")
+        for (let n = 0; n < 20_000; n++) emit.Token("word")
+      })
+      expect(defect).toContain("more than 16 times `payloadLimit` of events wait for the journal")
+    })
+  )
+
   it.effect("if too many events wait for the journal", () =>
     Effect.gen(function* () {
       const back = Latch.makeUnsafe()
