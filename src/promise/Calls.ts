@@ -21,7 +21,7 @@ export class Calls {
     )
   }
 
-  private isClosed = false
+  isClosed = false
 
   /** Throws if the runs are closed. */
   checkOpen(): void {

@@ -111,3 +111,14 @@ it("close ends a response without an error that has not read its journal yet", a
   const [text] = await Promise.all([response.text(), chats.close()])
   expect(text).not.toContain("data:")
 })
+
+it("an EventSource that reconnects after `close` gets an empty stream, and other requests are still rejected", async () => {
+  const mails = await open.client(Mail, { journal })
+  const handler = mails.handler({ api: "/mails", endpoints: ["get"] })
+  await mails.close()
+  const url = "http://localhost/mails/m/stream"
+  const response = await handler(new Request(url, { headers: { accept: "text/event-stream" } }))
+  expect([response.status, response.headers.get("content-type")]).toEqual([200, "text/event-stream"])
+  expect(await response.text()).not.toContain("data:")
+  await expect(handler(new Request(url))).rejects.toThrow("are closed")
+})
