@@ -5,6 +5,7 @@ import { visible } from "../../core/base/visible.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { fromRequest } from "../../core/graph/requests.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
+import { describeFormats } from "./stringFormats.ts"
 
 /** Returns the value of a flag or an argument unchanged, if it is JSON. */
 export const jsonText = (text: string): Option.Option<string> =>
@@ -17,4 +18,7 @@ export const readPayload = ({ places }: Graph, place: string, json: string): unk
   fromRequest(JSON.parse(json), textCodec(places.find(({ name }) => name === place)!.payload).admit(json))
 
 /** Describes what a schema has thrown, in one line. */
-export const issueOf = (error: unknown): string => errorLine(messageOf(error) ?? error)
+export const issueOf = (error: unknown): string => {
+  const message = messageOf(error)
+  return errorLine(message === undefined ? error : describeFormats(message))
+}

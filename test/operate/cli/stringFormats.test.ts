@@ -1,0 +1,80 @@
+/** Without the application's module, the CLI checks a signal against the description that a service has left in the journal. */
+import { toStandardJsonSchema } from "@valibot/to-json-schema"
+import { type } from "arktype"
+import { Effect, Layer } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as v from "valibot"
+import { expect, it } from "vitest"
+import * as z from "zod"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { textCodec } from "../../../src/durable/encoding/codecs.ts"
+import { issueOf } from "../../../src/operate/cli/jsonArguments.ts"
+import { storedGraph } from "../../../src/operate/cli/storedGraphs.ts"
+
+/** Returns a function that gives the CLI's objection to a value of `schema`, if it has one. */
+const describedInJournal = async (schema: unknown) => {
+  // The test only needs the stored description, so the schema's type does not matter.
+  const Visit = Workflow.define("Visit")
+    .signal("Book", schema as z.ZodString)
+    .state("Wait", z.void(), ["Booked"])
+    .exit("Booked")
+    .start("Wait")
+  const visit = Visit.implement({ Wait: Visit.wait("Wait", { Book: ({ to }) => to.Booked() }) })
+  const journal = make(new Memory())
+  await Effect.runPromise(Durable.work(Layer.provide(Durable.layer(visit), Layer.succeed(Durable.Journal, journal))))
+  const graph = await Effect.runPromise(storedGraph(journal, "Visit", 1))
+  return (value: unknown) => {
+    try {
+      textCodec(graph!.signals[0]!.payload).admit(JSON.stringify(value))
+      return undefined
+    } catch (error) {
+      return issueOf(error)
+    }
+  }
+}
+
+const valibot = (action: v.GenericValidation<string>) => toStandardJsonSchema(v.pipe(v.string(), action))
+
+it.each([
+  ["z.iso.date", z.iso.date(), ["2027-03-04"], ["04.03.2027", "03/04/2027", "2027-3-4", "2027-13-01", ""]],
+  [
+    "z.iso.datetime",
+    z.iso.datetime({ offset: true }),
+    ["2027-03-04T10:30:00+01:00"],
+    ["04.03.2027 10:30", "2027/03/04"]
+  ],
+  ["z.iso.duration", z.iso.duration(), ["PT30M", "P1W", "PT0,5S"], ["30 minutes"]],
+  ["z.email", z.string().trim().email(), ["ada@example.com", " Ada@Example.com "], ["ada", "ada@"]],
+  ["z.url", z.url(), ["https://example.com/a b", "mailto:ada@example.com"], ["example.com"]],
+  ["z.guid", z.guid(), ["9B1DEB4D-3B7D-0BAD-0BDD-2B0D7B3DCB6D"], ["9b1deb4d"]],
+  ["z.ulid", z.ulid(), ["01ARZ3NDEKTSV4RRFFQ69G5FAV"], ["17"]],
+  ["z.ipv4", z.ipv4(), ["10.0.0.1"], ["localhost"]],
+  ["z.ipv6", z.ipv6(), ["::", "::1", "fe80::1"], ["10.0.0.1"]],
+  ["z.cidrv4", z.cidrv4(), ["10.0.0.0/8"], ["10.0.0.0"]],
+  ["z.cidrv6", z.cidrv6(), ["fd00::/8"], ["fd00::"]],
+  ["z.e164", z.e164(), ["+14155550100"], ["(415) 555-0100"]],
+  ["z.hostname", z.hostname(), ["db-1.example.com"], ["https://example.com"]],
+  ["z.hex", z.hex(), ["", "c0FFee"], ["0xff"]],
+  ["z.base64", z.base64(), ["", "aGk+/w=="], ["hi!"]],
+  ["z.base64url", z.base64url(), ["aGk-_w"], ["aGk+/w"]],
+  ["z.jwt", z.jwt(), ["eyJhbGciOiJIUzI1NiJ9.e30.c2ln"], ["token"]],
+  ["v.isoTime", valibot(v.isoTime()), ["10:30"], ["10.30", "1 pm"]],
+  ["v.isoDateTime", valibot(v.isoDateTime()), ["2027-03-04T10:30"], ["04.03.2027"]],
+  ["ArkType's ISO date", type("string.date.iso"), ["2027", "2027-03-04", "2027-W09"], ["04.03.2027"]]
+] as const)(
+  "a signal of %s accepts what the library accepts, and rejects other shapes",
+  async (_, schema, valid, invalid) => {
+    const objectionTo = await describedInJournal(schema)
+    for (const value of valid) {
+      expect(await schema["~standard"].validate(value), value).toHaveProperty("value")
+      expect(objectionTo(value), value).toBeUndefined()
+    }
+    for (const value of invalid) expect(objectionTo(value), value).toMatch(/^Expected (?!.*RegExp)/)
+  }
+)
+
+it("a wrong format within a payload is reported with its path and an example", async () => {
+  const objectionTo = await describedInJournal(z.object({ days: z.array(z.iso.date().nullable()) }))
+  expect(objectionTo({ days: [null, "04.03.2027"] })).toMatch(/a date such as 2027-03-04.*"days"\]\[1\]/)
+})
