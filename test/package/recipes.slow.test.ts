@@ -261,6 +261,20 @@ test("a schedule follows its zone, makes one tick of the missed ones, and can be
   expect(hours).toEqual([8, 96, 123])
 })
 
+test("a schedule that is set while no process runs still gets its first tick", function* () {
+  let mails = 0
+  const mail = () => Effect.sync(() => mails++)
+  const { Digest, live, schedule } = yield* recipe("A schedule for each customer", { mail })
+  yield* inProcess(durable.client(Digest), function* () {
+    yield* schedule("ada", { cron: "0 9 * * *", zone: "UTC" })
+  })
+  yield* pass(10, "1 hour")
+  yield* inProcess(live, function* () {
+    yield* pass(2, "1 hour")
+  })
+  expect(mails).toBe(1)
+})
+
 describe("an approval by link", () => {
   function* approval(sending: Effect.Effect<void> = Effect.void): Generator<Untyped, Untyped, Untyped> {
     const signatures = new Map<string | null, string | null>()
