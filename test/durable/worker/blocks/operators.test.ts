@@ -1,0 +1,249 @@
+/** What an operator can do with a blocked run, and the correct calls that a stricter rule would get in the way of. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { passing } from "../../../support/processes.ts"
+
+const Failure = Schema.Union([Schema.String, CompensationFailed])
+const block = { onFailure: "block" } as const
+
+interface Keys {
+  readonly run: { readonly idempotencyKey: string }
+}
+
+/** Honours idempotency keys. A request for an account in `down` fails before its effect, and one in `losing` fails after it. */
+class Bank {
+  readonly down = new Set<string>()
+  readonly losing = new Set<string>()
+  readonly warnings: Array<string> = []
+  private readonly payments = new Map<string, string>()
+
+  get kept(): ReadonlyArray<string> {
+    return [...this.payments.values()].sort()
+  }
+
+  pay(account: string, { run }: Keys, millis = 100): Effect.Effect<string, string> {
+    return Effect.suspend(() => {
+      if (!this.down.has(account)) this.payments.set(run.idempotencyKey, account)
+      const fails = this.down.has(account) || this.losing.has(account)
+      return Effect.delay(fails ? Effect.fail("503") : Effect.succeed(account), fails ? millis + 100 : millis)
+    })
+  }
+
+  readonly refund = ({ run }: { readonly run: { readonly workKey: string } }) =>
+    Effect.sync(() => this.payments.delete(run.workKey))
+
+  /** Runs the steps with a minute between them, which is enough for every run to end or block. */
+  play<D, E>(
+    workers: Layer.Layer<D, E, Durable.Journal>,
+    ...steps: ReadonlyArray<Effect.Effect<unknown, unknown, NoInfer<D>>>
+  ) {
+    const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && this.warnings.push(String(message)))
+    const services = Layer.provideMerge(Layer.provide(workers, MemoryJournal.layer), Logger.layer([logger]))
+    const all = Effect.forEach(steps, (step) => Effect.tap(step, Effect.sleep("1 minute")))
+    return Effect.map(passing(Effect.provide(all, services)), (results) => results.at(-1))
+  }
+
+  readonly recover = Effect.sync(() => this.down.clear())
+}
+
+describe("`retry` with `from` on a run that is blocked in its charge", () => {
+  class Sale extends Workflow.define("Sale")
+    .failure(Failure)
+    .state("Charge", Schema.Void, ["Ship", "Downloaded", "Declined", "Void"])
+    .state("Ship", Schema.Void, ["Shipped"])
+    .exit("Shipped")
+    .exit("Downloaded")
+    .exit("Declined")
+    .exit("Void", Schema.Void, { rollback: true })
+    .start("Charge") {}
+
+  it.live.each([
+    { to: "Declined", trouble: "losing", kept: ["ada"], warns: true },
+    { to: "Declined", trouble: "down", kept: [], warns: true },
+    { to: "Downloaded", trouble: "losing", kept: ["ada"], warns: true },
+    { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
+    { to: "Void", trouble: "losing", kept: [], warns: false }
+  ] as const)("moves it to $to after the bank was $trouble (warning: $warns)", ({ kept, to, trouble, warns }) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const Charge = Sale.task("Charge", (context) =>
+        Effect.map(bank.pay("ada", context), (account) => context.to[account as typeof to]())
+      ).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
+      bank[trouble].add("ada")
+      const run = yield* bank.play(
+        Durable.layer(Sale.implement({ Charge, Ship: ({ to }) => to.Shipped() }, block)),
+        Durable.start(Sale, undefined, { id: "s" }),
+        Durable.retry(Sale, "s", { from: { [to]: undefined } as { Ship: undefined } }),
+        Durable.get(Sale, "s")
+      )
+      expect(run).toMatchObject({ state: to === "Ship" ? "Shipped" : to })
+      expect(bank.kept).toEqual(kept)
+      expect(bank.warnings).toEqual(warns ? [expect.stringContaining("without undoing its failed work")] : [])
+    })
+  )
+
+  it.live.each([1, 2])("moves a subscription on to the state after the charge, in month %i", (month) =>
+    Effect.gen(function* () {
+      class Plan extends Workflow.define("Plan")
+        .failure(Failure)
+        .state("Charge", Schema.Int, ["Active"])
+        .state("Active", Schema.Int, ["Charge"], { final: true })
+        .start("Charge") {}
+      const bank = new Bank()
+      const Charge = Plan.task("Charge", (context) =>
+        Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
+      ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
+      const Active = Plan.wait("Active", {}).after(
+        ({ payload }) => (payload < month ? 10 : "365 days"),
+        ({ payload, to }) => to.Charge(payload + 1)
+      )
+      bank.losing.add(`month ${month}`)
+      const run = yield* bank.play(
+        Durable.layer(Plan.implement({ Charge, Active }, block)),
+        Durable.start(Plan, 1, { id: "p" }),
+        Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
+        Durable.retry(Plan, "p", { from: { Active: month } }),
+        Durable.get(Plan, "p")
+      )
+      expect(run).toMatchObject({ status: "waiting", state: "Active" })
+      expect(bank.kept).toHaveLength(month)
+    })
+  )
+})
+
+class Batch extends Workflow.define("Batch")
+  .failure(Failure)
+  .state("All", Schema.Array(Schema.String), ["Done"])
+  .exit("Done")
+  .start("All") {}
+
+describe("`retry` with a corrected list for a blocked forEach", () => {
+  it.live.each([
+    { list: ["c"], kept: ["a", "b", "c"] },
+    { list: ["a", "b", "c"], kept: ["a", "a", "b", "b", "c"] }
+  ])("pays every row of $list, and warns that work may be repeated", ({ kept, list }) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const All = Batch.forEach(
+        "All",
+        ({ payload }) => payload,
+        (context) => bank.pay(context.item, context)
+      )
+        .journal(Schema.String)
+        .join(Join.all, ({ to }) => to.Done())
+      bank.down.add("typo")
+      yield* bank.play(
+        Durable.layer(Batch.implement({ All }, block)),
+        Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
+        Durable.retry(Batch, "b", { from: { All: list } })
+      )
+      expect(bank.kept).toEqual(kept)
+      expect(bank.warnings).toEqual([expect.stringContaining("may repeat that work under new idempotency keys")])
+    })
+  )
+})
+
+describe("a blocked batch whose children have failed meanwhile", () => {
+  class Order extends Workflow.define("Order")
+    .failure(Failure)
+    .state("Charge", Schema.String, ["Ship", "Packed"])
+    .state("Packed", Schema.String, ["Ship"], { final: true })
+    .state("Ship", Schema.String, ["Shipped"])
+    .exit("Shipped")
+    .start("Charge") {}
+
+  const setUp = () => {
+    const bank = new Bank()
+    const attempts: Array<string> = []
+    const order = Order.implement({
+      Charge: Order.task("Charge", (context) => {
+        const { payload: row, to } = context
+        return Effect.as(bank.pay(row, context), row === "final" ? to.Packed(row) : to.Ship(row))
+      }).compensate({ Ship: bank.refund }),
+      Packed: ({ payload, to }) => to.Ship(payload),
+      Ship: (context) =>
+        Effect.as(bank.pay("parcel", context, 1000 * attempts.push(context.payload)), context.to.Shipped())
+    })
+    bank.down.add("parcel")
+    return { attempts, bank, orders: Durable.layer(order) }
+  }
+  const each = Batch.forEach(
+    "All",
+    ({ payload }) => payload,
+    Workflow.call(Order, ({ item }) => item)
+  )
+  const batch = Batch.implement({ All: each.join(Join.all, ({ to }) => to.Done()) }, block)
+  const start = (rows: ReadonlyArray<string>) => Durable.start(Batch, rows, { id: "b" })
+  const [retry, get] = [Durable.retry(Batch, "b"), Durable.get(Batch, "b")]
+
+  it.live("is finished by a single `retry`", () =>
+    Effect.gen(function* () {
+      const { bank, orders } = setUp()
+      const workers = Layer.provide(Durable.layer(batch), orders)
+      expect(yield* bank.play(workers, start(["a", "b", "c"]), bank.recover, retry, get)).toMatchObject({
+        status: "done"
+      })
+      expect(bank.kept).toEqual(["a", "b", "c", "parcel", "parcel", "parcel"])
+    })
+  )
+
+  it.live("does not call a child again that has passed a final state", () =>
+    Effect.gen(function* () {
+      const { attempts, bank, orders } = setUp()
+      const workers = Layer.provide(Durable.layer(batch), orders)
+      expect(yield* bank.play(workers, start(["a", "final"]), bank.recover, retry, get)).toMatchObject({
+        status: "blocked"
+      })
+      expect(attempts.filter((row) => row === "final")).toHaveLength(1)
+    })
+  )
+
+  it.live.each(["a", "final"])("gives the failure of child '%s' to its catch, without calling it again", (row) =>
+    Effect.gen(function* () {
+      const { attempts, bank, orders } = setUp()
+      const All = Batch.split("All", {
+        order: Workflow.call(Order, () => row),
+        invoice: (context) => bank.pay("invoice", context)
+      })
+        .policy({ order: (branch) => branch.catch(() => "by phone") })
+        .join(Join.all, ({ to }) => to.Done())
+      bank.down.add("invoice")
+      const workers = Layer.provide(Durable.layer(Batch.implement({ All }, block)), orders)
+      expect(yield* bank.play(workers, start([]), bank.recover, retry, get)).toMatchObject({ status: "done" })
+      expect(attempts).toEqual([row])
+    })
+  )
+
+  it.live("lets an operator rescue one child after the batch is cancelled", () =>
+    Effect.gen(function* () {
+      const { bank, orders } = setUp()
+      const rescue = Effect.flatMap(Durable.list(Order), ([child]) => Durable.retry(Order, child!.id))
+      const workers = Layer.provideMerge(Durable.layer(batch), orders)
+      yield* bank.play(workers, start(["a"]), Durable.cancel(Batch, "b"), bank.recover, rescue)
+      expect(bank.kept).toEqual(["a", "parcel"])
+    })
+  )
+})
+
+it.live("a run that has timed out says that `resolve` frees its id, and then a signal starts a new run", () =>
+  Effect.gen(function* () {
+    class Chat extends Workflow.define("Chat").signal("Message").state("Idle", Schema.Void, ["Idle"]).start("Idle") {}
+    const chat = Chat.implement({ Idle: Chat.wait("Idle", { Message: ({ to }) => to.Idle() }) }, block)
+    const send = Durable.signal(Chat, "c", { signal: "Message", start: { input: undefined } })
+    const expectAdvice = (call: Effect.Effect<unknown, Error, Chat>) =>
+      Effect.map(Effect.flip(call), ({ message }) => expect(message).toContain("`resolve`"))
+    const run = yield* new Bank().play(
+      Durable.layer(chat),
+      Effect.asVoid(Durable.start(Chat, undefined, { id: "c", timeout: "1 second" })),
+      expectAdvice(Durable.retry(Chat, "c")),
+      expectAdvice(send),
+      Durable.resolve(Chat, "c", "timed out"),
+      send,
+      Durable.get(Chat, "c")
+    )
+    expect(run).toMatchObject({ status: "waiting" })
+  })
+)
