@@ -8,6 +8,7 @@ export const kinds = [
   "mended",
   "worse",
   "blocked",
+  "less to refund",
   "wrong with a warning",
   "wrong on both",
   "wrong there, blocked here",
@@ -43,11 +44,13 @@ export const changeOf = (there: Result, here: Result): Change => {
   }
   if (wasWrong || there.blocks.length > 0) return { kind: "mended" }
 
+  const [onlyThere, onlyHere] = [surplus(there.ledger, here.ledger), surplus(here.ledger, there.ledger)]
   const differences = [
-    ...surplus(there.ledger, here.ledger).map((line) => `only there: ${line}`),
-    ...surplus(here.ledger, there.ledger).map((line) => `only here: ${line}`)
+    ...onlyThere.map((line) => `only there: ${line}`),
+    ...onlyHere.map((line) => `only here: ${line}`)
   ]
-  return differences.length === 0
-    ? { kind: "right on both" }
-    : { kind: "worse", why: ["another ledger", ...differences].join("\n    ") }
+  if (differences.length === 0) return { kind: "right on both" }
+  // Every account ends with the same balance if this build never made a payment that the release made and refunded.
+  const stoppedSooner = onlyHere.length === 0 && onlyThere.every((line) => line.endsWith(" is refunded"))
+  return { kind: stoppedSooner ? "less to refund" : "worse", why: ["another ledger", ...differences].join("\n    ") }
 }
