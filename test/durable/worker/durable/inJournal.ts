@@ -83,6 +83,24 @@ export const durableIn = (newJournal: () => Layer.Layer<Durable.Journal, unknown
     }
   )
 
+  it.each(forms)(
+    "a charge (%s) that lands after its process has shut down is still refunded within its grace",
+    async (form) => {
+      const [shop, journal] = [makeShop({ grace: "3 seconds" }), newJournal()]
+      const first = await openShop(shop, journal, { shutdownTimeout: 0 })
+      await first.orders.start({ cents: 40, form, isSlow: true }, { id: "o" })
+      await vi.waitUntil(() => shop.bank.pending.length, patiently)
+      await first.orders.cancel("o")
+      const closingAt = Date.now()
+      await first.orders.close()
+      const { bank, orders } = await openShop(shop, journal)
+      bank.land()
+      await expect(orders.wait("o")).rejects.toThrow("cancelled")
+      expect(bank.entries()).toEqual(refunded)
+      expect(Date.now() - closingAt).toBeGreaterThan(2900)
+    }
+  )
+
   it("runs in flight continue after a switch to `durable` and back, with the same keys and no warning", async () => {
     const [bank, journal, { provide, warnings }] = [makeBank(), newJournal(), recordWarnings()]
     class Down extends Schema.TaggedError<Down>()("Down", {}) {}
