@@ -125,10 +125,11 @@ export class Operator {
 
   private start(order: Order, manner: Manner) {
     const { business, cluster } = this.parts
-    const { callerMutates, runTimeout, startAt, undoTimeout } = business.world.life
+    const { callerMutates, durable, runTimeout, startAt, undoTimeout } = business.world.life
     const options = {
       id: order.id,
-      timeout: runTimeout,
+      // A durable definition has this timeout as its default.
+      timeout: durable === true ? undefined : runTimeout,
       compensationTimeout: undoTimeout && 3000,
       at: startAt && new Date(plannedStart)
     }

@@ -9,6 +9,10 @@ const done = "o-1 is done"
 const newer: Record<string, readonly [Life, string]> = {
   stream: [{ ...plain, stream: true }, done],
   letters: [{ ...plain, letters: "alone" }, done],
+  byKey: [
+    { steps: [{ id: "S0", undo: true, byKey: true }, { id: "S1" }], faults: [{ step: "S1" }] },
+    "o-1/S0:/x to first is refunded"
+  ],
   undoOnce: [
     { steps: [{ id: "S0", kind: "once", undo: true, undoOnce: true }, { id: "S1" }], faults: [{ step: "S1" }] },
     "o-1/S0:/x to books is refunded"

@@ -23,6 +23,8 @@ export interface Step {
 
   readonly undo?: true
   readonly unfinished?: true
+  /** Whether the compensation is `.undo`. The bank then cannot recall a request, so a charge can land after an interruption. */
+  readonly byKey?: true
   readonly undoRetry?: Retry
   /** Whether `.compensate` comes before the timeout and the retry. */
   readonly undoFirst?: true
@@ -83,6 +85,8 @@ export interface Child {
   readonly steps: ReadonlyArray<Step>
   readonly inMemory?: true
   readonly finalExit?: true
+  /** Whether the child's definition has a timeout of a minute under `Workflow.durable`. */
+  readonly expires?: true
 }
 
 /** Requests for one part of a step that the bank fails. */
@@ -136,7 +140,7 @@ export interface Act {
   readonly again?: number
   /** Time for which a process or the journal is away, or from the retry of a child to that of its parent, in milliseconds. */
   readonly down?: number
-  readonly change?: Change | HandlerChange
+  readonly change?: Change | HandlerChange | "switch"
   /** Step that a deploy changes. */
   readonly of?: string
   /** Whether a deploy kills the old processes. */
@@ -173,6 +177,11 @@ export interface Life {
 
   /** Present if all workflows have `onFailure: "block"`, and deploys are checked: the act that ends the runs which are open after `acts`. */
   readonly forward?: "retry" | "cancel"
+  /**
+   * Whether the workflows of a forward life come from `Workflow.durable`. With `later`, they use `define` and a hand-built refund key until
+   * a deploy with the change `switch`.
+   */
+  readonly durable?: true | "later"
   /** Whether the runs have no journal. Such a life has only what these runs can do: see `withoutJournal` in generate.ts. */
   readonly noJournal?: true
   /** Default: the journal in memory. */

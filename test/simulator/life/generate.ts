@@ -1,6 +1,7 @@
 /** Makes a life from a seed. */
 import { Struct } from "effect"
 import { Dice } from "./Dice.ts"
+import { withDurable, withUndo } from "./durable.ts"
 import { goingForward } from "./forward.ts"
 import type { Job, Life } from "./Life.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
@@ -37,12 +38,24 @@ export interface Choices {
   readonly journal?: Journal | undefined
   /** Whether all programs have `onFailure: "block"`, and keep the duties. */
   readonly forward?: boolean | undefined
+  /** Whether all programs go forward with `Workflow.durable`, and most of their compensations are `.undo`. */
+  readonly durable?: boolean | undefined
 }
 
-export const generate = (seed: number, { forward, journal = journalOf(seed), without = [] }: Choices = {}): Life => {
+/** Tests and reports name lives by small seeds, so only larger ones get `.undo` without being asked. */
+const firstSeedWithUndo = 1_000_000
+
+export const generate = (seed: number, choices: Choices = {}): Life => {
+  const dice = new Dice(seed ^ 0x55555555, choices.without ?? [])
+  if (choices.durable) return withUndo(withDurable(generateBase(seed, { ...choices, forward: true }), dice), dice, 0.85)
+  const life = generateBase(seed, choices)
+  return seed >= firstSeedWithUndo && dice.next() < 0.4 ? withUndo(life, dice, 0.7) : life
+}
+
+const generateBase = (seed: number, { forward, journal = journalOf(seed), without = [] }: Choices): Life => {
   if (forward)
     return goingForward(
-      generate(seed, { journal: journal === "none" ? "memory" : journal, without }),
+      generateBase(seed, { journal: journal === "none" ? "memory" : journal, without }),
       new Dice(~seed, without)
     )
   const dice = new Dice(seed, without)

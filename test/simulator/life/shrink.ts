@@ -2,7 +2,7 @@
 import { allSteps, type Life } from "./Life.ts"
 
 /** Properties without which an object means nothing. */
-const required = new Set(["id", "steps", "act", "step", "of", "forward"])
+const required = new Set(["id", "steps", "act", "step", "of", "forward", "durable"])
 
 /** Properties that say where and when, and not what. */
 const places = new Set([...["id", "step", "of", "order", "part"], ...["on", "nth", "after", "times", "down"]])

@@ -1,5 +1,5 @@
 /** One release in one process: what all its functions have in common. */
-import { Effect, Exit } from "effect"
+import { Effect, Exit, Fiber } from "effect"
 import type { Step } from "../life/Life.ts"
 import { judgePrices } from "../oracle/conversions.ts"
 import { Slots } from "../oracle/Slots.ts"
@@ -9,7 +9,7 @@ import type { Process, World } from "../world/World.ts"
 import { visitOf } from "./businessIds.ts"
 import type { Diary } from "./Diary.ts"
 import { begins, describeResult, say } from "./events.ts"
-import type { Release } from "./releases.ts"
+import { awaitsSwitch, type Release } from "./releases.ts"
 import type { Table } from "./Table.ts"
 import type { Context, Durable } from "./untyped.ts"
 
@@ -32,7 +32,8 @@ export type Body = (context: Context) => Generator<Operation, unknown, string>
 
 export const retries = { short: { times: 2, delay: "300 millis" }, long: { times: 2, delay: "7 seconds" } }
 
-export const undoOf = ({ undo, unfinished }: Step): Request["undo"] => undo && (unfinished ? "unfinished" : "finished")
+export const undoOf = ({ byKey, undo, unfinished }: Step): Request["undo"] =>
+  undo && (unfinished || byKey ? "unfinished" : "finished")
 
 export const visitIn = ({ payload }: Context, step: Step): string => visitOf(payload.path, step.id, payload.looped)
 
@@ -107,6 +108,25 @@ export class Program {
     return { request: this.business.bank.pay({ ...request, by: this.process }) }
   }
 
+  /** Whether this release declares the compensation of a step's work with `.undo`. */
+  usesUndo({ byKey, undo }: Step): boolean {
+    return byKey === true && undo === true && !awaitsSwitch(this.business.world.life, this.release)
+  }
+
+  /** Pays for the work of a step. Under `.undo`, the request takes effect even if its sender is interrupted or aborted. */
+  charge(step: Step, request: Omit<Request, "by" | "undo">): Operation {
+    const { bank, world } = this.business
+    const paying = bank.pay({ ...request, undo: undoOf(step), by: this.process })
+    return {
+      request: this.usesUndo(step) ? Effect.suspend(() => Fiber.join(world.fork(paying, this.process))) : paying
+    }
+  }
+
+  /** Returns the key of a refund. Before the switch to `.undo`, the program builds the same key by hand. */
+  refundKey(step: Step, { run }: Context): string {
+    return step.byKey && !this.usesUndo(step) ? `${run.workKey}/refund` : run.idempotencyKey
+  }
+
   /** Makes a compensation. `of` returns the start of the business id that it means. */
   refund(
     step: Step,
@@ -115,11 +135,12 @@ export class Program {
     payment = ({ run }: Context) => run.workKey
   ) {
     const { business, process } = this
+    const keyOf = (context: Context) => this.refundKey(step, context)
     return this.function(step, function* (context) {
       const refund = {
         of: of(context),
         payment: payment(context),
-        key: context.run.idempotencyKey,
+        key: keyOf(context),
         isSure: isSure(context)
       }
       yield { request: business.bank.refund(refund, process) }

@@ -5,7 +5,7 @@ import { defineChild, defineOrder, reacts, tagsOf } from "./definitions.ts"
 import { migrationsTo } from "./migrations.ts"
 import type { Program } from "./Program.ts"
 import { sharedSignals, withPolicies } from "./policies.ts"
-import type { Release } from "./releases.ts"
+import { isDurable, type Release } from "./releases.ts"
 import { nameOf } from "./route.ts"
 import { State } from "./State.ts"
 import { type AnyLayer, type Definition, Durable, type Handler, Workflow } from "./untyped.ts"
@@ -35,7 +35,7 @@ export const application = (program: Program): Application => {
   const { world } = business
   const { life } = world
   const options = { shutdownTimeout: life.grace, ...(life.keepVisits && { keep: { visits: 2 } }) }
-  const onFailure = life.forward && { onFailure: "block" }
+  const onFailure = life.forward && !isDurable(life, release) && { onFailure: "block" }
   const called: Array<unknown> = []
 
   /** Returns the handlers of a workflow, and a function that gives its Layer those of its children. */
@@ -50,7 +50,7 @@ export const application = (program: Program): Application => {
     return { handlers: Object.fromEntries(handlers), provide }
   }
   const childOf = (step: Step): { readonly definition: Definition; readonly layer: AnyLayer } => {
-    const definition = defineChild(world, step)
+    const definition = defineChild(world, release, step)
     const { handlers, provide } = assemble(definition, step.child!.steps)
     const workflow = definition.implement(handlers, onFailure)
     called.push(workflow)

@@ -49,7 +49,7 @@ const branch = (state: State, partOf: PartOf): unknown => {
     const line = yield* state.addLine(context)
     if (line !== undefined) diary.ofBranches.set(id, [...(diary.ofBranches.get(id) ?? []), line])
     const account = item?.account ?? (yield* state.account(context))
-    const receipt = yield program.pay({ id, key: run.idempotencyKey, account, undo: undoOf(step) })
+    const receipt = yield program.charge(step, { id, key: run.idempotencyKey, account })
     return { receipt, fee: state.isRefused && partOf(context) === "1" ? 0.5 : 1 }
   })
 }
@@ -139,17 +139,19 @@ export const branches = (state: State): Handler => {
       })
     )
   if (!child && (step.journal || step.undo)) all = all.journal(each(() => schemasOf(program.business.world.life).value))
-  if (!child && step.undo)
-    all = all.compensate(
-      each((partOf) =>
-        program.refund(
-          step,
-          (context) => `${visitIn(context, step)}/${partOf(context)}`,
-          (context) => context.value !== undefined
-        )
-      ),
-      { ...(step.unfinished && { unfinished: true }), ...(step.undoRetry && { retry: retries[step.undoRetry] }) }
+  if (!child && step.undo) {
+    const refunds = each((partOf) =>
+      program.refund(
+        step,
+        (context) => `${visitIn(context, step)}/${partOf(context)}`,
+        (context) => step.byKey === true || context.value !== undefined
+      )
     )
+    const options = step.undoRetry && { retry: retries[step.undoRetry] }
+    all = program.usesUndo(step)
+      ? all.undo(refunds, options)
+      : all.compensate(refunds, { ...options, ...(undoOf(step) === "unfinished" && { unfinished: true }) })
+  }
   const join = program.function(step, function* (context) {
     const paid = paidParts(state, context)
     if (!joinPays(step)) return state.leave(context, "paid", paid)

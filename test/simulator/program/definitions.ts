@@ -5,7 +5,7 @@ import { z } from "zod"
 import { type Life, needsApproval, type Step } from "../life/Life.ts"
 import { Down } from "../world/Bank.ts"
 import type { World } from "../world/World.ts"
-import type { Release } from "./releases.ts"
+import { isDurable, type Release } from "./releases.ts"
 import { nameOf, targetsOf } from "./route.ts"
 import { type Builder, type Definition, Workflow } from "./untyped.ts"
 
@@ -54,6 +54,21 @@ const failures = [
   ...[Sluice.StateTimeout, Sluice.JoinTimeout, Sluice.BranchTimeout]
 ]
 
+/** Begins a definition. One from `Workflow.durable` declares no failures. */
+const begin = (
+  name: string,
+  life: Life,
+  release: Release,
+  options: { version?: number; timeout?: number | undefined }
+): Builder => {
+  const { timeout = Number.POSITIVE_INFINITY, version } = options
+  if (isDurable(life, release)) return Workflow.durable(name, { version, timeout })
+  const declared = life.anyFailure
+    ? [...failures.filter((one) => one !== Sluice.CompensationFailed), Schema.Unknown]
+    : failures
+  return declared.reduce((builder, failure) => builder.failure(failure), Workflow.define(name, { version }))
+}
+
 const finish = (
   start: Builder,
   life: Life,
@@ -63,10 +78,7 @@ const finish = (
 ): Definition => {
   const { payload, text } = schemasOf(life, fields)
   const final = (isFinal: true | undefined) => (isFinal ? [{ final: true }] : [])
-  const declared = life.anyFailure
-    ? [...failures.filter((one) => one !== Sluice.CompensationFailed), Schema.Unknown]
-    : failures
-  let builder = declared.reduce((builder, failure) => builder.failure(failure), start)
+  let builder = start
   for (const step of steps)
     builder = builder.state(nameOf(step), payload, [...targetsOf(steps, step), "Refused"], ...final(step.final))
   builder = builder.exit("Done", payload, ...final(finalExit)).exit("Refused", text, { rollback: true })
@@ -78,7 +90,7 @@ export const firstLine = "-".repeat(1024)
 
 export const defineOrder = ({ life, suffix }: World, release: Release): Definition => {
   const { coins, move, text, texts } = schemasOf(life, release)
-  let builder = Workflow.define(`Order${suffix}`, { version: release.version })
+  let builder = begin(`Order${suffix}`, life, release, { version: release.version, timeout: life.runTimeout })
     .store({ account: text, tips: texts, coins }, { account: "first", tips: [], coins: [] })
     .signal("Tip", text, ...(life.tipReply ? [{ reply: text }] : []))
     .signal("Move", move, { reply: text })
@@ -97,8 +109,10 @@ export const defineOrder = ({ life, suffix }: World, release: Release): Definiti
   return finish(builder, life, release.steps, release)
 }
 
-export const defineChild = ({ life, suffix }: World, { child, id }: Step): Definition =>
-  finish(Workflow.define(`Child${id}_${suffix}`), life, child!.steps, {}, child!.finalExit)
+export const defineChild = ({ life, suffix }: World, release: Release, { child, id }: Step): Definition => {
+  const start = begin(`Child${id}_${suffix}`, life, release, { timeout: child!.expires && 60_000 })
+  return finish(start, life, child!.steps, {}, child!.finalExit)
+}
 
 /** Option `tags` of the Layers of the order. */
 export const tagsOf = ({ limit }: Life): object => (limit ? { tags: () => ({ customer: "c-1" }) } : {})

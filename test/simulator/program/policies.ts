@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { hasBranches, needsApproval } from "../life/Life.ts"
 import { enter } from "../world/Books.ts"
 import { joinPays } from "./branches.ts"
-import { type Program, retries, visitIn } from "./Program.ts"
+import { type Program, retries, undoOf, visitIn } from "./Program.ts"
 import { targetsOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { type Context, Durable, type Handler, type Move } from "./untyped.ts"
@@ -20,13 +20,14 @@ const compensated = ({ program, step, steps }: State, handler: Handler): Handler
   if (!step.undo || step.child || (hasBranches(step) && !joinPays(step))) return handler
   const of = (isSure: boolean) => (context: Context) => {
     if (isSure) program.business.bank.called.add(context.run.workKey)
-    return `${context.payload.path}/${step.id}:`
+    // `.undo` receives no payload.
+    return `${(step.byKey ? context.input : context.payload).path}/${step.id}:`
   }
   const credit = (isSure: boolean) => (context: Context) =>
     Effect.andThen(
       program.business.bank.hesitate(`${of(isSure)(context)}/x`, "refund"),
       enter({
-        credit: { of: of(isSure)(context), payment: context.run.workKey, key: context.run.idempotencyKey, isSure }
+        credit: { of: of(isSure)(context), payment: context.run.workKey, key: program.refundKey(step, context), isSure }
       })
     )
   const byKey = (isSure: boolean) =>
@@ -42,9 +43,12 @@ const compensated = ({ program, step, steps }: State, handler: Handler): Handler
           ({ payload }) => payload.receipt!
         )
       : byKey(true)
+  const options = step.undoRetry && { retry: retries[step.undoRetry] }
+  // The payment of a join needs `.compensate`, because `.undo` cannot follow `.join`.
+  if (program.usesUndo(step) && !hasBranches(step)) return handler.undo(byKey(true), options)
   return handler.compensate(Object.fromEntries(targetsOf(steps, step).map((target) => [target, done])), {
-    ...(step.unfinished && { unfinished: byKey(false) }),
-    ...(step.undoRetry && { retry: retries[step.undoRetry] })
+    ...options,
+    ...(undoOf(step) === "unfinished" && { unfinished: byKey(false) })
   })
 }
 

@@ -1,5 +1,5 @@
 /** The code of a program, and what a deploy changes in it. */
-import type { Act, Step } from "../life/Life.ts"
+import type { Act, Life, Step } from "../life/Life.ts"
 
 export interface Release {
   readonly steps: ReadonlyArray<Step>
@@ -13,9 +13,17 @@ export interface Release {
   readonly stamp?: true
   /** Whether the field of the signal `Move` has another name, and is optional. */
   readonly iban?: true
+  /** Whether a deploy has switched to `Workflow.durable` and `.undo`. */
+  readonly isSwitched?: true
   /** Last release with another version. */
   readonly before?: Release
 }
+
+/** Whether a release still has `define` and a hand-built refund key, which a later deploy replaces. */
+export const awaitsSwitch = ({ durable }: Life, { isSwitched }: Release): boolean => durable === "later" && !isSwitched
+
+export const isDurable = (life: Life, release: Release): boolean =>
+  life.durable !== undefined && !awaitsSwitch(life, release)
 
 const edit = (steps: ReadonlyArray<Step>, id: string, change: (step: Step) => Step): ReadonlyArray<Step> =>
   steps.map((step) => {
@@ -52,6 +60,8 @@ export const nextRelease = (release: Release, change: Act["change"], id = ""): R
         const { inMemory: _, ...child } = step.child
         return { ...step, child }
       })
+    case "switch":
+      return { ...release, isSwitched: true }
     case "otherBranch":
       return edited((step) => ({ ...step, moreBranches: true, fewerBranches: true }))
     case "retry":

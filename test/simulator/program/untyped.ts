@@ -78,11 +78,11 @@ type Method<A> = (...args: ReadonlyArray<unknown>) => A
 
 export interface Handler
   extends Record<
-    "timeout" | "retry" | "guard" | "catch" | "catchTag" | "compensate" | "on" | "after",
+    "timeout" | "retry" | "guard" | "catch" | "catchTag" | "compensate" | "undo" | "on" | "after",
     Method<Handler>
   > {}
 
-export interface Branches extends Record<"policy" | "journal" | "compensate", Method<Branches>> {
+export interface Branches extends Record<"policy" | "journal" | "compensate" | "undo", Method<Branches>> {
   readonly join: Method<Handler>
 }
 
@@ -135,6 +135,7 @@ type Operation = "start" | "signal" | "cancel" | "pause" | "resume" | "retry" | 
 // The casts only remove types.
 export const Workflow = Sluice.Workflow as unknown as {
   readonly define: Method<Builder>
+  readonly durable: Method<Builder>
   readonly layer: Method<AnyLayer>
 } & Record<"call" | "signal", Method<unknown>>
 

@@ -20,7 +20,7 @@ const paying = (
     const id = `${program.begin(step, context)}/${part}`
     yield* state.addLine(context)
     const account = yield* state.account(context)
-    return then(context, part, yield program.pay({ id, key: context.run.idempotencyKey, account, undo: undoOf(step) }))
+    return then(context, part, yield program.charge(step, { id, key: context.run.idempotencyKey, account }))
   })
 }
 

@@ -1,0 +1,47 @@
+/** `npm run simulate -- --durable` finds no fault in fixed lives, including charges that land late. */
+import { expect, it } from "vitest"
+import { generate } from "./life/generate.ts"
+import type { Life, Step } from "./life/Life.ts"
+import { play } from "./play.ts"
+import { withStorages } from "./world/storages.ts"
+
+const played = (life: Life) => withStorages((storages) => play(life, storages))
+
+it("the lives of ten seeds have no fault, and all their runs end", async () => {
+  let refunds = 0
+  for (let seed = 1; seed <= 10; seed++) {
+    const outcome = await played(generate(seed, { durable: true, journal: "memory", without: ["job", "letters"] }))
+    expect(outcome, `seed ${seed}`).toMatchObject({ violation: undefined, warnedOf: [], blocked: undefined })
+    refunds += outcome.trace.filter((line) => line.endsWith("/refund")).length
+  }
+  expect(refunds).toBeGreaterThan(5)
+})
+
+const forms: ReadonlyArray<[string, Partial<Step>]> = [
+  ["an Effect", {}],
+  ["an async function", { async: true }],
+  ["an async function that passes its abortSignal on", { async: "aborts" }]
+]
+
+const cancel = { act: "cancel", step: "S0", after: 3000 } as const
+
+const disturbances: ReadonlyArray<[string, Partial<Life>]> = [
+  ["a cancellation", { events: [cancel] }],
+  ["the definition's timeout", { runTimeout: 3000 }],
+  ["a cancellation and the end of a call of `work`", { events: [cancel], work: 10_000 }]
+]
+
+it.each(
+  forms.flatMap((form) =>
+    disturbances.map((disturbance) => [form[0], disturbance[0], form[1], disturbance[1]] as const)
+  )
+)("a charge by %s that lands after %s is refunded", async (_, __, form, disturbance) => {
+  const { ledger, violation } = await played({
+    forward: "cancel",
+    durable: true,
+    steps: [{ id: "S0", undo: true, byKey: true, ...form }],
+    faults: [{ step: "S0", how: "late" }],
+    ...disturbance
+  })
+  expect([violation, ledger[0]]).toEqual([undefined, "o-1/S0:/x to first is refunded"])
+})

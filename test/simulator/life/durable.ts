@@ -1,0 +1,67 @@
+/** Gives a life `.undo` and `Workflow.durable`. These have their own dice, so the rest of a seed's life stays the same. */
+import { Struct } from "effect"
+import type { Dice } from "./Dice.ts"
+import { type Act, allSteps, type Event, type Fault, hasBranches, type Life, type Step } from "./Life.ts"
+
+const mapSteps = (steps: ReadonlyArray<Step>, change: (step: Step) => Step): ReadonlyArray<Step> =>
+  steps.map((step) =>
+    change(step.child ? { ...step, child: { ...step.child, steps: mapSteps(step.child.steps, change) } } : step)
+  )
+
+/** A slow charge, and something that interrupts its step before the charge lands. */
+const lateCharge = (dice: Dice, life: Life): Life => {
+  const step = dice.pick(allSteps(life.steps).filter(({ byKey, undo }) => byKey && undo))
+  if (step === undefined || !dice.allows("how=late") || dice.next() < 0.4) return life
+  const fault: Fault = { step: step.id, how: "late", ...dice.features<Fault>({ part: [0.5, 1, 2], times: [0.5, 2] }) }
+  const acts = (["cancel", "cancel", "halt"] as const).filter((act) => dice.allows(`act=${act}`))
+  const interruption: ReadonlyArray<Event> =
+    step.timeout || acts.length === 0
+      ? []
+      : [{ act: dice.pick(acts), step: step.id, after: dice.pick([50, 3000, 8000]) }]
+  return { ...life, faults: [fault, ...(life.faults ?? [])], events: [...(life.events ?? []), ...interruption] }
+}
+
+/** Lets steps use `.undo` instead of `.compensate`. A step without a compensation may get one from a deploy. */
+export const withUndo = (life: Life, dice: Dice, chance: number): Life => {
+  if (!dice.allows("byKey")) return life
+  const steps = mapSteps(life.steps, (step) =>
+    step.child || dice.next() >= chance ? step : { ...Struct.omit(step, ["receipt"]), byKey: true }
+  )
+  return lateCharge(dice, { ...life, steps })
+}
+
+/** Removes what the compiler rejects under `Workflow.durable`, beyond what a forward life already lacks. */
+const accepted = (step: Step): Step => ({
+  ...(hasBranches(step) && step.undo && !step.child ? Struct.omit(step, ["retry"]) : step),
+  ...(step.undo && { unfinished: true })
+})
+
+/**
+ * Whether a deploy meets an exception that the manual documents for every kind of definition: a child that is called again repeats a reminder
+ * whose time has changed, and a new compensation cannot undo branches that were never stored.
+ */
+const isKnownException = ({ change, of }: Act, life: Life): boolean => {
+  const step = allSteps(life.steps).find(({ id }) => id === of)
+  if (step === undefined) return false
+  if (change === "laterTimer") return !life.steps.includes(step)
+  return change === "undo" && hasBranches(step) && !step.journal
+}
+
+/** Turns a forward life into one with `Workflow.durable`, either from the start or after a deploy. */
+export const withDurable = (given: Life, dice: Dice): Life => {
+  const isPlayed = (act: Act) => !isKnownException(act, given)
+  const life = { ...given, events: (given.events ?? []).filter(isPlayed), acts: (given.acts ?? []).filter(isPlayed) }
+  const steps = mapSteps(life.steps, (step) => ({
+    ...accepted(step),
+    ...(step.child && dice.next() < 0.3 && dice.allows("expires") && { child: { ...step.child, expires: true } })
+  }))
+  if (dice.next() < 0.7 || !dice.allows("durable=later")) return { ...life, steps, durable: true }
+  const deploy: Event = {
+    act: "deploy",
+    change: "switch",
+    step: dice.pick(allSteps(steps)).id,
+    on: dice.pick(["begin", "pay", "answer", "written"]),
+    ...dice.features<Event>({ hard: [0.5], after: [0.5, 500, 8000, 60_000] })
+  }
+  return { ...life, steps, durable: "later", events: [...life.events, deploy] }
+}
