@@ -58,6 +58,29 @@ it.effect("`Testing.run` undoes a failed run and its child from `Testing.inMemor
   })
 )
 
+it.effect("`Testing.explore` finds no order of events in which a payment that was rolled back stays", () => {
+  const bank = Testing.world({ charged: {} as Record<string, number> })
+  const explored = Payment.implement({
+    Charge: Payment.task("Charge", ({ payload, run, to }) =>
+      Effect.as(
+        bank.ask("charge", {
+          paid: ({ charged }) => Effect.succeed(Object.assign(charged, { [run.idempotencyKey]: payload }))
+        }),
+        to.Paid()
+      )
+    ).undo(({ run }) =>
+      bank.ask("refund", { refunded: ({ charged }) => Effect.sync(() => delete charged[run.workKey]) })
+    )
+  })
+  const searching = Testing.explore(explored, 40, {
+    world: bank,
+    cancel: true,
+    invariant: ({ run, world }) =>
+      Object.keys(world.charged).length === (run.status === "done" ? 1 : 0) || "wrong ledger"
+  })
+  return Effect.map(searching, ({ ends }) => expect(ends).toBeGreaterThan(1))
+})
+
 it.effect("`Testing.crashes` shows the block, and refunds everything once after a crash at any point", () =>
   Effect.gen(function* () {
     const blocked = new Set<string>()
