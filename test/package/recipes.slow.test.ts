@@ -141,8 +141,9 @@ describe("a subscription", () => {
       const charges = yield* Charges
       if (!charges.has(key)) charges.set(key, DateTime.formatIsoDate(yield* DateTime.now))
     })
-    const { subscription } = yield* recipe("A subscription", { charge })
+    const { payment, subscription } = yield* recipe("A subscription", { charge })
     const report = yield* testing.crashes(subscription, plan, {
+      process: durable.layer(payment),
       world: Layer.sync(Charges, () => new Map()),
       effects: Charges.useSync((charges) => [...charges.values()]),
       signals: [{ at: "70 days", signal: "Cancel", payload: undefined }],
@@ -172,12 +173,32 @@ describe("a subscription", () => {
   test("asks a bank that does not answer under the same key, and lapses when the card is declined", function* () {
     const keys: Array<string> = []
     const answers = [Effect.never, Effect.fail({ _tag: "BankDown" }), Effect.void, Effect.fail({ _tag: "Declined" })]
-    const { subscription } = yield* recipe("A subscription", {
-      charge: (_: string, key: string) => answers[keys.push(key) - 1]
+    const { payment, subscription } = yield* recipe("A subscription", {
+      charge: (_: string, key: string) => answers[keys.push(key) - 1],
+      refund: () => Effect.void
     })
-    const report = yield* testing.run(subscription, plan, { startTime: since })
+    const report = yield* testing
+      .run(subscription, plan, { startTime: since })
+      .pipe(Effect.provide(testing.inMemory(payment)))
     testing.assertReport(report, { outcome: { _tag: "Lapsed", payload: { ...plan, paid: 1 } }, duration: "28 days" })
     expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3])
+  })
+
+  test("refunds a charge that gets no answer for three days, and lapses", function* () {
+    const ledger = new Map<string, number>()
+    const { payment, subscription } = yield* recipe("A subscription", {
+      charge: (_: string, key: string) =>
+        Effect.andThen(
+          Effect.sync(() => ledger.set(key, 9)),
+          Effect.fail({ _tag: "BankDown" })
+        ),
+      refund: (charge: string, key: string) => Effect.sync(() => ledger.set(key, -ledger.get(charge)!))
+    })
+    const report = yield* testing
+      .run(subscription, plan, { startTime: since })
+      .pipe(Effect.provide(testing.inMemory(payment)))
+    testing.assertReport(report, { outcome: "Lapsed", duration: "3 days" })
+    expect([...ledger.values()]).toEqual([9, -9])
   })
 })
 
