@@ -1,60 +1,124 @@
 /**
- * `Guard.sharedRate` with two processes on PostgreSQL. One tenant has a backlog of 2,000 documents. Each process is killed once, and small
- * tenants start a document before, between and after the kills. `npm run bench:tenants` fails if a figure misses its bar.
+ * `Guard.sharedRate` with two processes on PostgreSQL. `npm run bench:tenants` fails if a figure misses its target. A word after the command,
+ * `backlog` or `429`, selects one scenario.
  */
 import { type ChildProcess, fork } from "node:child_process"
+import { once } from "node:events"
+import { createServer } from "node:http"
+import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { open } from "sluice/promise"
 import { startServer } from "../test/durable/server.ts"
 import { peakOf } from "../test/support/rates.ts"
-import { type Call, Document, limit } from "./tenantsProcess.ts"
+import { type Call, Document, limit, Mail } from "./tenantsProcess.ts"
+
+type Row = readonly [name: string, figure: number | string, target: string, isMet: boolean]
 
 const postgres = await startServer({ safe: true })
-const documents = await open.client(Document, { journal: PostgresJournal.layer({ url: postgres.url }) })
-const calls: Array<Call> = []
+const journal = () => PostgresJournal.layer({ url: postgres.url })
+const children: Array<ChildProcess> = []
 
-const startProcess = (): ChildProcess =>
-  fork(join(import.meta.dirname, "tenantsProcess.ts"), [postgres.url]).on("message", (call: Call) => calls.push(call))
-
-const callsBetween = (from: number, to: number): number => calls.filter(({ at }) => at >= from && at < to).length
-
-/** Starts a document, and returns the number of calls before its first one. */
-const callsBefore = async (tenant: string): Promise<number> => {
-  const since = Date.now()
-  await documents.wait(await documents.start(tenant))
-  return callsBetween(since, calls.find((call) => call.tenant === tenant)!.at)
+const startProcess = (...args: ReadonlyArray<string>): ChildProcess => {
+  const child = fork(join(import.meta.dirname, "tenantsProcess.ts"), [postgres.url, ...args])
+  children.push(child)
+  return child
 }
 
-const processes = [startProcess(), startProcess()]
-try {
-  const backlog: Array<string> = []
-  while (backlog.length < 2000)
-    backlog.push(...(await Promise.all(Array.from({ length: 50 }, () => documents.start("big")))))
+const startMany = async (count: number, start: () => Promise<string>): Promise<ReadonlyArray<string>> => {
+  const ids: Array<string> = []
+  while (ids.length < count) ids.push(...(await Promise.all(Array.from({ length: 50 }, start))))
+  return ids
+}
+
+/** One tenant has 2,000 documents. Each process is killed once, and small tenants start a document before, between and after the kills. */
+const backlog = async (): Promise<ReadonlyArray<Row>> => {
+  await using documents = await open.client(Document, { journal: journal() })
+  const calls: Array<Call> = []
+  const startReader = () => startProcess().on("message", (call: Call) => calls.push(call))
+
+  /** Starts a document, and returns the number of calls before its first one. */
+  const callsBefore = async (tenant: string): Promise<number> => {
+    const since = Date.now()
+    await documents.wait(await documents.start(tenant))
+    const first = calls.find((call) => call.tenant === tenant)!.at
+    return calls.filter(({ at }) => at >= since && at < first).length
+  }
+
+  const readers = [startReader(), startReader()]
+  const ids = await startMany(2000, () => documents.start("big"))
   await sleep(30_000)
   const waits = [await callsBefore("small")]
-  for (const index of processes.keys()) {
-    processes[index]!.kill("SIGKILL")
-    processes[index] = startProcess()
+  for (const [index, reader] of readers.entries()) {
+    reader.kill("SIGKILL")
+    startReader()
     await sleep(30_000)
     waits.push(await callsBefore(`small ${index}`))
   }
-  for (const id of backlog) await documents.wait(id)
+  for (const id of ids) await documents.wait(id)
   const times = calls.map(({ at }) => at)
   const peak = peakOf(times)
   const used = times.length / ((limit * (Math.max(...times) - Math.min(...times))) / 1000)
-  const rows = [
+  return [
     ["most calls within a second", peak, "at most 46", peak <= 46],
     ["share of the limit that is used", `${(100 * used).toFixed(1)}%`, "at least 90%", used >= 0.9],
     ["calls before the first of a small tenant", waits.join(", "), "at most 30", Math.max(...waits) <= 30]
-  ] as const
-  console.log("| | measured | bar |\n| --- | --- | --- |")
-  for (const [name, figure, bar, isMet] of rows)
-    console.log(`| ${name} | ${figure} | ${bar}${isMet ? "" : ": missed"} |`)
-  if (rows.some(([, , , isMet]) => !isMet)) process.exitCode = 1
+  ]
+}
+
+/** The processes send 800 mails. Three times, the service answers 429 to every call for five seconds, in which they could make 190. */
+const tooManyRequests = async (): Promise<ReadonlyArray<Row>> => {
+  const closings: Array<{ readonly until: number; rejected: number; resumedAfter?: number }> = []
+  const senders = new Set<string | undefined>()
+  let accepted = 0
+  const service = createServer((request, response) => {
+    const now = Date.now()
+    if (closings.length < 3 && accepted === 200 * (closings.length + 1))
+      closings.push({ until: now + 5000, rejected: 0 })
+    const closing = closings.at(-1)
+    if (closing !== undefined && now < closing.until) {
+      closing.rejected++
+      response.writeHead(429, { "retry-after": `${Math.ceil((closing.until - now) / 1000)}` }).end()
+      return
+    }
+    if (closing !== undefined) closing.resumedAfter ??= now - closing.until
+    accepted++
+    senders.add(request.url)
+    response.end()
+  })
+  await once(service.listen(0, "127.0.0.1"), "listening")
+  // A server on a TCP port has such an address.
+  const { port } = service.address() as AddressInfo
+  await Promise.all(["one", "two"].map((name) => once(startProcess(`http://127.0.0.1:${port}/${name}`), "message")))
+
+  await using mails = await open.client(Mail, { journal: journal() })
+  for (const id of await startMany(800, () => mails.start(undefined))) await mails.wait(id)
+  service.close()
+  const rejected = closings.map(({ rejected }) => rejected)
+  const delays = closings.map(({ resumedAfter }) => resumedAfter!)
+  return [
+    ["processes that sent mails", senders.size, "2", senders.size === 2],
+    ["calls rejected in five seconds of 429", rejected.join(", "), "at most 12", Math.max(...rejected) <= 12],
+    ["ms from the end of that time to the next call", delays.join(", "), "at most 1,500", Math.max(...delays) <= 1500]
+  ]
+}
+
+const [selected = ""] = process.argv.slice(2)
+try {
+  console.log("| | measured | target |\n| --- | --- | --- |")
+  for (const [name, scenario] of [
+    ["backlog", backlog],
+    ["429", tooManyRequests]
+  ] as const) {
+    if (!name.includes(selected)) continue
+    for (const [what, figure, target, isMet] of await scenario()) {
+      console.log(`| ${what} | ${figure} | ${target}${isMet ? "" : ": missed"} |`)
+      if (!isMet) process.exitCode = 1
+    }
+    for (const child of children.splice(0)) child.kill("SIGKILL")
+  }
 } finally {
-  for (const child of processes) child.kill("SIGKILL")
-  await documents.close()
+  for (const child of children) child.kill("SIGKILL")
   await postgres.end()
 }

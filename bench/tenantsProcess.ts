@@ -1,4 +1,4 @@
-/** A process of `tenants.ts`. It reads documents, and reports each call of the model. */
+/** A process of `tenants.ts`. It reads documents and reports each call of the model, or, given the URL of a service, sends mails. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Join, Rejected, Workflow } from "sluice"
 import * as PostgresJournal from "sluice/durable/postgres"
@@ -48,7 +48,40 @@ const Read = Document.forEach(
   .journal(z.string())
   .join(Join.all, ({ to }) => to.Done())
 
+export class Mail extends Workflow.define("Mail")
+  .state("Send", z.void(), ["Sent"])
+  .exit("Sent")
+  .failure(Rejected)
+  .start("Send") {}
+
+class TooManyRequests extends Error {
+  readonly millis: number
+
+  constructor({ headers }: Response) {
+    super("429")
+    this.millis = Number(headers.get("retry-after")) * 1000
+  }
+}
+
+const retryAfter = (error: unknown): number | undefined =>
+  error instanceof Rejected && error.cause instanceof TooManyRequests ? error.cause.millis : undefined
+
+const sendTo = (url: string) =>
+  Mail.task("Send", async ({ to }) => {
+    const response = await fetch(url)
+    if (response.status === 429) throw new TooManyRequests(response)
+    return to.Sent()
+  })
+    .guard(Guard.sharedRate("mail", () => ({ limits: { calls: { limit, window: "1 second", retryAfter } } })))
+    .retry({ times: 5, delay: (error) => retryAfter(error) ?? 100 })
+
 if (process.argv[1] === import.meta.filename) {
   process.on("disconnect", () => process.exit())
-  await open(Document.implement({ Read }), { journal: PostgresJournal.layer({ url: process.argv[2]! }) })
+  const [url, service] = process.argv.slice(2)
+  const journal = PostgresJournal.layer({ url: url! })
+  if (service === undefined) await open(Document.implement({ Read }), { journal })
+  else {
+    await open(Mail.implement({ Send: sendTo(service) }), { journal })
+    process.send!("ready")
+  }
 }

@@ -1,0 +1,127 @@
+/**
+ * What a split costs in a durable run, including the summary of its branches.
+ *
+ * `BENCH_BESIDE` names a folder with another build of Sluice, such as the last release. Both builds then take turns in this process, and
+ * the table has their ratio. Times are processor time, which for PostgreSQL includes the server.
+ */
+import { readFileSync } from "node:fs"
+import { join, resolve } from "node:path"
+import { pathToFileURL } from "node:url"
+import pg from "pg"
+import { startServer } from "../test/durable/server.ts"
+import { spread } from "./cost.ts"
+
+const rounds = Number(process.env.BENCH_ROUNDS ?? 7)
+
+/** Each run repeats one step this many times. */
+const loads = {
+  "a task": { runs: 100, steps: 100 },
+  "three successes": { runs: 100, steps: 40 },
+  "a success, a failure, an interruption": { runs: 100, steps: 40 },
+  "1,000 items": { runs: 10, steps: 5 }
+}
+
+type Load = keyof typeof loads
+
+/** Loads a build, with the copy of Effect that it uses, and returns a function that opens a workflow in it. */
+const loadBuild = async (root: string) => {
+  const load = (path: string) => import(pathToFileURL(join(root, path)).href)
+  const { Effect, Schema }: typeof import("effect") = await load("node_modules/effect/dist/index.js")
+  const { Join, Workflow }: typeof import("sluice") = await load("dist/index.js")
+  const { open }: typeof import("sluice/promise") = await load("dist/promise/index.js")
+  const Sqlite: typeof import("sluice/durable/sqlite") = await load("dist/durable/backends/sqlite/SqliteJournal.js")
+  const Postgres: typeof import("sluice/durable/postgres") = await load(
+    "dist/durable/backends/postgres/PostgresJournal.js"
+  )
+
+  class Loop extends Workflow.define("Loop")
+    .failure(Schema.Unknown)
+    .state("Step", Schema.Int, ["Step", "Done"])
+    .exit("Done")
+    .start("Step") {}
+  const next = ({ payload, to }: Pick<import("sluice").Workflow.Context<typeof Loop, "Step">, "payload" | "to">) =>
+    payload === 1 ? to.Done() : to.Step(payload - 1)
+  const succeed = () => Effect.succeed(1)
+  const items = Array.from({ length: 1000 }, (_, index) => index)
+  const workflows = {
+    "a task": Loop.implement({ Step: next }),
+    "three successes": Loop.implement({
+      Step: Loop.split("Step", { flight: succeed, hotel: succeed, car: succeed }).join(Join.all, next)
+    }),
+    "a success, a failure, an interruption": Loop.implement({
+      Step: Loop.split("Step", {
+        car: () => Effect.never,
+        hotel: () => Effect.fail({ _tag: "SupplierDown", message: "no answer from the booking system" }),
+        flight: succeed
+      }).join(Join.any, next)
+    }),
+    "1,000 items": Loop.implement({ Step: Loop.forEach("Step", () => items, succeed).join(Join.all, next) })
+  }
+  return (load: Load, place: { readonly filename: string } | { readonly url: string; readonly schema: string }) =>
+    open(workflows[load], { journal: "url" in place ? Postgres.layer(place) : Sqlite.layer(place) })
+}
+
+/** Returns the processor time of each process of a server, in microseconds. It needs Linux. */
+const serverMicros = async (client: pg.Client): Promise<ReadonlyMap<number, number>> => {
+  const { rows } = await client.query<{ pid: number }>(
+    "select pid from pg_stat_activity where backend_type <> 'autovacuum worker'"
+  )
+  return new Map(
+    rows.map(({ pid }) => [pid, Number.parseInt(readFileSync(`/proc/${pid}/schedstat`, "utf8"), 10) / 1000])
+  )
+}
+
+export const measureSplits = async (folder: string): Promise<ReadonlyArray<Record<string, string>>> => {
+  const roots = [
+    join(import.meta.dirname, ".."),
+    ...(process.env.BENCH_BESIDE ? [resolve(process.env.BENCH_BESIDE)] : [])
+  ]
+  const builds = await Promise.all(roots.map(loadBuild))
+  const server = await startServer({ safe: true })
+  const client = new pg.Client(server.url)
+  await client.connect()
+
+  const measure = async (journal: "SQLite" | "PostgreSQL", load: Load, row: number) => {
+    const { runs, steps } = loads[load]
+    const placeOf = (name: string) =>
+      journal === "SQLite" ? { filename: join(folder, `${name}.db`) } : { url: server.url, schema: name }
+    const subjects = await Promise.all(
+      builds.map(async (open, build) => ({
+        loops: await open(load, placeOf(`row_${row}_${build}`)),
+        micros: [] as Array<number>
+      }))
+    )
+    // The first rounds warm up the optimiser. The order alternates, because a build may pay for the garbage of the one before it.
+    for (let round = -2; round < rounds; round++)
+      for (const { loops, micros } of round % 2 === 0 ? subjects : subjects.toReversed()) {
+        const serverBefore = await serverMicros(client)
+        const before = process.cpuUsage()
+        await Promise.all(Array.from({ length: runs }, async () => loops.wait(await loops.start(steps))))
+        const { system, user } = process.cpuUsage(before)
+        const inServer = [...(await serverMicros(client))].map(([pid, time]) => time - (serverBefore.get(pid) ?? 0))
+        const total = (journal === "SQLite" ? [] : inServer).reduce((sum, time) => sum + time, system + user)
+        if (round >= 0) micros.push(total / (runs * steps))
+      }
+    for (const { loops } of subjects) await loops.close()
+    const [here, beside] = subjects.map(({ micros }) => micros)
+    const ratios = beside?.map((micros, round) => here![round]! / micros)
+    return {
+      journal,
+      step: load,
+      "µs of processor": spread(here!),
+      ...(beside && { "the other build": spread(beside), ratio: spread(ratios!, "highest", 2) })
+    }
+  }
+
+  try {
+    const table: Array<Record<string, string>> = []
+    // The keys of `loads` are its names.
+    for (const journal of ["SQLite", "PostgreSQL"] as const)
+      for (const load of Object.keys(loads) as ReadonlyArray<Load>)
+        table.push(await measure(journal, load, table.length))
+    return table
+  } finally {
+    await client.end()
+    await server.end()
+  }
+}
