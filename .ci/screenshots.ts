@@ -1,4 +1,4 @@
-/** Screenshots of the dashboard, for a shop with a few orders: the list, a waiting run, and a failed rollback. */
+/** Screenshots of the dashboard, for a shop with a few orders: the list, a waiting run with branches, and a failed rollback. */
 import { once } from "node:events"
 import type { AddressInfo } from "node:net"
 import { join } from "node:path"
@@ -26,10 +26,18 @@ class Order extends Workflow.define("Order")
   .start("Quote") {}
 
 const order = Order.implement({
-  Quote: Order.split("Quote", { air: () => setTimeout(40, 1900), road: () => setTimeout(90, 700) }).join(
-    Join.all,
-    ({ payload, results, to }) => to.Charge({ ...payload, cents: payload.cents + Math.min(results.air, results.road) })
-  ),
+  Quote: Order.split("Quote", {
+    road: () => setTimeout(90, 700),
+    air: async (): Promise<number> => {
+      await setTimeout(30)
+      throw new Error("The airline answered 503")
+    },
+    sea: ({ abortSignal: signal }) => setTimeout(5000, 300, { signal })
+  })
+    .policy({ air: (branch) => branch.retry({ times: 2 }) })
+    .join(Join.allSettled({ within: "250 millis" }), ({ payload, results, to }) =>
+      to.Charge({ ...payload, cents: payload.cents + Math.min(...results.successes.map(({ value }) => value)) })
+    ),
   Charge: Order.task("Charge", ({ payload, to }) => setTimeout(120, to.Approve(payload))).compensate({
     Approve: async ({ payload }) => {
       if (payload.item === "piano") throw new Error("The bank answered 503")
@@ -52,8 +60,8 @@ const carts = [
 
 const views = [
   { name: "runs", path: "/runs", height: 580 },
-  { name: "waiting", path: "/runs/Order/o-7", height: 602 },
-  { name: "rollback", path: "/runs/Order/o-3", height: 652 }
+  { name: "waiting", path: "/runs/Order/o-7", height: 554 },
+  { name: "rollback", path: "/runs/Order/o-3", height: 520 }
 ]
 
 export const takeScreenshots = async (folder: string): Promise<void> => {
