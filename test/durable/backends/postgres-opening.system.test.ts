@@ -1,12 +1,13 @@
 /** Names, rights and settings of databases with which a journal in PostgreSQL opens. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Exit, Fiber, Schema } from "effect"
+import { Effect, Exit, Fiber, Latch, Schema } from "effect"
 import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { vi } from "vitest"
 import { identifier } from "../../../src/durable/backends/postgres/names.ts"
+import { IsLongLived } from "../../../src/durable/journal/IsLongLived.ts"
 import { newRun, to } from "../journal/journal.ts"
 import { connect, holderOf, newSchema, openIn, openWith, serverOfTests, until } from "../postgres.ts"
 import { begin } from "../processes.ts"
@@ -29,6 +30,45 @@ const newRole = (settings: Readonly<Record<string, string>> = {}) =>
     asRole.username = encodeURIComponent(role)
     return { client, role: identifier(role), url: asRole.href }
   })
+
+describe("a process that joins after another one was killed", () => {
+  const afterKill = Effect.gen(function* () {
+    const [{ url }, schema] = [server(), newSchema()]
+    const killed = yield* begin({ url, schema })
+    yield* killed.journal.own(() => {})
+    const { key } = yield* killed.journal.create(newRun("o-1"))
+    yield* killed.kill("SIGKILL")
+    const client = yield* connect(url)
+    const locks = client`select from pg_locks where locktype = 'advisory'`
+    yield* until(locks, ({ length }) => length === 0)
+    return { key, journal: yield* openIn(url, { schema }) }
+  })
+
+  it.live("can take its runs as soon as `own` returns, which a call of `work` relies on", () =>
+    Effect.gen(function* () {
+      const { journal, key } = yield* afterKill
+      yield* journal.own(() => {})
+      expect(yield* journal.take({ Order: [1] }, 9000, 9)).toMatchObject([{ key }])
+    })
+  )
+
+  it.live("is notified of its runs if it is long-lived, and so has not waited for them", () =>
+    Effect.gen(function* () {
+      const { journal, key } = yield* afterKill
+      const changed = Latch.makeUnsafe(true)
+      yield* Effect.provideService(
+        journal.own(() => changed.openUnsafe()),
+        IsLongLived,
+        true
+      )
+      const takeWhenNotified = changed.await.pipe(
+        Effect.andThen(changed.close),
+        Effect.andThen(journal.take({ Order: [1] }, 9000, 9))
+      )
+      expect(yield* until(takeWhenNotified, ({ length }) => length > 0)).toMatchObject([{ key }])
+    })
+  )
+})
 
 describe("a schema", () => {
   const names = ["user", "order", "public", "My runs", "a.b", `it's "quoted"`, "back\\slash", "Größe", "x".repeat(63)]

@@ -1,0 +1,53 @@
+/** A signal from the same process wakes a parked run without asking the journal for the next due time. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passingOn } from "../../../../src/durable/journal/features.ts"
+import { passing } from "../../../support/processes.ts"
+
+class Offer extends Workflow.define("Offer")
+  .signal("Accept")
+  .signal("Pay")
+  .state("Open", Schema.Void, ["Accepted", "Expired"])
+  .state("Accepted", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .exit("Expired")
+  .start("Open") {}
+
+const offer = Offer.implement({
+  Open: Offer.wait("Open", { Accept: ({ to }) => to.Accepted() }).after("10 seconds", ({ to }) => to.Expired()),
+  Accepted: Offer.wait("Accepted", { Pay: ({ to }) => to.Paid() })
+})
+
+const setUp = () => {
+  const calls: Array<string> = []
+  const journal = make(new Memory())
+  const counted = passingOn(journal, {
+    ...journal,
+    take: (...args) => Effect.tap(journal.take(...args), () => Effect.sync(() => calls.push("take"))),
+    nextDue: (...args) => Effect.tap(journal.nextDue(...args), () => Effect.sync(() => calls.push("nextDue")))
+  })
+  return { calls, offers: Layer.provide(Durable.layer(offer), Layer.succeed(Durable.Journal, counted)) }
+}
+
+it.live.each([
+  { signal: "Accept", searches: ["take"] },
+  { signal: "Pay", searches: ["take", "nextDue"] }
+] as const)(
+  "after $signal the worker calls $searches, and the other run's timer still fires on time",
+  ({ searches, signal }) => {
+    const { calls, offers } = setUp()
+    return Effect.gen(function* () {
+      for (const id of ["signalled", "other"]) yield* Durable.start(Offer, undefined, { id })
+      yield* Effect.sleep("1 second")
+      calls.length = 0
+      yield* Durable.signal(Offer, "signalled", { signal })
+      yield* Effect.sleep("1 second")
+      expect(calls).toEqual(searches)
+      yield* Effect.sleep(8001)
+      expect((yield* Durable.get(Offer, "other")).state).toBe("Expired")
+    }).pipe(Effect.provide(offers), passing)
+  }
+)
