@@ -3,7 +3,7 @@
  */
 import { Effect } from "effect"
 import type { HttpServerRequest } from "effect/http"
-import { Operator } from "../../durable/encoding/actions.ts"
+import { Operator } from "../../durable/journal/Operator.ts"
 
 /** Returns the name of the person or program that has sent a request. */
 export type OperatorOf = (request: HttpServerRequest.HttpServerRequest) => string | undefined
