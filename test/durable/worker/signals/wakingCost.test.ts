@@ -43,7 +43,7 @@ it.live.each([
       for (const id of ["signalled", "other"]) yield* Durable.start(Offer, undefined, { id })
       yield* Effect.sleep("1 second")
       calls.length = 0
-      yield* Durable.signal(Offer, "signalled", { signal })
+      yield* Offer.signal("signalled", signal as "Pay")
       yield* Effect.sleep("1 second")
       expect(calls).toEqual(searches)
       yield* Effect.sleep(8001)
