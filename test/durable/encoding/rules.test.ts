@@ -87,6 +87,12 @@ describe("a stored value", () => {
       day
     ],
     ["`superRefine`", z.coerce.date().superRefine((on, c) => void (isOffered(on) || c.addIssue("no"))), day],
+    ["`stringFormat`", z.object({ on: z.stringFormat("day", isOffered) }), { on: text }],
+    ["`stringFormat` as a check", z.string().check(z.stringFormat("day", isOffered)), text],
+    ["`stringFormat` with a refinement", z.stringFormat("day", isOffered).refine(isOffered), text],
+    ["`stringFormat` of `zod/mini`", mini.array(mini.stringFormat("day", isOffered)), [text]],
+    ["`property`", z.object({ on: z.string() }).check(z.property("on", zodDay)), { on: text }],
+    ["`properties`", z.object({ on: z.string() }).check(z.properties({ on: zodDay })), { on: text }],
     ["a rule that throws", z.string().refine((on) => isOffered(on) || JSON.parse("")), text]
   ])("stays readable: %s", (_, schema, value) => {
     const codec = codecOf(schema)
@@ -95,6 +101,14 @@ describe("a stored value", () => {
     expect(codec.decode(stored)).toEqual(value)
     expect(codec.rewrite(value)).toBe(stored)
     expect(() => codec.encode(value)).toThrow()
+  })
+
+  it.each([
+    ["a `stringFormat` with a pattern", z.stringFormat("sku", /^a+$/).refine(isOffered), "b"],
+    ["the length in a `property`", zodDay.check(z.property("length", z.number().min(3).refine(Boolean))), "b"],
+    ["the length of a `stringFormat`", z.stringFormat("day", isOffered).min(3), "b"]
+  ])("must still match %s, which is structure", (_, schema, value) => {
+    expect(() => codecOf(schema).decode(JSON.stringify(value))).toThrow()
   })
 
   it.each(

@@ -3,7 +3,16 @@ import { Function, Predicate } from "effect"
 import { reaches } from "../../base/reaches.ts"
 
 export interface ZodCheck {
-  readonly _zod: { readonly def: { readonly check: string } }
+  readonly _zod: {
+    readonly def: {
+      readonly check: string
+      /** The schema of a `z.property` check. */
+      readonly schema?: Node
+      /** The schemas of a `z.properties` check. */
+      readonly shape?: Readonly<Record<string, Node>>
+    }
+    readonly constr: new (definition: object) => ZodCheck
+  }
 }
 
 export interface ZodDefinition {
@@ -33,11 +42,14 @@ export const zodRewriter = (
     const { getter, shape } = def
     const within = (part: unknown): unknown =>
       Array.isArray(part) ? part.map(within) : isNode(part) ? rewrite(part) : part
+    const changed = change(def)
+    const checks = changed?.checks ?? def.checks
     const changes = {
       ...Object.fromEntries(members.filter((name) => name in def).map((name) => [name, within(def[name])])),
       ...(getter && { getter: () => rewrite(getter()) }),
       ...(shape && { shape: mapLazily(shape, rewrite) }),
-      ...change(def)
+      ...changed,
+      ...(checks && { checks: checks.map(rewriteCheck) })
     }
     // A computed default is a getter, which has to stay one. Members with an underscore are caches of the original.
     const kept = Object.entries(Object.getOwnPropertyDescriptors(def)).filter(([name]) => !name.startsWith("_"))
@@ -45,6 +57,12 @@ export const zodRewriter = (
       Object.defineProperties({}, { ...Object.fromEntries(kept), ...Object.getOwnPropertyDescriptors(changes) })
     )
   })
+  const rewriteCheck = (check: ZodCheck): ZodCheck | Node => {
+    const { constr, def } = check._zod
+    if (def.schema) return new constr({ ...def, schema: rewrite(def.schema) })
+    if (def.shape) return new constr({ ...def, shape: mapLazily(def.shape, rewrite) })
+    return isFormat(check) ? rewrite(check) : check
+  }
   return <S extends object>(schema: S) => {
     const rewritten: object = isNode(schema) ? rewrite(schema) : schema
     // A clone has the class of its original.
@@ -66,7 +84,19 @@ const members = [
 ]
 
 const partsOf = ({ _zod: { def } }: Node): ReadonlyArray<Node> =>
-  [...members.flatMap((name) => def[name]), ...Object.values(def.shape ?? {}), def.getter?.()].filter(isNode)
+  [
+    ...members.flatMap((name) => def[name]),
+    ...Object.values(def.shape ?? {}),
+    def.getter?.(),
+    ...(def.checks ?? []).flatMap(schemasInCheck)
+  ].filter(isNode)
+
+/** A string format is both a schema and a check, as in `z.string().check(z.stringFormat("sku", isListed))`. */
+const isFormat = (check: ZodCheck): check is ZodCheck & Node =>
+  check._zod.def.check === "string_format" && isNode(check)
+
+const schemasInCheck = (check: ZodCheck): ReadonlyArray<unknown> =>
+  isFormat(check) ? [check] : [check._zod.def.schema, ...Object.values(check._zod.def.shape ?? {})]
 
 /** The properties are getters, because an object may contain itself. */
 const mapLazily = (shape: Readonly<Record<string, Node>>, f: (node: Node) => Node): object => {
