@@ -1,6 +1,7 @@
 /** Calls the functions by which a crash test empties and reads a ledger. */
 import { Effect, Equal, Predicate } from "effect"
 import { InvalidOptions } from "../core/base/Errors.ts"
+import { isDate, isMap, isSet, localPrototypeOf } from "../core/base/realms.ts"
 
 /** Calls a plain or async function. If it returns an Effect, that is run, too. What it throws is a defect. */
 export const calling = (call: () => unknown): Effect.Effect<unknown> =>
@@ -35,9 +36,14 @@ const copy = (value: unknown, copies: Map<object, unknown>): unknown => {
     copies.set(value, empty)
     return empty
   }
-  if (value instanceof Map)
-    return [...value].reduce((map, [key, item]) => map.set(key, copy(item, copies)), begin(new Map()))
-  if (value instanceof Set) return [...value].reduce((set, item) => set.add(copy(item, copies)), begin(new Set()))
+  if (isMap(value))
+    return [...value].reduce<Map<unknown, unknown>>(
+      (map, [key, item]) => map.set(key, copy(item, copies)),
+      begin(new Map())
+    )
+  if (isSet(value)) return [...value].reduce<Set<unknown>>((set, item) => set.add(copy(item, copies)), begin(new Set()))
+  // `Equal` would find all Dates from another realm equal.
+  if (localPrototypeOf(value) === Date.prototype && isDate(value)) return new Date(value)
   if (Predicate.isPromiseLike(value)) throw unreadable("a Promise without `await` within its result")
   if (!Array.isArray(value)) {
     // All iterators are equal, such as those of `ledger.values()`.

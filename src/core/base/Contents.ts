@@ -1,3 +1,5 @@
+import { isDate, isMap, isSet, localPrototypeOf } from "./realms.ts"
+
 type Fields = Record<string, unknown>
 
 /** Contents of data at one time, so that changes within it can be taken back. Unlike a copy, this leaves each object the same one. */
@@ -19,12 +21,12 @@ export class Contents {
         const part = parts[at]
         if (!isObject(part) || (isLoop && this.nested.has(part))) continue
         if (!isLoop && part !== value && isFlatRow(part)) before[at] = { ...part }
-        else if (part instanceof Date) before[at] = part.getTime()
-        else if (!this.nested.has(part) && (plain.includes(Object.getPrototypeOf(part)) || isData?.(part))) {
+        else if (isDate(part)) before[at] = part.getTime()
+        else if (!this.nested.has(part) && (plain.includes(localPrototypeOf(part)) || isData?.(part))) {
           this.nested.add(part)
           const copy = shallowCopyOf(part)
           before[at] = copy
-          open.push(Array.isArray(copy) ? copy : copy instanceof Map ? [...copy.values()] : Object.values(copy))
+          open.push(Array.isArray(copy) ? copy : isMap(copy) ? [...copy.values()] : Object.values(copy))
         }
       }
       this.groups.push({ parts, before })
@@ -46,27 +48,27 @@ export class Contents {
 
 const fewNotes = 8
 
-const plain = [Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]
+const plain: ReadonlyArray<unknown> = [Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]
 
 const isObject = (value: unknown): value is Fields => typeof value === "object" && value !== null
 
 const isFlatRow = (value: Fields): boolean => {
-  if (value.constructor !== Object || Object.getPrototypeOf(value) !== Object.prototype) return false
+  if (localPrototypeOf(value) !== Object.prototype) return false
   for (const key in value) if (isObject(value[key])) return false
   return true
 }
 
 const shallowCopyOf = (value: object): object => {
-  if (value instanceof Map || value instanceof Set) return new Map(value.entries())
+  if (isMap(value) || isSet(value)) return new Map(value.entries())
   return Array.isArray(value) ? value.slice() : { ...value }
 }
 
 const refill = (value: object, before: unknown): void => {
-  if (value instanceof Date && typeof before === "number") value.setTime(before)
-  else if ((value instanceof Map || value instanceof Set) && before instanceof Map) {
+  if (isDate(value) && typeof before === "number") value.setTime(before)
+  else if ((isMap(value) || isSet(value)) && before instanceof Map) {
     if (Object.isFrozen(value)) return
     value.clear()
-    for (const [key, inner] of before) value instanceof Map ? value.set(key, inner) : value.add(inner)
+    for (const [key, inner] of before) isMap(value) ? value.set(key, inner) : value.add(inner)
   } else if (isObject(before)) {
     // `Reflect` does not throw for a frozen object.
     for (const key of Object.keys(value)) if (!Object.hasOwn(before, key)) Reflect.deleteProperty(value, key)

@@ -3,6 +3,7 @@
  * missing setting, or a negative difference.
  */
 import { DateTime, Duration, Formatter, Option, Predicate } from "effect"
+import { isDate } from "./realms.ts"
 
 /** Problem of a value that must be a count. `what` names the value in the message. */
 export const countProblems = (what: string, n: unknown, least: number): ReadonlyArray<string> =>
@@ -46,8 +47,7 @@ export const pointProblems = (what: string, value: unknown): ReadonlyArray<strin
     ? []
     : [`${what} must be a valid Date or a DateTime, not ${Formatter.format(value)}`]
 
-const isPoint = (value: unknown): value is DateTime.DateTime | Date =>
-  DateTime.isDateTime(value) || Predicate.isDate(value)
+const isPoint = (value: unknown): value is DateTime.DateTime | Date => DateTime.isDateTime(value) || isDate(value)
 
 /** Converts a point in time to milliseconds since the epoch. */
 export const millisOf = (point: DateTime.DateTime | Date): number =>

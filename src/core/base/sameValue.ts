@@ -7,6 +7,7 @@
 import { Predicate, Redacted, Result } from "effect"
 import { isError } from "./errorLine.ts"
 import { hash, TextHash } from "./hash.ts"
+import { isMap, isSet, isUint8Array, localPrototypeOf } from "./realms.ts"
 
 /** Texts of objects, with an empty one for those that contain the present value. */
 type Seen = WeakMap<object, string>
@@ -74,7 +75,7 @@ const identityWithin = (limits: Limits, whole: unknown, seen: Seen = new WeakMap
 
 const lengthOf = (value: unknown): number => {
   if (typeof value === "string" || Array.isArray(value)) return value.length
-  if (value instanceof Map || value instanceof Set) return value.size
+  if (isMap(value) || isSet(value)) return value.size
   return ArrayBuffer.isView(value) ? value.byteLength : 0
 }
 
@@ -84,7 +85,7 @@ const textOfPrimitive = (value: unknown): string =>
 const contentOf = (value: object): Content => {
   if (Redacted.isRedacted(value)) return { parts: [Redacted.value(value)], order: "given" }
   if (Array.isArray(value)) return { parts: value, order: "given" }
-  if (value instanceof Map || value instanceof Set) return { parts: Array.from<unknown>(value), order: "sorted" }
+  if (isMap(value) || isSet(value)) return { parts: Array.from<unknown>(value), order: "sorted" }
   // The stack of an error differs between processes.
   if (isError(value)) return { parts: [value.name, value.message, { ...value, stack: undefined }], order: "given" }
   if (Predicate.hasProperty(value, "toJSON") && Predicate.isFunction(value.toJSON))
@@ -106,8 +107,8 @@ const { Buffer } = globalThis as { readonly Buffer?: { readonly prototype: objec
 
 /** Returns what `contentOf` leads to for bytes, without making a text for each of them; `undefined` for any other object. */
 const textOfBytes = (value: object): string | undefined => {
-  if (!(value instanceof Uint8Array)) return undefined
-  const prototype: unknown = Object.getPrototypeOf(value)
+  if (!isUint8Array(value)) return undefined
+  const prototype = localPrototypeOf(value)
   if (prototype === Buffer?.prototype) return textOfBuffer(value)
   return prototype === Uint8Array.prototype ? textOfIndexed(value) : undefined
 }

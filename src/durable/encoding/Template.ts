@@ -1,5 +1,6 @@
 /** Many copies of a value that never changes, such as the input of a loop. Its objects are searched once, which is most of the work of `copyOf`. */
 import { copyOf } from "../../core/base/copyOf.ts"
+import { isMap, isSet, localPrototypeOf } from "../../core/base/realms.ts"
 import { isAlike } from "./valueParts.ts"
 
 type Members = ReadonlyArray<unknown>
@@ -71,12 +72,12 @@ const prepare = (value: object): Template | undefined => {
     if (!isObject(part)) return typeof part === "function" ? refuse() : part
     if (!isTree || seen.has(part)) return refuse()
     seen.add(part)
-    const prototype: unknown = Object.getPrototypeOf(part)
+    const prototype = localPrototypeOf(part)
     if (prototype === Object.prototype) return ofObject(part, inRow)
     if (prototype === Date.prototype || prototype === Uint8Array.prototype) return () => copyOf(part)
     if (prototype === Array.prototype && Array.isArray(part)) return from(part, true, (copies) => copies.slice())
-    if (prototype === Set.prototype && part instanceof Set) return from([...part], true, (copies) => new Set(copies))
-    if (!(prototype === Map.prototype && part instanceof Map)) return refuse()
+    if (prototype === Set.prototype && isSet(part)) return from([...part], true, (copies) => new Set(copies))
+    if (!(prototype === Map.prototype && isMap(part))) return refuse()
     const keys = [...part.keys()]
     if (keys.some(isObject)) return refuse()
     return from([...part.values()], true, (copies) => new Map(keys.map((key, at) => [key, copies[at]])))

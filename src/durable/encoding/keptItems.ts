@@ -2,6 +2,7 @@
  * Completed branches and items in a journal. An item is stored with its input, as the next process may receive another list of items.
  */
 
+import { localPrototypeOf } from "../../core/base/realms.ts"
 import { generationOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { StoredItem } from "../../core/engine/keys/itemNames.ts"
 import type { CompletedBranch } from "../../core/engine/model.ts"
@@ -93,6 +94,6 @@ export const isPlain = (value: unknown, depth = 0): boolean => {
   // A value may contain itself.
   if (depth > 1000) return false
   if (Array.isArray(value)) return value.every((inner) => isPlain(inner, depth + 1))
-  const isRecord = typeof value === "object" && Object.getPrototypeOf(value) === Object.prototype
+  const isRecord = typeof value === "object" && localPrototypeOf(value) === Object.prototype
   return isRecord && Object.values(value).every((inner) => isPlain(inner, depth + 1))
 }

@@ -1,19 +1,20 @@
 /** Walks the objects within a value, alone or beside those of its copy. */
 import { Predicate } from "effect"
 import { itemDepth, type Reuse } from "../../core/base/copyOf.ts"
+import { isDate, isMap, isSet, localPrototypeOf } from "../../core/base/realms.ts"
 import { identityOf } from "../../core/base/sameValue.ts"
 import { tryOr } from "../../core/base/tryOr.ts"
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null
 
 export const isCollection = (value: object): value is Array<unknown> | Set<unknown> | Map<unknown, unknown> =>
-  Array.isArray(value) || value instanceof Set || value instanceof Map
+  Array.isArray(value) || isSet(value) || isMap(value)
 
 /** A Map has its keys and values in turn. */
 const partsOf = (value: object): ReadonlyArray<unknown> => {
   if (Array.isArray(value)) return value
-  if (value instanceof Map) return [...value].flat()
-  if (value instanceof Set) return [...value]
+  if (isMap(value)) return [...value].flat()
+  if (isSet(value)) return [...value]
   return ArrayBuffer.isView(value) ? [] : Object.values(value)
 }
 
@@ -51,7 +52,7 @@ const refill = (made: Array<unknown> | Set<unknown> | Map<unknown, unknown>, par
   if (Array.isArray(made)) for (let at = 0; at < parts.length; at++) made[at] = parts[at]
   else {
     made.clear()
-    if (made instanceof Set) for (const part of parts) made.add(part)
+    if (isSet(made)) for (const part of parts) made.add(part)
     else for (let at = 0; at < parts.length; at += 2) made.set(parts[at], parts[at + 1])
   }
 }
@@ -62,8 +63,8 @@ type Test = (copy: object, value: object) => boolean
 export const isAlike = (copy: unknown, value: unknown, passes: Test, depth = 0): boolean => {
   if (!isObject(copy) || !isObject(value) || copy === value) return Object.is(copy, value)
   if (depth > itemDepth || !passes(copy, value)) return false
-  if (value.constructor === Object) return haveAlikeProperties(copy, value, passes, depth)
-  if (copy instanceof Date && value instanceof Date) return copy.getTime() === value.getTime()
+  if (localPrototypeOf(value) === Object.prototype) return haveAlikeProperties(copy, value, passes, depth)
+  if (isDate(copy) && isDate(value)) return copy.getTime() === value.getTime()
   // A DateTime of Effect, say, changes its properties when it is read.
   if (ArrayBuffer.isView(value) || Predicate.isFunction(value.toJSON))
     return tryOr(() => identityOf(copy) === identityOf(value), false)

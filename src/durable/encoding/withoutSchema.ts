@@ -2,6 +2,8 @@
 import { DateTime, Predicate, Record, Result } from "effect"
 import { Base64 } from "effect/encoding"
 import { itemDepth } from "../../core/base/copyOf.ts"
+import { isError } from "../../core/base/errorLine.ts"
+import { isDate, isMap, isSet, isUint8Array, localPrototypeOf } from "../../core/base/realms.ts"
 import { identityOf } from "../../core/base/sameValue.ts"
 import { failingOnRead, Unreadable } from "../../core/engine/undo/unreadable.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
@@ -27,14 +29,14 @@ export const writeData = (whole: unknown, limit: number): StoredData | undefined
     }
   }
   const ofObject = (value: object): Data => {
-    if (value instanceof Date) return ["Date", String(value.getTime())]
+    if (isDate(value)) return ["Date", String(value.getTime())]
     if (DateTime.isDateTime(value) && DateTime.isUtc(value)) return ["Utc", String(DateTime.toEpochMillis(value))]
-    if (value instanceof Uint8Array && value.length < limit)
+    if (isUint8Array(value) && value.length < limit)
       return [value.constructor.name === "Buffer" ? "Buffer" : "bytes", Base64.encode(value)]
-    if (Array.isArray(value) || value instanceof Set)
-      return [Array.isArray(value) ? "list" : "Set", Array.from(value, write)]
-    if (value instanceof Map) return ["Map", Array.from(value, ([key, inner]) => [write(key), write(inner)] as const)]
-    const isRecord = [Object.prototype, null].includes(Object.getPrototypeOf(value))
+    if (Array.isArray(value) || isSet(value)) return [Array.isArray(value) ? "list" : "Set", Array.from(value, write)]
+    if (isMap(value)) return ["Map", Array.from(value, ([key, inner]) => [write(key), write(inner)] as const)]
+    const prototype = localPrototypeOf(value)
+    const isRecord = prototype === Object.prototype || prototype === null
     // An instance within the value may be a connection, with its password.
     if (!isRecord && (value !== whole || ArrayBuffer.isView(value))) throw noData
     isWhole &&= isRecord
@@ -170,14 +172,11 @@ export const fallbackText = (codec: ValueCodec, value: unknown, limit: number): 
 /** Of a model of an ORM, the declared properties are enough, as for the work. A class of Effect or a tag tells the join that it is no such result. */
 const standsFor = (read: unknown, value: unknown): boolean =>
   isPlainObject(read) && Predicate.isObject(value) && !isPlainObject(value)
-    ? Object.keys(read).length > 0 &&
-      !Predicate.isError(value) &&
-      !("pipe" in value) &&
-      "_tag" in value === "_tag" in read
+    ? Object.keys(read).length > 0 && !isError(value) && !("pipe" in value) && "_tag" in value === "_tag" in read
     : identityOf(read) === identityOf(value)
 
 const isPlainObject = (value: unknown): value is object =>
-  Predicate.isObject(value) && Object.getPrototypeOf(value) === Object.prototype
+  Predicate.isObject(value) && localPrototypeOf(value) === Object.prototype
 
 /** Reads the text of a result, also of a refused one, or of the value of a catch. */
 export const readResult = (decode: ValueCodec["decode"], stored: string): unknown => {

@@ -1,5 +1,6 @@
 /** States of a search between two processes: plain data, which can be copied and compared. */
 import { isError } from "../../core/base/errorLine.ts"
+import { isArrayBuffer, isMap, isRegExp, isSet } from "../../core/base/realms.ts"
 import { Memory } from "../../durable/backends/memory/MemoryJournal.ts"
 import { StoredParts } from "../../durable/backends/memory/StoredParts.ts"
 import { StoredWrites } from "../../durable/backends/memory/StoredWrites.ts"
@@ -100,8 +101,8 @@ export const keyOf = <W>({ deaths, events, memory, now, release, world }: Situat
 
 /** Replaces what JSON would lose or refuse, so that different worlds have different keys. */
 const asJson = (_: string, value: unknown): unknown => {
-  if (value instanceof Map || value instanceof Set) return { [value.constructor.name]: [...value] }
-  if (value instanceof ArrayBuffer) return [...new Uint8Array(value)]
+  if (isMap(value) || isSet(value)) return { [value.constructor.name]: [...value] }
+  if (isArrayBuffer(value)) return [...new Uint8Array(value)]
   const isLost = typeof value === "number" ? !Number.isFinite(value) : typeof value === "bigint"
-  return isLost || value instanceof RegExp || isError(value) ? `${typeof value} ${value}` : value
+  return isLost || isRegExp(value) || isError(value) ? `${typeof value} ${value}` : value
 }

@@ -2,6 +2,7 @@
  * Sources of the branches of a visit: the names of a split, or the `items` of a forEach. Items are read only when another branch may start.
  */
 import { Effect, Iterable, Option, Predicate, Stream } from "effect"
+import { isMap, isSet } from "../../base/realms.ts"
 import { identityOf } from "../../base/sameValue.ts"
 import type { AnyEffect, BranchSignal, ForEachWork } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
@@ -212,7 +213,7 @@ export const itemsFrom = (
   // The pager of an SDK is a Promise of its first page, too.
   if (!Array.isArray(given) && isAsyncIterable(given)) return new Streamed(endingCall(opened(given), call), branchOf)
   if (typeof given === "object" && given !== null && !Effect.isEffect(given) && !Predicate.isPromiseLike(given)) {
-    if (Array.isArray(given) || given instanceof Set || given instanceof Map) {
+    if (Array.isArray(given) || isSet(given) || isMap(given)) {
       const items = Array.from<unknown>(given)
       return new Listed(items.length, (index) => branchOf(items[index], index))
     }

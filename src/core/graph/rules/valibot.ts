@@ -1,6 +1,7 @@
 /** Schemas of Valibot without their rules. */
 import { Function, Predicate, Record, Result } from "effect"
 import { reaches } from "../../base/reaches.ts"
+import { isDate } from "../../base/realms.ts"
 import type { Foreign } from "../standard/library.ts"
 
 interface Dataset {
@@ -72,8 +73,7 @@ const partsOf = (node: Node): ReadonlyArray<Node> =>
 
 const isRule = ({ kind, requirement, type }: Check): boolean =>
   type === "guard" ||
-  (kind === "validation" &&
-    (/^((raw_|partial_)?check|(check|every|some)_items?)$/.test(type) || requirement instanceof Date))
+  (kind === "validation" && (/^((raw_|partial_)?check|(check|every|some)_items?)$/.test(type) || isDate(requirement)))
 
 const isRuled = (root: Node): boolean => reaches(root, partsOf, isRule)
 

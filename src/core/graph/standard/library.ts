@@ -70,7 +70,7 @@ const guard = (member: unknown): unknown => {
   if (!Predicate.isFunction(member)) return member
   return (value: unknown, context: unknown): unknown => {
     const result: unknown = member(value, context)
-    if (result instanceof Promise) result.catch(Function.constVoid)
+    if (Predicate.isPromise(result)) result.catch(Function.constVoid)
     return result
   }
 }

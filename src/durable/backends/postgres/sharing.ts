@@ -1,5 +1,6 @@
 /** Resources that all callers with equal settings share within a process. */
 import { Effect, Equal, Hash, Predicate, RcMap, Redacted, Scope } from "effect"
+import { isUint8Array, localPrototypeOf } from "../../../core/base/realms.ts"
 
 type Sharing<A, E> = (settings: unknown, open: Effect.Effect<A, E, Scope.Scope>) => Effect.Effect<A, E, Scope.Scope>
 
@@ -36,8 +37,8 @@ class Wanted<A, E> implements Equal.Equal {
 const comparable = (value: unknown): unknown => {
   if (!Predicate.isObjectKeyword(value)) return value
   if (Redacted.isRedacted(value)) return Redacted.value(value)
-  if (Array.isArray(value) || value instanceof Uint8Array) return Array.from(value, comparable)
-  return Object.getPrototypeOf(value) === Object.prototype ? Object.entries(value).map(comparable) : idOf(value)
+  if (Array.isArray(value) || isUint8Array(value)) return Array.from(value, comparable)
+  return localPrototypeOf(value) === Object.prototype ? Object.entries(value).map(comparable) : idOf(value)
 }
 
 const ids = new WeakMap<object, string>()
