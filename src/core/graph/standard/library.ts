@@ -2,6 +2,7 @@
 
 import { Function, Predicate, Record, Result, Schema, SchemaIssue, type StandardSchema } from "effect"
 import { reaches } from "../../base/reaches.ts"
+import { isYup, validateWithYup } from "./yup.ts"
 import * as Zod3 from "./zod3Nodes.ts"
 import { zodMayHave, zodRewriter } from "./zodRewriter.ts"
 
@@ -39,7 +40,8 @@ export const validate = (schema: Foreign, input: unknown): Checked => {
 }
 
 /** After a throw, `validate` of Zod 3 parses again, asynchronously, and drops all rejections but the first. `safeParse` only throws. */
-const answerOf = (schema: Foreign, input: unknown): ReturnType<Foreign["~standard"]["validate"]> => {
+const answerOf = (schema: Foreign, input: unknown): ReturnType<Foreign["~standard"]["validate"]> | undefined => {
+  if (isYup(schema)) return validateWithYup(schema, input)
   const guarded =
     schema._zod === undefined && Zod3.isNode(schema) && hasEffects(schema) ? withGuardedEffects(schema) : undefined
   if (guarded === undefined || guarded === schema) return schema["~standard"].validate(input)

@@ -1,0 +1,36 @@
+/**
+ * Validates with Yup synchronously.
+ *
+ * Yup's Standard Schema always returns a Promise, even if the schema has no asynchronous test. Its public `validateSync` would drop the
+ * Promise of such a test, and a rejection would then end the process. So we use the method beneath both, which calls back immediately
+ * unless a test is asynchronous, and handles that test's rejection.
+ */
+import { Function, Predicate, type StandardSchema } from "effect"
+
+interface YupSchema {
+  /** Returns the concrete schema behind `lazy` and `when`. */
+  resolve(options: { readonly value: unknown }): {
+    _validate(
+      value: unknown,
+      options: { readonly abortEarly: boolean },
+      onThrow: () => void,
+      onDone: (errors: ReadonlyArray<{ readonly message: string }>, output: unknown) => void
+    ): void
+  }
+}
+
+export const isYup = <S extends StandardSchema.StandardSchemaV1>(schema: S): schema is S & YupSchema =>
+  Predicate.hasProperty(schema, "__isYupSchema__")
+
+/** Returns `undefined` if one of the schema's tests is asynchronous or throws. */
+export const validateWithYup = (
+  schema: YupSchema,
+  value: unknown
+): StandardSchema.StandardSchemaV1.Result<unknown> | undefined => {
+  let result: StandardSchema.StandardSchemaV1.Result<unknown> | undefined
+  schema.resolve({ value })._validate(value, { abortEarly: false }, Function.constVoid, (errors, output) => {
+    // Yup's messages already name the path.
+    result = errors.length === 0 ? { value: output } : { issues: errors.map(({ message }) => ({ message })) }
+  })
+  return result
+}
