@@ -40,6 +40,7 @@ describe("a payload that a later state changes", () => {
     [0, ({ payload }) => payload.receipt],
     [0, ({ payload: { receipt } }) => receipt],
     [0, (context) => context.payload.receipt],
+    [0, ({ payload: paid }) => paid.receipt],
     [1, ({ payload }) => payload.card.hold],
     [1, ({ payload: { card } }) => card.hold],
     [1, ({ payload: paid }) => paid.card.hold],

@@ -1,4 +1,7 @@
-/** Reads from the source of a function which parts of its context it can see. In doubt, it sees all of them. */
+/**
+ * Reads a function's source text to find out which context properties it uses. If the source is hidden or unusual, the function is
+ * assumed to use all of them. docs/architecture.md lists where this affects more than speed. Do not add to that list.
+ */
 import type { AnyFunction } from "../../types/Result.ts"
 
 export interface Reach {
@@ -42,6 +45,9 @@ const partsRead = (source: string): ReadonlyArray<string> | undefined => {
   return parts.every((part) => part !== undefined) ? parts : undefined
 }
 
+/** Returns a pattern that matches a variable, as in `e` and `...e`, but not the property in `t.e` or the parameter in `e => 1`. */
+const usesOfVariable = (name: string): string => `(?<![\\w$]|[^.]\\.)${name.split("$").join("\\$")}(?![\\w$]|\\s*=>)`
+
 /** Returns the fields that a function reads of a part of its context, as in `payload.receipt`; `undefined` if it may read any. */
 export const fieldsRead = (f: AnyFunction, part: string): ReadonlyArray<string> | undefined => {
   const { sees } = reachOf(f)
@@ -51,8 +57,11 @@ export const fieldsRead = (f: AnyFunction, part: string): ReadonlyArray<string> 
   const source = Function.prototype.toString.call(f)
   const head = byName.exec(source)?.[0] ?? ""
   const [, pattern] = new RegExp(`\\b${part}\\s*:\\s*(.*)`, "s").exec(head) ?? []
-  if (pattern !== undefined) return pattern.startsWith("{") ? (pattern.match(/[\w$]+/g) ?? []) : undefined
-  const uses = source.slice(head.length).matchAll(new RegExp(`\\b${part}\\b(?:\\.(\\w+)(?![\\p{L}\\w$(]))?`, "gu"))
+  if (pattern?.startsWith("{")) return pattern.match(/[\w$]+/g) ?? []
+  // Minifiers turn `{ payload }` into `{ payload: e }`.
+  const alias = pattern?.match(/^[\w$]+/)?.[0]
+  const name = alias === undefined ? `\\b${part}\\b` : usesOfVariable(alias)
+  const uses = source.slice(head.length).matchAll(new RegExp(`${name}(?:\\.(\\w+)(?![\\p{L}\\w$(]))?`, "gu"))
   const fields = Array.from(uses, ([, field]) => field)
   return fields.every((field) => field !== undefined) ? [...new Set(fields)] : undefined
 }

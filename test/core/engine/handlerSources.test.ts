@@ -1,0 +1,27 @@
+/** What the engine concludes from a handler's source text. */
+import { expect, it } from "vitest"
+import { fieldsRead, reachOf } from "../../../src/core/engine/call/reach.ts"
+
+const isHidden = process.env.SLUICE_HIDE_SOURCES === "true"
+
+const compile = (source: string) => new Function(`return ${source}`)()
+
+it("a handler is assumed to use every property only if its source is hidden", () => {
+  const handler = compile("({ to }) => to.Done()")
+  expect(reachOf(handler).sees("run")).toBe(isHidden)
+  expect(reachOf(handler.bind(undefined)).sees("run")).toBe(true)
+})
+
+it.each([
+  ["({payload:e})=>refund(e.receipt)", ["receipt"]],
+  ["async({payload:e,run:t})=>{await refund(e.receipt,t.workKey,e.cents)}", ["receipt", "cents"]],
+  ["({payload:$})=>refund($.receipt)", ["receipt"]],
+  ["({payload:e})=>t.e(e.receipt,$e,e$)", ["receipt"]],
+  ["({payload:e})=>refund(e.receipt,t.map(e=>1))", ["receipt"]],
+  ["({payload:e})=>refund(e)", undefined],
+  ["({payload:e})=>refund({...e},e.receipt)", undefined],
+  ["({payload:e})=>refund(e[t])", undefined],
+  ["({payload:e})=>e.refund()", undefined]
+])("the minified compensation `%s` reads the fields %j", (source, fields) => {
+  expect(fieldsRead(compile(source), "payload")).toEqual(isHidden ? undefined : fields)
+})
