@@ -113,6 +113,7 @@ export class Operator {
       default:
         return Effect.flatMap(this.parts.auditor.report(order), (report) => {
           if (report === undefined) return Effect.void
+          if (act.act === "skipSignal") return this.skipSignal(order, report, manner)
           if (business.world.life.forward && act.act === "retry") return this.unblock(order, report, manner)
           return act.act === "resolve" ? this.resolve(order, report) : this.repeat(order, report, act)
         })
@@ -304,6 +305,23 @@ export class Operator {
       if (answer === "accepted" && endedStatuses.has(report.run.status))
         business.world.violate("ended, and retried", order.id)
     })
+  }
+
+  /** Skips the tip whose handler has blocked a run. Any other blocked run is retried. */
+  private skipSignal(order: Order, report: Report, manner: Manner): Effect.Effect<void> {
+    const { business, cluster } = this.parts
+    const { reason = "", status } = report.run
+    if (status !== "blocked" || !reason.includes("at signal 'Tip'")) return this.unblock(order, report, manner)
+    const tip = business.diary.lastTips.get(order.id)!
+    order.isUnblocked = true
+    return Effect.map(
+      cluster.call(`skip ${tip} of ${order.id}`, manner, (Order) =>
+        Durable.retry(Order, order.runId, { skipSignal: true })
+      ),
+      (answer) => {
+        if (answer === "accepted" || answer === "unknown") business.diary.skippedTips.set(tip, answer === "accepted")
+      }
+    )
   }
 
   /** Retries or forks a run. */

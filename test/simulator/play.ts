@@ -12,6 +12,7 @@ import { Money } from "./oracle/Money.ts"
 import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
 import { judgeProgress, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
+import { judgeRates } from "./oracle/rates.ts"
 import { judgeStream } from "./oracle/stream.ts"
 import { judgeTicks } from "./oracle/ticks.ts"
 import { Post } from "./Post.ts"
@@ -142,6 +143,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
       if (life.forward) judgeFailure(world, order, report)
     }
     judgeLimits(business, orders)
+    judgeRates(business)
     if (life.stream) for (const { run } of all) judgeStream(world, run, yield* auditor.stream(run))
     rests.push(all)
   })

@@ -9,6 +9,27 @@ const done = "o-1 is done"
 const newer: Record<string, readonly [Life, string]> = {
   stream: [{ ...plain, stream: true }, done],
   letters: [{ ...plain, letters: "alone" }, done],
+  sharedRate: [{ steps: [{ id: "S0", sharedRate: true }] }, done],
+  // Only a release that backs off is too late for the timeout with its third attempt.
+  backsOff: [
+    {
+      steps: [{ id: "S0", sharedRate: true, retry: "short", timeout: "all" }],
+      faults: [{ step: "S0", times: 2 }],
+      backsOff: true
+    },
+    "o-1 is failed"
+  ],
+  // A release that finishes the state before it pauses is done before the cancellation.
+  pauseAtRate: [
+    {
+      steps: [{ id: "S0", kind: "forEach", name: true, journal: true, sharedRate: true }],
+      events: [
+        { act: "pause", step: "S0", after: 500 },
+        { act: "cancel", step: "S0", after: 8000 }
+      ]
+    },
+    "o-1 is cancelled"
+  ],
   byKey: [
     { steps: [{ id: "S0", undo: true, byKey: true }, { id: "S1" }], faults: [{ step: "S1" }] },
     "o-1/S0:/x to first is refunded"

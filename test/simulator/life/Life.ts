@@ -34,6 +34,8 @@ export interface Step {
   readonly retry?: Retry
   readonly timeout?: "attempt" | "all"
   readonly guard?: "delay" | "hedge" | "again"
+  /** Whether the task, or each branch, waits for its turn at `Guard.sharedRate`. */
+  readonly sharedRate?: true
   readonly catch?: "next" | "refuse"
   /** Whether the catch sends a voucher. */
   readonly voucher?: true
@@ -127,7 +129,7 @@ export type HandlerChange =
 export interface Act {
   readonly act:
     | ("kill" | "stop" | "deploy" | "cutOff" | "outage")
-    | ("suspend" | "retryChild" | "undoChild" | "resolveChild")
+    | ("suspend" | "skipSignal" | "retryChild" | "undoChild" | "resolveChild")
     | ("start" | "tip" | "move" | "halt")
     | ("cancel" | "cancelChild" | "pause" | "retry" | "retryFrom" | "retryVisit" | "fork" | "undoAgain" | "resolve")
   /** Number of the order, from 0. */
@@ -210,6 +212,8 @@ export interface Life {
   readonly limit?: 1 | 2 | "rate"
   /** `concurrency` of each worker of orders. */
   readonly slots?: 1 | 2
+  /** Whether every failure behind the shared rate closes it for a while, through `retryAfter`. */
+  readonly backsOff?: true
   readonly localStart?: true
   readonly startInTransaction?: true
   readonly startAt?: true

@@ -3,7 +3,7 @@ import { Struct } from "effect"
 import type { Dice } from "./Dice.ts"
 import { type Act, allSteps, type Event, type Fault, hasBranches, type Life, type Step } from "./Life.ts"
 
-const mapSteps = (steps: ReadonlyArray<Step>, change: (step: Step) => Step): ReadonlyArray<Step> =>
+export const mapSteps = (steps: ReadonlyArray<Step>, change: (step: Step) => Step): ReadonlyArray<Step> =>
   steps.map((step) =>
     change(step.child ? { ...step, child: { ...step.child, steps: mapSteps(step.child.steps, change) } } : step)
   )

@@ -1,5 +1,6 @@
 /** Makes a life from a seed. */
 import { Struct } from "effect"
+import { withSharedRates, withSkippedSignals } from "./backlog.ts"
 import { Dice } from "./Dice.ts"
 import { withDurable, withUndo } from "./durable.ts"
 import { goingForward } from "./forward.ts"
@@ -45,7 +46,17 @@ export interface Choices {
 /** Tests and reports name lives by small seeds, so only larger ones get `.undo` without being asked. */
 const firstSeedWithUndo = 1_000_000
 
+/** The same holds for shared rates and skipped signals. */
+export const firstSeedWithBacklog = 2_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithUndo(seed, choices)
+  if (seed < firstSeedWithBacklog) return life
+  const dice = new Dice(seed ^ 0x33333333, choices.without ?? [])
+  return withSkippedSignals(withSharedRates(life, dice), dice)
+}
+
+const generateWithUndo = (seed: number, choices: Choices): Life => {
   const dice = new Dice(seed ^ 0x55555555, choices.without ?? [])
   if (choices.durable) return withUndo(withDurable(generateBase(seed, { ...choices, forward: true }), dice), dice, 0.85)
   const life = generateBase(seed, choices)

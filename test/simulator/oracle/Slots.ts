@@ -18,9 +18,11 @@ export class Slots {
 
   /** Records that a handler or compensation has started, and returns a function that records its end. */
   enter({ run }: Context, isAwaited: () => boolean): () => void {
-    const { slots } = this.world.life
+    const { slots, steps } = this.world.life
     // Children have their own workers, and their ids contain a slash.
     if (slots === undefined || run.id.includes("/")) return () => {}
+    // A run gives up its slot at a shared rate, and finishes that step even if the worker has filled up meanwhile.
+    if (steps.some(({ sharedRate }) => sharedRate)) return () => {}
     const call = { order: run.id, isAwaited }
     this.calls.add(call)
     const orders = new Set([...this.calls].filter((one) => one.isAwaited()).map(({ order }) => order))

@@ -14,7 +14,7 @@ const isShown = ({ leftOver = [], setAside = [] }: Run, signal: string, payload:
     (shown) => shown.signal === signal && [payload, "<redacted>"].includes(String(shown.payload))
   )
 
-const judgeTips = ({ world }: Business, order: Order, run: Run): void => {
+const judgeTips = ({ diary, world }: Business, order: Order, run: Run): void => {
   // An operator who goes back to a visit gets the store of that time.
   if (run.state === undefined || order.isMoved) return
   const tips = order.sent.filter(({ signal }) => signal === "Tip")
@@ -25,7 +25,8 @@ const judgeTips = ({ world }: Business, order: Order, run: Run): void => {
     )
     if (count > 1) world.violate("signal obeyed twice", payload)
     if (count > 0 && isRefused) world.violate("signal refused, and obeyed", payload)
-    if (count > 0 || answer !== "accepted") continue
+    if (count > 0 && diary.skippedTips.get(payload)) world.violate("signal skipped, and obeyed", payload)
+    if (count > 0 || answer !== "accepted" || diary.skippedTips.has(payload)) continue
     if (world.life.tipReply) world.violate("signal answered, and not obeyed", payload)
     if (endedStatuses.has(run.status) && !isShown(run, "Tip", payload))
       world.violate("signal accepted, and shown nowhere", payload)

@@ -1,5 +1,6 @@
 /** What the functions of the program have seen and decided. With the ledger, it tells the oracle what the business wants. */
 import type { Step } from "../life/Life.ts"
+import type { Process } from "../world/World.ts"
 
 /** End of a visit. A later one for the same visit replaces it. */
 export interface Decision {
@@ -32,6 +33,13 @@ export class Diary {
   readonly ofBranches = new Map<string, ReadonlyArray<string>>()
   /** Waits whose deadline has passed. */
   readonly expired: Array<Beginning> = []
+  /** Starts of functions behind the shared rate, and failures for which `retryAfter` has closed it. */
+  readonly turns: Array<{ readonly at: number; readonly by: Process }> = []
+  readonly closings: Array<{ readonly at: number; readonly by: Process }> = []
+  /** The tip whose handler was called last, by the path of its order. */
+  readonly lastTips = new Map<string, string>()
+  /** Tips that an operator has skipped. The value is `false` if the answer to that request was lost. */
+  readonly skippedTips = new Map<string, boolean>()
   onBegin: (beginning: Beginning) => void = () => {}
   onDecision: (decision: Decision) => void = () => {}
 

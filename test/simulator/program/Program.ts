@@ -99,6 +99,7 @@ export class Program {
     if (!this.counts(step, context)) return visit
     judgePrices(world, this.release, context)
     diary.begin({ visit, path: context.payload.path, at: world.now })
+    if (step.sharedRate) diary.turns.push({ at: world.now, by: this.process })
     world.step = step.id
     world.onMoment("begin", step.id, this.process)
     return visit

@@ -6,6 +6,7 @@ import { Down } from "../world/Bank.ts"
 import { framesOf } from "./businessIds.ts"
 import { schemasOf } from "./definitions.ts"
 import { retries, undoOf, visitIn } from "./Program.ts"
+import { sharedRate } from "./sharedRate.ts"
 import type { State } from "./State.ts"
 import { parts, readsTable, readsUnpaid } from "./Table.ts"
 import { type Context, type Handler, type Result, type Value, Workflow } from "./untyped.ts"
@@ -129,10 +130,12 @@ export const branches = (state: State): Handler => {
           ...(step.name && { name: ({ item }: Context) => item!.id })
         })
   const catches = step.fallback && !child && !readsUnpaid(step)
-  if (step.each || catches)
+  if (step.each || step.sharedRate || catches)
     all = all.policy(
       each((partOf) => (one: Handler) => {
-        const retried = step.each ? (child ? one : one.timeout("5 seconds")).retry(retries[step.each]) : one
+        const timed = step.each && !child ? one.timeout("5 seconds") : one
+        const limited = step.sharedRate ? timed.guard(sharedRate(program)) : timed
+        const retried = step.each ? limited.retry(retries[step.each]) : limited
         return catches
           ? retried.catch((context: Context) => ({ caughtKey: context.run.idempotencyKey, part: partOf(context) }))
           : retried

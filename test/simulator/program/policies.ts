@@ -5,6 +5,7 @@ import { enter } from "../world/Books.ts"
 import { joinPays } from "./branches.ts"
 import { type Program, retries, undoOf, visitIn } from "./Program.ts"
 import { targetsOf } from "./route.ts"
+import { sharedRate } from "./sharedRate.ts"
 import { refuse, type State } from "./State.ts"
 import { type Context, Durable, type Handler, type Move } from "./untyped.ts"
 
@@ -66,6 +67,7 @@ export const withPolicies = (state: State, work: Handler): Handler => {
   let handler = step.undoFirst ? compensated(state, work) : work
   if (step.timeout === "attempt" && isLimited)
     handler = handler.timeout(step.child || step.kind === "poll" ? "14 seconds" : "5 seconds")
+  if (step.sharedRate && !hasBranches(step)) handler = handler.guard(sharedRate(program))
   if (step.guard && isLimited) handler = handler.guard(guards[step.guard])
   if (step.retry) handler = handler.retry(retries[step.retry])
   if (step.timeout === "all" && isLimited) handler = handler.timeout(step.kind === "poll" ? "20 seconds" : "10 seconds")
@@ -92,6 +94,8 @@ export const sharedSignals = (program: Program) => {
   const { diary, world } = program.business
   return {
     Tip: program.function({}, function* ({ payload, run, signal, stay, store }) {
+      if (diary.skippedTips.get(signal)) world.violate("signal skipped, and handled again", signal)
+      diary.lastTips.set(payload.path, signal)
       yield program.pay({ id: `${payload.path}/tip:/${signal}`, key: run.idempotencyKey, account: "tips" })
       yield store.update("tips", (tips) => [...tips, signal])
       const { stamp = false, unit = 1 } = program.release

@@ -1,0 +1,48 @@
+/** The simulator finds no fault in fixed lives with a shared rate or a skipped signal, and notices a build that does not skip. */
+import { Array } from "effect"
+import { expect, it } from "vitest"
+import { OtherBuild } from "./beside/OtherBuild.ts"
+import { replacing } from "./beside/replacing.ts"
+import { type Choices, firstSeedWithBacklog, generate } from "./life/generate.ts"
+import type { Life } from "./life/Life.ts"
+import { featuresOf } from "./life/shrink.ts"
+import { play } from "./play.ts"
+import { withStorages } from "./world/storages.ts"
+
+const played = (life: Life) => withStorages((storages) => play(life, storages))
+
+const firstLivesWith = (feature: string, choices: Choices = {}): ReadonlyArray<Life> =>
+  Array.makeBy(200, (n) =>
+    generate(firstSeedWithBacklog + n, { ...choices, journal: "memory", without: ["job", "letters"] })
+  )
+    .filter((life) => featuresOf(life).includes(feature))
+    .slice(0, 10)
+
+it.each(["sharedRate", "backsOff"])("ten lives with `%s` have no fault", async (feature) => {
+  const lives = firstLivesWith(feature)
+  expect(lives).toHaveLength(10)
+  for (const life of lives) expect((await played(life)).violation, JSON.stringify(life)).toBeUndefined()
+})
+
+it("ten lives in which an operator skips signals have no fault", async () => {
+  let skips = 0
+  for (const life of firstLivesWith("act=skipSignal", { forward: true })) {
+    const { trace, violation } = await played(life)
+    expect(violation, JSON.stringify(life)).toBeUndefined()
+    skips += trace.filter((line) => /skip tip\d+ of .*accepted/.test(line)).length
+  }
+  expect(skips).toBeGreaterThan(2)
+})
+
+it("the judge fails a build in which `skipSignal` only retries the run", async () => {
+  const life: Life = {
+    forward: "retry",
+    steps: [{ id: "S0", kind: "wait" }],
+    faults: [{ step: "tip", by: "tip" }],
+    events: [{ act: "tip", step: "start" }],
+    acts: [{ act: "skipSignal" }]
+  }
+  await using broken = new OtherBuild(replacing("export const retry = (Order, id) => Durable.retry(Order, id)"))
+  expect((await played(life)).violation).toBeUndefined()
+  expect((await broken.play(life)).violation?.law).toBe("signal skipped, and obeyed")
+})

@@ -1,0 +1,39 @@
+/** Gives a life shared rates, and an operator who skips signals. These have their own dice, so the rest of a seed's life stays the same. */
+import type { Dice } from "./Dice.ts"
+import { mapSteps } from "./durable.ts"
+import { type Act, allSteps, type Event, hasBranches, type Life, type Step } from "./Life.ts"
+
+/** In these steps, each function that begins has taken exactly one turn, which lets the oracle count them. */
+const canBeLimited = (step: Step): boolean => !step.child && (step.kind === undefined || hasBranches(step))
+
+export const withSharedRates = (life: Life, dice: Dice): Life => {
+  if (!dice.has("sharedRate", 0.5)) return life
+  const steps = mapSteps(life.steps, (step) =>
+    canBeLimited(step) && dice.next() < 0.6 ? { ...step, sharedRate: true } : step
+  )
+  const step = dice.pick(allSteps(steps).filter(({ sharedRate }) => sharedRate))
+  if (step === undefined) return life
+  // A pause or a shutdown parks a run only while it waits for its turn, so these aim at that time.
+  const act = dice.pick((["pause", "pause", "stop", "kill"] as const).filter((act) => dice.allows(`act=${act}`)))
+  const events: ReadonlyArray<Event> =
+    act === undefined || life.noJournal ? [] : [{ act, step: step.id, after: dice.pick([50, 500, 3000]) }]
+  const all = [...(life.events ?? []), ...events].filter(({ act }) => act !== "pause" || dice.allows("pauseAtRate"))
+  return { ...life, steps, events: all, ...dice.features<Life>({ backsOff: [0.6] }) }
+}
+
+/** Lets the handler of a tip block a forward life, and lets the operator skip that signal. */
+export const withSkippedSignals = (life: Life, dice: Dice): Life => {
+  if (!life.forward || !dice.allows("act=tip") || !dice.has("act=skipSignal", 0.7)) return life
+  const tip = (): Event => ({
+    act: "tip",
+    step: dice.pick(life.steps).id,
+    ...dice.features<Event>({ after: [0.4, 50, 500], again: [0.5, 1, 5000, 40_000] })
+  })
+  const skip: Act = { act: "skipSignal", stillDown: true, ...dice.features<Act>({ local: [0.4] }) }
+  return {
+    ...life,
+    faults: [{ step: "tip", by: "tip", times: dice.pick([1, 2, 99]) }, ...(life.faults ?? [])],
+    events: [...(life.events ?? []), ...dice.some(1, 2, tip)],
+    acts: [skip, ...(life.acts ?? []).map((act) => (act.act === "retry" && dice.next() < 0.5 ? skip : act))]
+  }
+}

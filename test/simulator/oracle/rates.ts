@@ -1,0 +1,16 @@
+/** The laws of a shared rate: calls keep their distance in all processes, and a process that was told to back off makes none. */
+import { Array } from "effect"
+import type { Business } from "../program/Program.ts"
+import { backOffMillis, windowMillis } from "../program/sharedRate.ts"
+
+export const judgeRates = ({ diary: { closings, turns }, world }: Business): void => {
+  // A call starts late if the journal is slow to confirm its reservation, which brings it closer to the next one.
+  const toleranceMillis = world.life.slowReads ? Number.POSITIVE_INFINITY : 200
+  for (const [before, { at }] of Array.zip(turns, turns.slice(1)))
+    if (at - before.at < windowMillis - toleranceMillis)
+      world.violate("calls exceed a shared rate", `at ${before.at} and ${at}`)
+  for (const closing of closings)
+    for (const { at, by } of turns)
+      if (by === closing.by && at > closing.at && at < closing.at + backOffMillis)
+        world.violate("a call ignores `retryAfter`", `closed at ${closing.at}, called at ${at}`)
+}
