@@ -119,7 +119,23 @@ it("a wallet whose charge succeeds after its timeout refunds that once, and cred
   const page = await money()
   const balance = () => page.books.effects().reduce((sum: number, cents: number) => sum + cents, 0)
   const refund = vi.spyOn(page.bank, "refund")
-  const report = await survives(page.wallet, 4000, {
+  class Wallet extends Workflow.durable("Wallet", { timeout: "7 days" })
+    .store({ total: z.int() }, { total: 0 })
+    .state("Charge", z.int(), ["Credit"])
+    .state("Credit", z.int(), ["Credited"])
+    .exit("Credited", z.int())
+    .start("Charge") {}
+  const wallet = Wallet.implement({
+    Charge: Wallet.task("Charge", async ({ payload, run, to }) => {
+      await page.bank.charge(payload, run.idempotencyKey)
+      return to.Credit(payload)
+    })
+      .timeout("10 seconds")
+      .retry({ times: 3, delay: "1 second" })
+      .undo(({ run }) => page.bank.refund(run.workKey, run.idempotencyKey)),
+    Credit: async ({ payload, store, to }) => to.Credited(await store.update("total", (total) => total + payload))
+  })
+  const report = await survives(wallet, 4000, {
     ...page.books,
     effects: balance,
     world: lateBank(page, "11 seconds")
