@@ -38,12 +38,14 @@ const accepted = (step: Step): Step => ({
 
 /**
  * Whether a deploy meets an exception that the manual documents for every kind of definition: a child that is called again repeats a reminder
- * whose time has changed, and a new compensation cannot undo branches that were never stored.
+ * whose time has changed, and a compensation that is new to a branch needs an operator if the journal does not show that branch.
  */
 const isKnownException = ({ change, of }: Act, life: Life): boolean => {
   const step = allSteps(life.steps).find(({ id }) => id === of)
   if (step === undefined) return false
-  if (change === "laterTimer") return !life.steps.includes(step)
+  const isInChild = !life.steps.includes(step)
+  if (change === "laterTimer") return isInChild
+  if (change === "moreBranches") return isInChild && step.undo === true
   return change === "undo" && hasBranches(step) && !step.journal
 }
 
