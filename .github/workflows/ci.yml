@@ -21,6 +21,32 @@ jobs:
           node-version: 24
       - run: .ci/run
 
+  # What a user needs: setup, the build, the examples and the CLI. `npm test` needs bash.
+  portable:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+        # With Node 20, setup has to install a newer one.
+        node: [20, 24]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm run ad-exchange
+      - run: npm run durable-orders
+      - run: npm run plain-orders
+      - run: npm run format
+      - name: Run the CLI with a relative path
+        if: matrix.node == 24
+        working-directory: docs
+        run: node ../dist/operate/cli/main.js check ../examples/order-fulfilment/fulfilment.ts
+      - if: runner.os == 'macOS' && matrix.node == 24
+        run: npm test
+
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest

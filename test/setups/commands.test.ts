@@ -13,9 +13,14 @@ const commandsOf = (script: string): ReadonlyArray<string> =>
     return called === undefined ? [command] : commandsOf(called)
   })
 
-it.each(["prepare", "build"])("`%s` has only commands that `cmd.exe` reads as a POSIX shell does", (script) => {
-  for (const command of commandsOf(script)) expect(command).toMatch(/^(node|tsc)( [\w./-]+| "[^"$`%\\]*")+$/)
-})
+const examples = readdirSync(join(root, "examples")).filter((name) => name in scripts)
+
+it.each(["prepare", "build", "setup", ...examples])(
+  "`%s` has only commands that `cmd.exe` reads as a POSIX shell does",
+  (script) => {
+    for (const command of commandsOf(script)) expect(command).toMatch(/^(node|tsc)( [\w./-]+| "[^"$`%\\]*")+$/)
+  }
+)
 
 it("no page and no message lets npx download the package with our name", () => {
   const files = ["docs", "examples", "src"]
