@@ -39,8 +39,15 @@ try {
   const project = join(folder, "project")
   mkdirSync(project)
   writeFileSync(join(project, "package.json"), "{}")
-  // `test/install` installs the peers.
-  const options = ["--legacy-peer-deps", "--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"]
+  // `test/install` installs the peers. npm 12 rejects Git URLs by default.
+  const options = [
+    "--allow-git=root",
+    "--legacy-peer-deps",
+    "--prefer-offline",
+    "--no-audit",
+    "--no-fund",
+    "--loglevel=error"
+  ]
   executeSync("npm", ["install", `git+file://${repository}`, ...options], { cwd: project, stdio: "inherit" })
   // `npm pack` would build again: older versions ignore `--ignore-scripts` for `prepare`.
   renameSync(join(project, "node_modules/sluice"), join(folder, "package"))
