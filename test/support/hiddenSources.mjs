@@ -1,0 +1,9 @@
+/**
+ * Replaces `reach.ts` when `SLUICE_HIDE_SOURCES` is set. The engine then sees every handler as a bound function, which has no source, so
+ * it takes the general path that a wrapped handler would take.
+ */
+import * as reach from "../../src/core/engine/call/reach.ts"
+
+export const reachOf = (f) => reach.reachOf(f.bind(undefined))
+
+export const fieldsRead = (f, part) => reach.fieldsRead(f.bind(undefined), part)
