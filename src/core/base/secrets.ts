@@ -20,11 +20,19 @@ const patterns: ReadonlyArray<RegExp> = [
   new RegExp(String.raw`((?:${secret})s?["']?: *["'])(?:\\.|[^"'\\])+`, "gi")
 ]
 
+/**
+ * Each of the `patterns` needs one of these strings, so extend this when you add one. Most messages have none, and skipping the search
+ * matters because every failed branch of a durable run passes through it.
+ */
+const mayHaveSecret = /[="']|:\/\/|bearer |basic |authorization:|cookie:|x-api-key:/i
+
 /** Returns a text without its secrets, and with at most `limit` characters. */
 export const withoutSecrets = (text: string, limit: number): string => {
   // A secret at the limit is found only if the text continues behind it.
   const start = text.slice(0, limit + 1000)
-  const clean = patterns.reduce((text, pattern) => text.replace(pattern, `$1${hidden}`), start)
+  const clean = mayHaveSecret.test(start)
+    ? patterns.reduce((text, pattern) => text.replace(pattern, `$1${hidden}`), start)
+    : start
   return clean.length > limit || start.length < text.length ? `${clean.slice(0, limit - 1)}…` : clean
 }
 
