@@ -43,7 +43,7 @@ jobs:
       - name: Run the CLI with a relative path
         if: matrix.node == 24
         working-directory: docs
-        run: node ../dist/operate/cli/main.js check ../examples/order-fulfilment/fulfilment.ts
+        run: node ../dist/operate/cli/main.js check ../examples/starter/order.ts
       - if: runner.os == 'macOS' && matrix.node == 24
         run: npm test
 

@@ -28,7 +28,9 @@ const env = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^npm_(package|lifecycle)_|^npm_config_local_prefix$/.test(name))
   ),
-  PATH: [dirname(process.execPath), process.env.PATH].join(delimiter)
+  PATH: [dirname(process.execPath), process.env.PATH].join(delimiter),
+  // npx would print its warnings about the machine's configuration into the transcript.
+  npm_config_loglevel: "error"
 }
 
 let folder: string
