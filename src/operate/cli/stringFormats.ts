@@ -3,7 +3,7 @@
  *
  * The journal's description of a schema names the format, such as `date`, but not the library's pattern for it. The
  * libraries disagree on the details, so each pattern here accepts everything that any of them accepts. That is enough
- * to catch `04.03.2027` for a date, and it never rejects a signal that the run would have taken.
+ * to catch `04.03.2027` for a date.
  */
 import type { JsonSchema } from "effect"
 
@@ -32,7 +32,7 @@ const patternsAndExamples: Readonly<Record<string, readonly [pattern: string, ex
   jwt: [String.raw`[^.]+\.[^.]*\.[^.]*`, "a JSON Web Token"]
 }
 
-/** A schema may trim a string before it checks the format, so the patterns allow surrounding spaces. */
+/** Some checks, such as `z.url()`, ignore surrounding spaces. */
 const formats = new Map(
   Object.entries(patternsAndExamples).map(([format, [pattern, expected]]) => [
     format,

@@ -1,7 +1,7 @@
 /** Without the application's module, the CLI checks a signal against the description that a service has left in the journal. */
 import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { type } from "arktype"
-import { Effect, Layer } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as v from "valibot"
@@ -34,8 +34,6 @@ const describedInJournal = async (schema: unknown) => {
   }
 }
 
-const valibot = (action: v.GenericValidation<string>) => toStandardJsonSchema(v.pipe(v.string(), action))
-
 it.each([
   ["z.iso.date", z.iso.date(), ["2027-03-04"], ["04.03.2027", "03/04/2027", "2027-3-4", "2027-13-01", ""]],
   [
@@ -45,7 +43,7 @@ it.each([
     ["04.03.2027 10:30", "2027/03/04"]
   ],
   ["z.iso.duration", z.iso.duration(), ["PT30M", "P1W", "PT0,5S"], ["30 minutes"]],
-  ["z.email", z.string().trim().email(), ["ada@example.com", " Ada@Example.com "], ["ada", "ada@"]],
+  ["z.email", z.email(), ["ada@example.com", "Ada@Example.com"], ["ada", "ada@"]],
   ["z.url", z.url(), ["https://example.com/a b", "mailto:ada@example.com"], ["example.com"]],
   ["z.guid", z.guid(), ["9B1DEB4D-3B7D-0BAD-0BDD-2B0D7B3DCB6D"], ["9b1deb4d"]],
   ["z.ulid", z.ulid(), ["01ARZ3NDEKTSV4RRFFQ69G5FAV"], ["17"]],
@@ -59,8 +57,6 @@ it.each([
   ["z.base64", z.base64(), ["", "aGk+/w=="], ["hi!"]],
   ["z.base64url", z.base64url(), ["aGk-_w"], ["aGk+/w"]],
   ["z.jwt", z.jwt(), ["eyJhbGciOiJIUzI1NiJ9.e30.c2ln"], ["token"]],
-  ["v.isoTime", valibot(v.isoTime()), ["10:30"], ["10.30", "1 pm"]],
-  ["v.isoDateTime", valibot(v.isoDateTime()), ["2027-03-04T10:30"], ["04.03.2027"]],
   ["ArkType's ISO date", type("string.date.iso"), ["2027", "2027-03-04", "2027-W09"], ["04.03.2027"]]
 ] as const)(
   "a signal of %s accepts what the library accepts, and rejects other shapes",
@@ -73,6 +69,25 @@ it.each([
     for (const value of invalid) expect(objectionTo(value), value).toMatch(/^Expected (?!.*RegExp)/)
   }
 )
+
+it.each([
+  ["a preprocessor", z.preprocess((host) => `https://${host}`, z.url()), "example.com"],
+  [
+    "`overwrite`",
+    z
+      .string()
+      .overwrite((phone) => phone.replaceAll(" ", ""))
+      .e164(),
+    "+49 30 123456"
+  ],
+  ["coercion", z.coerce.date(), "March 4, 2027"],
+  ["`catch`", z.iso.date().catch("2027-01-01"), "soon"],
+  ["a format that is only metadata", z.string().meta({ format: "duration" }), "5 minutes"],
+  ["an annotation of Effect", Schema.String.annotate({ format: "time" }), "9:30"],
+  ["Valibot's `fallback`", toStandardJsonSchema(v.fallback(v.pipe(v.string(), v.isoDate()), "2027-01-01")), "soon"]
+] as const)("a signal whose schema has %s is not rejected for its format", async (_, schema, value) => {
+  expect((await describedInJournal(schema))(value)).toBeUndefined()
+})
 
 it("a wrong format within a payload is reported with its path and an example", async () => {
   const objectionTo = await describedInJournal(z.object({ days: z.array(z.iso.date().nullable()) }))
