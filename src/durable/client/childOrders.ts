@@ -7,12 +7,15 @@ import type { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import type { ChildOrder } from "../../core/graph/Spec.ts"
-import type { LoadedRun } from "../journal/Journal.ts"
+import { calledRunOf } from "../encoding/calleeSteps.ts"
+import type { Journal, LoadedRun, Step } from "../journal/Journal.ts"
 import { byCaller } from "../journal/names.ts"
 import { endsRun, isAboutToBegin } from "../journal/runStatus.ts"
 import { readHandlers } from "../records/notes.ts"
+import { workflowOf } from "../records/parts.ts"
 import type { Client } from "./Client.ts"
 import { waitFor } from "./childRuns.ts"
+import { foreignClient } from "./foreignClient.ts"
 
 type Command = "pause" | "cancel" | "terminate"
 
@@ -29,7 +32,7 @@ export const orderChild = (client: Client, id: string, order: ChildOrder): Effec
 }
 
 const commandFor = (
-  { journal }: Client,
+  client: Client,
   child: LoadedRun,
   order: ChildOrder,
   now: number
@@ -38,17 +41,43 @@ const commandFor = (
     const isPaused = child.status === "paused"
     const isActive = isAboutToBegin(child)
     if (order === "cancel") return isActive ? "cancel" : undefined
-    if (order === "pause") {
-      if (!isActive) return undefined
-      // A pause only takes effect when the state ends, so it would not stop the state's branches or its own children.
-      const kind = (yield* readHandlers(journal, child.workflow))(child.visit.place)?.kind
-      return kind === "split" || kind === "forEach" || kind === "call" ? "cancel" : "pause"
-    }
+    if (order === "pause") return isActive ? yield* preparePause(client, child) : undefined
     if (!isPaused && !isActive) return undefined
-    const inbox = yield* journal.inbox([child.key])
+    const inbox = yield* client.journal.inbox([child.key])
     if (inbox.some(endsRun)) return undefined
-    if (order === "cancelIfDue") return isPaused && (inbox.length > 0 || isDue(child, now)) ? "cancel" : undefined
+    if (order === "cancelIfDue") return (yield* isHeldBack(client.journal, child, now)) ? "cancel" : undefined
     return isPaused || inbox.some(({ kind }) => kind === "pause") ? "terminate" : undefined
+  })
+
+/**
+ * A pause only takes effect when the state ends, so it does not stop branches or grandchildren. If the child is parked,
+ * none of its branches is executing, and we pause its own children too. Otherwise only a cancellation stops them.
+ */
+const preparePause = ({ journal }: Client, child: LoadedRun): Effect.Effect<Command, JournalUnavailable> =>
+  Effect.gen(function* () {
+    const kind = (yield* readHandlers(journal, child.workflow))(child.visit.place)?.kind
+    if (kind !== "split" && kind !== "forEach" && kind !== "call") return "pause"
+    if (child.status === "running") return "cancel"
+    for (const call of yield* openCallsOf(journal, child))
+      yield* orderChild(foreignClient(journal, workflowOf(call), child.workflow), call.name, "pause")
+    return "pause"
+  })
+
+const openCallsOf = (journal: Journal, run: LoadedRun): Effect.Effect<ReadonlyArray<Step>, JournalUnavailable> =>
+  Effect.map(journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER), (steps) =>
+    steps.filter(({ seq }) => seq === run.visit.seq).flatMap(calledRunOf)
+  )
+
+/** Whether a run, or a run below it, would be working if it were not paused. */
+const isHeldBack = (journal: Journal, run: LoadedRun, now: number): Effect.Effect<boolean, JournalUnavailable> =>
+  Effect.gen(function* () {
+    if (run.status !== "paused") return false
+    if (isDue(run, now) || (yield* journal.inbox([run.key])).length > 0) return true
+    for (const call of yield* openCallsOf(journal, run)) {
+      const child = yield* journal.find(workflowOf(call), call.name, true)
+      if (child !== undefined && (yield* isHeldBack(journal, child, now))) return true
+    }
+    return false
   })
 
 /** Whether a paused run has a step to start, or a timer that has expired. Without a checkpoint, its step has not begun. */

@@ -8,6 +8,12 @@ import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJour
 import { passing } from "../../../support/processes.ts"
 import { allOrders, Batch, firstOrder, Order, orders, Shop } from "./shop.ts"
 
+class Agent extends Workflow.define("Agent")
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
+  .state("Order", Schema.String, ["Done"])
+  .exit("Done")
+  .start("Order") {}
+
 const rows = ["a", "b", "c", "d"]
 
 /** Executes the runs until the scope closes: in a long-lived process, or by calling `Durable.work` whenever it asks. */
@@ -18,7 +24,7 @@ const hosts = {
       const journal = yield* Durable.Journal
       const isDue = Effect.clockWith((clock) =>
         Effect.map(
-          journal.nextDue({ Batch: [1], Order: [1] }),
+          journal.nextDue({ Agent: [1], Batch: [1], Order: [1] }),
           (at) => at !== undefined && at <= clock.currentTimeMillisUnsafe()
         )
       )
@@ -33,7 +39,8 @@ const hosts = {
 const play = (scenario: () => Effect.fn.Return<void, unknown, Batch | Order | Durable.Journal | Scope.Scope>) => {
   const journal = Layer.succeed(Durable.Journal, make(new Memory()))
   const clients = Layer.provideMerge(Layer.merge(Durable.client(Batch), Durable.client(Order)), journal)
-  return passing(Effect.provide(Effect.scoped(Effect.gen(scenario)), [clients, Logger.layer([])]))
+  const inTime = Effect.timeout(Effect.scoped(Effect.gen(scenario)), "1 hour")
+  return passing(Effect.provide(inTime, [clients, Logger.layer([])]))
 }
 
 const endOfBatch = Effect.andThen(
@@ -76,6 +83,51 @@ describe.each(Object.entries(hosts))("in %s", (_, host) => {
       yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
       yield* cancelAfter(20)
       expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
+    })
+  )
+
+  /** Each child of the batch only calls an order, so the orders are its grandchildren. */
+  const withAgents = (shop: Shop) => {
+    const agent = Agent.implement({
+      Order: Agent.task(
+        "Order",
+        Workflow.call(Order, ({ payload }) => payload, { Done: ({ to }) => to.Done() })
+      )
+    })
+    const All = Batch.forEach(
+      "All",
+      ({ payload }) => payload,
+      Workflow.call(Agent, ({ item }) => item)
+    ).join(Join.all, ({ to }) => to.Done())
+    return Durable.layer(Batch.implement({ All })).pipe(
+      Layer.provide(Durable.layer(agent)),
+      Layer.provide(Durable.layer(shop.order))
+    )
+  }
+
+  it.live.each([
+    { when: "are being charged", seconds: 2, shipped: [] },
+    { when: "wait for a signal", seconds: 20, shipped: rows }
+  ])("grandchildren that $when are paused too, and are refunded in turn", ({ seconds, shipped }) =>
+    play(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, rows, { id: "batch" })
+      yield* host(withAgents(shop))
+      yield* cancelAfter(seconds)
+      expect([yield* endOfBatch, shop.refunded, [...shop.shipped]]).toEqual(["cancelled", rows.toReversed(), shipped])
+    })
+  )
+
+  it.live("no grandchild stays paused after `compensationTimeout`", () =>
+    play(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+      yield* host(withAgents(shop))
+      yield* cancelAfter(20)
+      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+      yield* Durable.undoAgain(Batch, "batch")
+      yield* endOfBatch
+      expect(shop.refunded).toEqual(rows.toReversed())
     })
   )
 
