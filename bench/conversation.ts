@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto"
 import { Effect, Layer, Schedule, Stream } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { z } from "zod"
+import * as z from "zod"
 import { type Cost, costOf } from "./cost.ts"
 
 export const turns = 1000

@@ -19,7 +19,7 @@ const programs = {
     import { Rejected, Workflow } from "sluice"
     import { layer } from "sluice/durable/sqlite"
     import { open } from "sluice/promise"
-    import { z } from "zod"
+    import * as z from "zod"
     class Pay extends Workflow.define("Pay").state("Pay", z.int(), ["Paid"]).exit("Paid").failure(Rejected).start("Pay") {}
     const journal = layer({ filename: process.argv[2] })
     const runs = await open(Pay.implement({ Pay: async ({ to }) => to.Paid() }), { journal, logger: false })

@@ -4,7 +4,7 @@ import { Join, Rejected, Workflow } from "sluice"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as Guard from "sluice/guard"
 import { open } from "sluice/promise"
-import { z } from "zod"
+import * as z from "zod"
 
 export interface Call {
   readonly tenant: string

@@ -1,7 +1,7 @@
 import { Rejected, Workflow } from "sluice"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { open } from "sluice/promise"
-import { z } from "zod"
+import * as z from "zod"
 import type { Start } from "./Engine.ts"
 
 const Result = z.object({ count: z.int(), receipt: z.string() })

@@ -1,6 +1,6 @@
 /** An order that is charged, and then waits for a decision. A refusal refunds it. */
 import { Workflow } from "sluice"
-import { z } from "zod"
+import * as z from "zod"
 import type { Bank } from "./bank.ts"
 
 export class Order extends Workflow.durable("PlainOrder", { timeout: "7 days" })

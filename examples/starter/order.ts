@@ -1,5 +1,5 @@
 import { Workflow } from "sluice"
-import { z } from "zod"
+import * as z from "zod"
 
 export class Order extends Workflow.durable("Order", { timeout: "7 days" })
   .signal("Approval", z.object({ by: z.string() }))

@@ -1,6 +1,6 @@
 /** One run for each conversation. */
 import { type Rejected, Workflow } from "sluice"
-import { z } from "zod"
+import * as z from "zod"
 import { Claim, Line, type Model, Reply, Token } from "./model.ts"
 
 export class Chat extends Workflow.durable("Chat", { timeout: Number.POSITIVE_INFINITY })

@@ -1,5 +1,5 @@
 /** What the agent needs of a language model. */
-import { z } from "zod"
+import * as z from "zod"
 
 export const Line = z.object({ role: z.enum(["user", "assistant"]), content: z.string() })
 export type Line = z.infer<typeof Line>

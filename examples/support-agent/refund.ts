@@ -1,6 +1,6 @@
 /** One run for each refund. The model can only ask for it: a person decides. */
 import { type Rejected, Workflow } from "sluice"
-import { z } from "zod"
+import * as z from "zod"
 import { Claim } from "./model.ts"
 
 // An approved refund must be paid however long the bank is down, so it has no timeout.
