@@ -36,3 +36,15 @@ export const runTwice = <D extends Workflow.AnyDefinition, E, R>(
 ) => Effect.andThen(workflow.run(input), workflow.run(input))
 
 export const patient = retried(Collect)
+
+class Reminders extends Workflow.durable("Reminders", { timeout: "1 day" })
+  .state("Send", Schema.Array(Schema.String.pipe(Schema.brand("CustomerId"))), ["Sent"])
+  .exit("Sent")
+  .start("Send") {}
+
+// Branded strings are their own names, although their type also extends `object`.
+Reminders.forEach(
+  "Send",
+  ({ payload }) => payload,
+  ({ item }) => item
+).join(Join.all, ({ to }) => to.Sent())
