@@ -6,6 +6,7 @@ import type { Around } from "../policies.ts"
 import { isUsable, tapEffect } from "../result.ts"
 import { withinPolicies } from "./branchPolicies.ts"
 import type { Branch } from "./items.ts"
+import type { UnfinishedAttempts } from "./UnfinishedAttempts.ts"
 
 export class Fallbacks {
   private readonly parts: PartJournal
@@ -37,15 +38,17 @@ export class Fallbacks {
   }
 
   /** Executes the work of a branch within its policies. If they end with the value of a catch, it is written before it counts. */
-  storing(branch: Branch, visit: Visit, work: Around): AnyEffect {
+  storing(branch: Branch, visit: Visit, work: Around, unfinished: UnfinishedAttempts | undefined): AnyEffect {
     const { kind, named, original: label = branch.label } = branch
     const { frame, node, payload, runtime: run } = visit
-    if (!kind.policies.some(({ _tag }) => _tag.startsWith("catch"))) return withinPolicies(branch, visit, work)
-    if (!kind.isStored) return withinPolicies(branch, visit, work, kind.calls ? this.noteUnstored : undefined)
+    if (!kind.policies.some(({ _tag }) => _tag.startsWith("catch")))
+      return withinPolicies(branch, visit, work, unfinished)
+    if (!kind.isStored)
+      return withinPolicies(branch, visit, work, unfinished, kind.calls ? this.noteUnstored : undefined)
     // A policy around the catch may discard its value, and start the work again.
     const caught = new Set<unknown>()
     const own: Around = (visit) => tapEffect(work(visit), (value) => void caught.delete(value))
-    const result = withinPolicies(branch, visit, own, (value) => caught.add(value))
+    const result = withinPolicies(branch, visit, own, unfinished, (value) => caught.add(value))
     return Effect.uninterruptibleMask((restore) =>
       Effect.tap(restore(result), (value) =>
         caught.has(value) && isUsable(value)

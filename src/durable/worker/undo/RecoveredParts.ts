@@ -29,6 +29,13 @@ export class RecoveredParts {
     if (name !== undefined) this.called.set(name, [...(this.called.get(name) ?? []), step])
   }
 
+  /** Returns the unfinished work of a branch. */
+  unfinishedOf({ name }: Named): ReadonlyArray<CompletedStep> {
+    return [...this.begun].filter(
+      ({ generation, undo }) => undo.kind === "unfinished" && generation?.branch?.name === name
+    )
+  }
+
   get isEmpty(): boolean {
     return this.done.size + this.begun.size === 0
   }

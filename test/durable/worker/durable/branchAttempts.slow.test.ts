@@ -1,0 +1,262 @@
+/** The attempts of a branch or an item under `.undo` share one key and are undone once, like those of a task. */
+import { describe, expect, it } from "@effect/vitest"
+import { type Duration, Effect, Fiber, Layer, Logger, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Testing from "sluice/testing"
+import type { UndoRunInfo } from "sluice/types"
+
+class Order extends Workflow.define("Order")
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .failure(Schema.String)
+  .failure(CompensationFailed)
+  .start("Pay") {}
+
+type Answer = "ok" | "504" | "slow"
+type Keyed = { readonly run: { readonly idempotencyKey: string } }
+
+/** Gives the answers in turn, and then repeats the last one. Every request is booked, but after a 504 only half a second later. */
+const makeBank = (answers: ReadonlyArray<Answer>, failingRefunds = 0) => {
+  const calls: Array<string> = []
+  const booked = new Set<string>()
+  const refunded = new Set<string>()
+  const generationOf = (key: string) => /card\.(\d+)$/.exec(key)?.[1] ?? "1"
+  const count = (action: string) => calls.filter((call) => call.startsWith(action)).length
+  return {
+    calls,
+    reset: () => {
+      calls.length = 0
+      booked.clear()
+      refunded.clear()
+    },
+    effects: () => [...booked].filter((key) => !refunded.has(key)).length,
+    charge: ({ run: { idempotencyKey: key } }: Keyed) =>
+      Effect.gen(function* () {
+        const answer = answers[count("charge")] ?? answers.at(-1)
+        calls.push(`charge ${generationOf(key)}`)
+        const book = Effect.sync(() => void booked.add(key))
+        yield* answer === "504" ? Effect.forkDetach(Effect.delay(book, 500)) : book
+        if (answer === "slow") yield* Effect.sleep("10 seconds")
+        return answer === "504" ? yield* Effect.fail("504") : "paid"
+      }),
+    refund: ({ run }: { readonly run: UndoRunInfo }) =>
+      Effect.suspend(() => {
+        calls.push(`refund ${generationOf(run.workKey)}`)
+        if (count("refund") <= failingRefunds) return Effect.fail("503")
+        return Effect.sync(() => void (booked.has(run.workKey) && refunded.add(run.workKey)))
+      }),
+    fallBack: ({ run }: Keyed) => {
+      calls.push(`catch ${generationOf(run.idempotencyKey)}`)
+      return "invoiced"
+    }
+  }
+}
+
+type Bank = ReturnType<typeof makeBank>
+
+const items = (bank: Bank) => Order.forEach("Pay", () => ["card"], bank.charge, { name: ({ item }) => item })
+type Policy = Parameters<ReturnType<typeof items>["policy"]>[0]
+type Chain = (branch: Parameters<Policy>[0], bank: Bank) => unknown
+
+const undoOptions = { retry: { times: 3, delay: "1 hour" } } as const
+
+/** The casts are sound because the chains change only the type of the error, which these tests never read. */
+const makeOrder = (bank: Bank, chain: Chain, form = "item", options: { onFailure?: "block" } = {}) => {
+  const policy = <Branch>(branch: Branch) => chain(branch as never, bank) as Branch
+  const forms = {
+    item: () => items(bank).policy(policy).undo(bank.refund, undoOptions),
+    "undo first": () => items(bank).undo(bank.refund, undoOptions).policy(policy),
+    compensate: () => items(bank).policy(policy).compensate(bank.refund, { unfinished: true })
+  }
+  const Pay =
+    form === "branch"
+      ? Order.split("Pay", { card: bank.charge })
+          .policy({ card: policy })
+          .undo({ card: bank.refund }, undoOptions)
+          .journal({ card: Schema.String })
+          .join(Join.all, ({ to }) => to.Paid())
+      : forms[form as "item"]()
+          .journal(Schema.String)
+          .join(Join.all, ({ to }) => to.Paid())
+  return Order.implement({ Pay }, options)
+}
+
+type Implemented = ReturnType<typeof makeOrder>
+
+const quiet = Effect.provide(Logger.layer([]))
+const inJournal = Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([])))
+const asClient = Effect.provide(Durable.client(Order))
+
+/** Calls `Durable.work` repeatedly, so the run is parked in every long wait and restarted afterwards. */
+const work = Effect.fnUntraced(function* (order: Implemented, calls: number, pause: Duration.Input = "1 hour") {
+  const working = Effect.andThen(Durable.work(Durable.layer(order)), Effect.sleep(pause))
+  const fiber = yield* Effect.forkChild(Effect.replicateEffect(working, calls))
+  while (fiber.pollUnsafe() === undefined) yield* TestClock.adjust("10 minutes")
+  yield* Fiber.join(fiber)
+})
+
+const retry = { times: 2, delay: "30 minutes" } as const
+const retried: Chain = (branch) => branch.retry(retry)
+
+const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Chain; calls: string; paid: number }> = [
+  { name: "a retry succeeds", answers: ["504", "ok"], chain: retried, calls: "charge 1, charge 1", paid: 1 },
+  {
+    name: "all retries fail",
+    answers: ["504"],
+    chain: retried,
+    calls: "charge 1, charge 1, charge 1, refund 1",
+    paid: 0
+  },
+  {
+    name: "an attempt times out",
+    answers: ["504", "slow", "ok"],
+    chain: (branch) => branch.timeout("2 seconds").retry(retry),
+    calls: "charge 1, charge 1, charge 1",
+    paid: 1
+  },
+  {
+    name: "a timeout ends the retry delay",
+    answers: ["504"],
+    chain: (branch) => branch.retry(retry).timeout("20 minutes"),
+    calls: "charge 1, refund 1",
+    paid: 0
+  },
+  {
+    name: "an outer retry follows a timeout in the retry delay",
+    answers: ["504", "ok"],
+    chain: (branch) => branch.retry(retry).timeout("20 minutes").retry(retry),
+    calls: "charge 1, charge 1",
+    paid: 1
+  },
+  {
+    name: "a catch follows the retries",
+    answers: ["504"],
+    chain: (branch, bank) => branch.retry(retry).catch(bank.fallBack),
+    calls: "charge 1, charge 1, charge 1, refund 1, catch 2",
+    paid: 0
+  },
+  {
+    name: "a catch follows a timeout in the retry delay",
+    answers: ["504"],
+    chain: (branch, bank) => branch.retry(retry).timeout("20 minutes").catch(bank.fallBack),
+    calls: "charge 1, refund 1, catch 2",
+    paid: 0
+  },
+  {
+    name: "the error passes a catch for another tag",
+    answers: ["504", "ok"],
+    chain: (branch, bank) => branch.timeout("2 seconds").catchTag("BranchTimeout", bank.fallBack).retry(retry),
+    calls: "charge 1, charge 1",
+    paid: 1
+  },
+  {
+    name: "a guard retries",
+    answers: ["504", "ok"],
+    chain: (branch) => branch.guard((work) => Effect.retry(work, { times: 1 })),
+    calls: "charge 1, charge 1",
+    paid: 1
+  },
+  {
+    name: "a guard's second attempt overtakes the first",
+    answers: ["slow", "ok"],
+    chain: (branch) => branch.guard((work) => Effect.race(work, Effect.delay(work, "1 second"))),
+    calls: "charge 1, charge 2, refund 1",
+    paid: 1
+  }
+]
+
+describe.each(scenarios)("when $name", ({ answers, calls, chain, paid }) => {
+  it.effect.each(["item", "branch", "undo first"])(`a run in memory makes the calls ${calls} (%s)`, (form) =>
+    Effect.gen(function* () {
+      const bank = makeBank(answers)
+      yield* Testing.run(makeOrder(bank, chain, form), undefined)
+      expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
+    }).pipe(quiet)
+  )
+
+  it.effect.each([0, 2])("a run that parks makes the same calls, and repeats %i failed refunds", (failingRefunds) =>
+    Effect.gen(function* () {
+      const bank = makeBank(answers, failingRefunds)
+      const id = yield* asClient(Durable.start(Order, undefined))
+      yield* work(makeOrder(bank, chain), 8)
+      const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
+      expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
+      expect((yield* asClient(Durable.get(Order, id))).status).toBe(paid || calls.includes("catch") ? "done" : "failed")
+    }).pipe(inJournal)
+  )
+})
+
+it.effect.each([
+  { answers: ["504", "slow", "ok"], paid: 1 },
+  { answers: ["slow"], paid: 0 }
+] as const)("a crash at any point leaves $paid charges after the answers $answers", ({ answers, paid }) =>
+  Effect.gen(function* () {
+    const bank = makeBank(answers)
+    const order = makeOrder(bank, (branch) => branch.timeout("2 seconds").retry(retry).catch(bank.fallBack))
+    const { crashes, effects } = yield* Testing.crashes(order, undefined, { reset: bank.reset, effects: bank.effects })
+    expect([effects, crashes.length > 3]).toEqual([paid, true])
+  }).pipe(quiet)
+)
+
+it.effect.each([
+  { action: "retry", last: "charge 1", paid: 1 },
+  { action: "cancel", last: "refund 1", paid: 0 }
+] as const)("a blocked run has undone nothing, and a $action calls $last", ({ action, last, paid }) =>
+  Effect.gen(function* () {
+    const bank = makeBank(["504", "504", "504", "ok"])
+    const order = makeOrder(bank, retried, "item", { onFailure: "block" })
+    const id = yield* asClient(Durable.start(Order, undefined))
+    yield* work(order, 4)
+    expect((yield* asClient(Durable.get(Order, id))).status).toBe("blocked")
+    yield* asClient(action === "retry" ? Durable.retry(Order, id) : Durable.cancel(Order, id))
+    yield* work(order, 1)
+    expect([bank.calls, bank.effects()]).toEqual([["charge 1", "charge 1", "charge 1", last], paid])
+  }).pipe(inJournal)
+)
+
+it.effect("a cancellation in a parked retry delay refunds the failed attempt", () =>
+  Effect.gen(function* () {
+    const bank = makeBank(["504"])
+    const order = makeOrder(bank, retried)
+    const id = yield* asClient(Durable.start(Order, undefined))
+    yield* work(order, 1, 0)
+    yield* asClient(Durable.cancel(Order, id))
+    yield* work(order, 1)
+    expect([bank.calls, bank.effects()]).toEqual([["charge 1", "refund 1"], 0])
+  }).pipe(inJournal)
+)
+
+it.effect.each(["in memory", "parked"])("a branch that loses a race in its retry delay is refunded (%s)", (mode) =>
+  Effect.gen(function* () {
+    const bank = makeBank(["504"])
+    const voucher = ({ attempt }: { readonly attempt: number }) =>
+      attempt === 1 ? Effect.fail("busy") : Effect.succeed("paid")
+    const order = Order.implement({
+      Pay: Order.split("Pay", { card: bank.charge, voucher })
+        .policy({ card: (card) => card.retry({ times: 1, delay: "1 day" }), voucher: (branch) => branch.retry(retry) })
+        .undo({ card: bank.refund })
+        .journal({ card: Schema.String, voucher: Schema.String })
+        .join(Join.any, ({ to }) => to.Paid())
+    })
+    if (mode === "in memory") yield* Testing.run(order, undefined)
+    else yield* Effect.andThen(asClient(Durable.start(Order, undefined)), work(order as never, 2))
+    expect([bank.calls, bank.effects()]).toEqual([["charge 1", "refund 1"], 0])
+  }).pipe(inJournal)
+)
+
+it.effect.each([
+  { before: "compensate", after: "compensate", calls: "charge 1, refund 1, charge 2, refund 2, charge 3" },
+  { before: "compensate", after: "item", calls: "charge 1, refund 1, charge 2, charge 2" },
+  { before: "item", after: "compensate", calls: "charge 1, charge 1, refund 1, charge 2" }
+])("a run that began as $before and continues as $after calls $calls", ({ after, before, calls }) =>
+  Effect.gen(function* () {
+    const bank = makeBank(["504", "504", "ok"])
+    const id = yield* asClient(Durable.start(Order, undefined))
+    yield* work(makeOrder(bank, retried, before), 1)
+    yield* work(makeOrder(bank, retried, after), 3)
+    expect([bank.calls.join(", "), (yield* asClient(Durable.get(Order, id))).status]).toEqual([calls, "done"])
+  }).pipe(inJournal)
+)
