@@ -62,6 +62,23 @@ describe("retrying blocked runs", () => {
     expect(times).toEqual([0, 0])
   })
 
+  play("at an exit ends each run immediately, although the rate is used up", function* (memory) {
+    class Payment extends Workflow.define("Payment")
+      .tag("bank", Schema.String, { rate: { ...rate, limit: 3 } })
+      .failure(Schema.String)
+      .state("Book", Schema.Void, ["Declined"])
+      .exit("Declined", Schema.Void, { rollback: true })
+      .start("Book") {}
+    const payment = Payment.implement({ Book: ({ to }) => Effect.as(Effect.fail("503"), to.Declined()) }, block)
+    yield* Effect.gen(function* () {
+      const ids = yield* Effect.replicateEffect(Durable.start(Payment, undefined), 3)
+      yield* Effect.sleep("1 minute")
+      for (const id of ids) yield* Durable.retry(Payment, id, { from: { Declined: undefined } })
+      yield* Effect.sleep("1 minute")
+      expect((yield* Durable.list(Payment)).map(({ status }) => status)).toEqual(["undone", "undone", "undone"])
+    }).pipe(Effect.provide(inProcess(memory, Durable.layer(payment, { tags: () => ({ bank: "north" }) }))))
+  })
+
   play("under `concurrency` lets each keep its slot, so that no queued run overtakes it", function* (memory) {
     const limits = { concurrency: 2, rate: { ...rate, limit: 2 } }
     const times = yield* retryAll(memory, limits, Array.replicate("north", 3), { outage: 60_000 })
