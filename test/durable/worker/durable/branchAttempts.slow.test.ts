@@ -1,6 +1,6 @@
 /** The attempts of a branch or an item under `.undo` share one key and are undone once, like those of a task. */
 import { describe, expect, it } from "@effect/vitest"
-import { type Duration, Effect, Fiber, Layer, Logger, Schema } from "effect"
+import { type Duration, Effect, Fiber, Layer, Logger, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -158,6 +158,26 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
     chain: (branch) => branch.guard((work) => Effect.retry(work, { times: 1 })),
     calls: "charge 1, charge 1",
     paid: 1
+  },
+  {
+    name: "a guard's retries all fail",
+    answers: ["504"],
+    chain: (branch) =>
+      branch
+        .guard((work) => Effect.retry(work, { times: 1, schedule: Schedule.spaced("1 second") }))
+        .guard((work) => Effect.tapError(work, () => Effect.sleep("1 second"))),
+    calls: "charge 1, charge 1, refund 1",
+    paid: 0
+  },
+  {
+    name: "a catch follows a guard's timeout",
+    answers: ["slow"],
+    chain: (branch, bank) =>
+      branch
+        .guard((work) => Effect.timeoutOrElse(work, { duration: "1 second", orElse: () => Effect.fail("late") }))
+        .catch(bank.fallBack),
+    calls: "charge 1, refund 1, catch 2",
+    paid: 0
   },
   {
     name: "a guard's second attempt overtakes the first",
