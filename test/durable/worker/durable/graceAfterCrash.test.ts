@@ -1,0 +1,131 @@
+/** A process dies while a charge is on its way. The next process must not let the refund overtake it. */
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, Effect, Fiber, Layer, Logger, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+
+class Order extends Workflow.define("Order")
+  .state("Pay", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Shipped"])
+  .exit("Shipped")
+  .failure(Schema.String)
+  .failure(CompensationFailed)
+  .start("Pay") {}
+
+type Form = "task" | "item" | "item with a policy" | "compensate"
+
+/** The first charge never answers, and later ones end as `repeated` does. */
+const makeShop = (form: Form, repeated: Effect.Effect<void, string>, grace?: number) => {
+  const memory = new Memory()
+  /** Seconds since the restart, which is two seconds into each test. */
+  const refundedAt: Array<number> = []
+  let charges = 0
+  const charge = () => (charges++ === 0 ? Effect.never : repeated)
+  const refund = () => Effect.map(Clock.currentTimeMillis, (now) => void refundedAt.push(Math.floor(now / 1000) - 2))
+  const task = Order.task("Pay", ({ to }) => Effect.as(charge(), to.Ship()))
+  const items = Order.forEach("Pay", () => [1], charge).journal(Schema.Void)
+  const forms = {
+    task: task.undo(refund, { grace }),
+    item: items.undo(refund, { grace }).join(Join.all, ({ to }) => to.Ship()),
+    "item with a policy": items
+      .policy((item) => item.retry({ times: 1 }))
+      .undo(refund, { grace })
+      .join(Join.all, ({ to }) => to.Ship()),
+    compensate: task.compensate({ Ship: refund }, { unfinished: refund })
+  }
+  const order = Order.implement({ Pay: forms[form], Ship: ({ to }) => Effect.as(Effect.fail("lost"), to.Shipped()) })
+  const workers = Durable.layer(order, { shutdownTimeout: 0 })
+
+  /** Runs an Effect in a process whose journal stops accepting writes when the Effect ends. */
+  const inProcess = <A, E, S>(
+    layer: Layer.Layer<S, unknown, Durable.Journal>,
+    effect: Effect.Effect<A, E, NoInfer<S> | Durable.Journal>
+  ) => {
+    const journal = make(memory)
+    let isDead = false
+    const commit: Durable.Journal["commit"] = (change) => (isDead ? Effect.succeed("Lost") : journal.commit(change))
+    const services = Layer.merge(Layer.succeed(Durable.Journal, { ...journal, commit }), Logger.layer([]))
+    const die = Effect.sync(() => {
+      isDead = true
+    })
+    return passingTime(Effect.provide(Effect.tap(effect, die), Layer.fresh(Layer.provideMerge(layer, services))))
+  }
+  const charging = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.sleep("1 second"))
+  const crashDuringCharge = Effect.andThen(inProcess(workers, charging), TestClock.setTime(2000))
+  const cancel = inProcess(Durable.client(Order), Durable.cancel(Order, "o"))
+  return { cancel, crashDuringCharge, inProcess, refundedAt, workers }
+}
+
+const passingTime = Effect.fnUntraced(function* <A, E, R>(effect: Effect.Effect<A, E, R>) {
+  const fiber = yield* Effect.forkChild(effect, { startImmediately: true })
+  while (fiber.pollUnsafe() === undefined) yield* TestClock.adjust("250 millis")
+  return yield* Fiber.join(fiber)
+})
+
+describe.each(["task", "item", "item with a policy"] as const)("after a crash during the charge of a %s", (form) => {
+  it.effect("a cancellation waits for the grace before it refunds", () =>
+    Effect.gen(function* () {
+      const shop = makeShop(form, Effect.never)
+      yield* Effect.andThen(shop.crashDuringCharge, shop.cancel)
+      yield* shop.inProcess(shop.workers, Effect.sleep("40 seconds"))
+      expect(shop.refundedAt).toEqual([30])
+    })
+  )
+
+  it.effect("a repetition that fails is refunded only after the grace", () =>
+    Effect.gen(function* () {
+      const shop = makeShop(form, Effect.fail("in progress"))
+      yield* shop.crashDuringCharge
+      yield* shop.inProcess(shop.workers, Effect.sleep("40 seconds"))
+      expect(shop.refundedAt).toEqual([30])
+    })
+  )
+
+  it.effect("a repetition that succeeds is refunded without a wait", () =>
+    Effect.gen(function* () {
+      const shop = makeShop(form, Effect.void)
+      yield* shop.crashDuringCharge
+      yield* shop.inProcess(shop.workers, Effect.sleep("2 seconds"))
+      expect(shop.refundedAt).toEqual([0])
+    })
+  )
+
+  it.effect.each(["cancellation", "failure"])(
+    "short calls of `work` neither skip nor restart the wait after a %s",
+    (cause) =>
+      Effect.gen(function* () {
+        const shop = makeShop(form, Effect.fail("in progress"))
+        yield* shop.crashDuringCharge
+        if (cause === "cancellation") yield* shop.cancel
+        for (let call = 0; call < 8; call++) {
+          const working = Durable.work(shop.workers, { timeout: "3 seconds" })
+          yield* shop.inProcess(Layer.empty, Effect.andThen(working, Effect.sleep("5 seconds")))
+        }
+        expect(shop.refundedAt).toEqual([expect.toSatisfy((seconds) => seconds >= 30 && seconds < 38)])
+      })
+  )
+
+  it.effect("a second crash during the wait does not end it early", () =>
+    Effect.gen(function* () {
+      const shop = makeShop(form, Effect.never)
+      yield* Effect.andThen(shop.crashDuringCharge, shop.cancel)
+      yield* shop.inProcess(shop.workers, Effect.sleep("2 seconds"))
+      yield* shop.inProcess(shop.workers, Effect.sleep("40 seconds"))
+      expect(shop.refundedAt).toEqual([expect.toSatisfy((seconds) => seconds >= 30)])
+    })
+  )
+})
+
+it.effect.each([
+  { form: "compensate", grace: undefined },
+  { form: "task", grace: 0 }
+] as const)("work without a grace period ($form) is refunded immediately after a crash", ({ form, grace }) =>
+  Effect.gen(function* () {
+    const shop = makeShop(form, Effect.never, grace)
+    yield* Effect.andThen(shop.crashDuringCharge, shop.cancel)
+    yield* shop.inProcess(shop.workers, Effect.sleep("2 seconds"))
+    expect(shop.refundedAt).toEqual([0])
+  })
+)
