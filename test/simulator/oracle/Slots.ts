@@ -22,7 +22,8 @@ export class Slots {
     // Children have their own workers, and their ids contain a slash.
     if (slots === undefined || run.id.includes("/")) return () => {}
     // A run gives up its slot at a shared rate, and finishes that step even if the worker has filled up meanwhile.
-    if (steps.some(({ sharedRate }) => sharedRate)) return () => {}
+    // The same happens if one attempt of a hedging guard waits for a long time while the other one works.
+    if (steps.some(({ guard, sharedRate }) => sharedRate || guard === "hedge")) return () => {}
     const call = { order: run.id, isAwaited }
     this.calls.add(call)
     const orders = new Set([...this.calls].filter((one) => one.isAwaited()).map(({ order }) => order))
