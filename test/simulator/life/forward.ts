@@ -1,7 +1,7 @@
 /** Turns a life into one whose program has `onFailure: "block"`, and keeps the duties of docs/reference/guarantees.md. */
 import { Struct } from "effect"
 import type { Dice } from "./Dice.ts"
-import { type Act, allSteps, type Life, type Step } from "./Life.ts"
+import { type Act, allSteps, hasBranches, type Life, type Step } from "./Life.ts"
 import { faultsBesideWork, troublesOfBlocks } from "./randomTroubles.ts"
 
 const dutiful = (step: Step): Step => {
@@ -31,7 +31,10 @@ const breaksDuty = ({ change, of }: Act, steps: ReadonlyArray<Step>): boolean =>
 
 export const goingForward = (given: Life, dice: Dice): Life => {
   const steps = given.steps.map(dutiful)
-  const life: Life = { ...Struct.omit(given, ["rollback", "callerMutates"]), steps }
+  // A parent keeps its slot while a child in one of its branches is blocked, so other orders would wait for the operator too.
+  const holdsSlot = steps.some((step) => step.child !== undefined && hasBranches(step))
+  const kept = Struct.omit(given, ["rollback", "callerMutates"])
+  const life: Life = { ...(holdsSlot ? Struct.omit(kept, ["slots"]) : kept), steps }
   const more = troublesOfBlocks(dice, life)
   const allowed = <A extends Act>(acts: ReadonlyArray<A> = []): ReadonlyArray<A> =>
     acts
