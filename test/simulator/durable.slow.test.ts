@@ -45,3 +45,14 @@ it.each(
   })
   expect([violation, ledger[0]]).toEqual([undefined, "o-1/S0:/x to first is refunded"])
 })
+
+it("a `once` that commits during its grace, after its process has lost the run, is not repeated", async () => {
+  const { ledger, violation } = await played({
+    forward: "cancel",
+    durable: true,
+    steps: [{ id: "S0", kind: "once", undo: true, byKey: true }],
+    faults: [{ step: "S0", how: "late" }],
+    events: [{ act: "cutOff", step: "S0" }]
+  })
+  expect([violation, ledger]).toEqual([undefined, ["o-1/S0:/x to books is paid", "o-1 is done"]])
+})

@@ -71,7 +71,9 @@ export class State {
     const { path } = context.payload
     const visit = visitIn(context, step)
     const { looped, next } = choose(this.steps, step, context.payload.looped, outcome)
-    if (program.counts(step, context)) {
+    // The grace of `.undo` lets a `once` commit after its process has lost the run. The next owner then uses the committed result.
+    const mayCommit = step.kind === "once" && program.usesUndo(step) && program.process.isAlive
+    if (program.counts(step, context) || mayCommit) {
       world.log(`${visit} has paid [${paid}], and chooses ${nameOf(next)}`)
       diary.decide({
         visit,
