@@ -148,7 +148,8 @@ export class Streamed {
 
   /** Returns branches as a stream that reads each of them only when it is requested. */
   static branchesOf(source: Branches | Streamed): Stream.Stream<Branch, unknown, unknown> {
-    if (source instanceof Streamed) return Stream.mapEffect(source.items, () => Effect.sync(() => source.take()))
+    // `Stream.mapEffect` would add its support for concurrency to every bundle.
+    if (source instanceof Streamed) return Stream.flatMap(source.items, () => Stream.sync(() => source.take()))
     const next = Effect.sync(() => {
       const branch = source.next()
       return branch && ([branch, undefined] as const)
