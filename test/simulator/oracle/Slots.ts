@@ -24,6 +24,8 @@ export class Slots {
     // A run gives up its slot at a shared rate, and finishes that step even if the worker has filled up meanwhile.
     // The same happens if one attempt of a hedging guard waits for a long time while the other one works.
     if (steps.some(({ guard, sharedRate }) => sharedRate || guard === "hedge")) return () => {}
+    // A guarded poll stays in memory without a slot during its pauses, and its timers fire there.
+    if (steps.some(({ guard, kind, remind }) => guard && kind === "poll" && remind)) return () => {}
     const call = { order: run.id, isAwaited }
     this.calls.add(call)
     const orders = new Set([...this.calls].filter((one) => one.isAwaited()).map(({ order }) => order))
