@@ -31,7 +31,7 @@ export interface PictureNode {
 export type Change = "added" | "gone"
 
 /**
- * Status of a node in the picture of a run. The run has missed or visited the node, is there now, or is blocked there. Otherwise, it
+ * Status of a node in the diagram of a run. The run has missed or visited the node, is there now, or is blocked there. Otherwise, it
  * has failed or was interrupted there.
  */
 export type NodeStatus = "missed" | "visited" | "current" | "blocked" | "failed" | "interrupted"

@@ -2,7 +2,7 @@
  * Pauses a run that is waiting for a shared rate limit.
  *
  * A run normally pauses at the end of its state. But in a backlog that end is hours away, and the operator pauses the runs precisely so
- * that they stop calling the service. So we park the run as shutdown would. Its next owner finds the pause message and obeys it.
+ * that they stop calling the service. So we park the run as shutdown would. Its next owner finds the pause message and handles it.
  */
 import { Effect } from "effect"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
