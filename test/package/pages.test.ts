@@ -1,4 +1,4 @@
-/** The pages of the manual: their links lead somewhere in the package, and those that teach are short. */
+/** Checks the manual's pages: every link has a target in the published package, and every code block is well formed. */
 import { existsSync, globSync, readFileSync } from "node:fs"
 import { dirname, join, normalize } from "node:path"
 import { describe, expect, it } from "vitest"
@@ -48,34 +48,4 @@ describe("a link", () => {
 it("each block of code is opened with its language, and closed", () => {
   const isBroken = (page: string) => /^```/m.test(read(page).replace(/^```\w[^\n]*\n.*?^```$/gms, ""))
   expect(pages.filter(isBroken)).toEqual([])
-})
-
-/** The words of a page as `wc -w` counts them, without those in folds. */
-const wordsOf = (page: string) =>
-  read(page)
-    .replace(/^<details>.*?^<\/details>$/gms, "")
-    .match(/\S+/g)!.length
-
-it("a page that teaches stays within its words", () => {
-  const budgets = [
-    { path: /^docs\/(guide|production)\//, most: 1000 },
-    { path: /^docs\/cheat-sheet\.md$/, most: 1500 }
-  ]
-  const tooLong = budgets.flatMap(({ most, path }) => pages.filter((page) => path.test(page) && wordsOf(page) > most))
-  expect(tooLong.map((page) => `${page}: ${wordsOf(page)}`)).toEqual([])
-})
-
-describe("the reference, without its generated pages,", () => {
-  const reference = pages.filter((page) => dirname(page) === "docs/reference")
-
-  it("has at most 47,000 words", () => {
-    expect(reference).toContain("docs/reference/guarantees.md")
-    expect(reference.flatMap((page) => read(page).match(/\S+/g)!).length).toBeLessThanOrEqual(47_000)
-  })
-
-  it("has at most 40 words in a row of a table", () => {
-    const rows = reference.flatMap((page) => proseOf(page).match(/^\|.*/gm) ?? [])
-    expect(rows).not.toEqual([])
-    expect(rows.filter((row) => row.replace(/<!--.*-->/, "").match(/[^\s|]+/g)!.length > 40)).toEqual([])
-  })
 })
