@@ -6,7 +6,28 @@ import { Schema } from "effect"
 export const Loss = Schema.Struct({ code: Schema.Int, cause: Schema.String })
 export type Loss = typeof Loss.Type
 
-const loss = (code: number, cause: string): Loss => ({ code, cause })
+/** A loss notice carries only a code, so this is all that a bidder learns about why it lost. */
+const meanings = {
+  1: "the exchange could not process the bid",
+  3: "the bid was invalid",
+  4: "the bid named no valid deal",
+  100: "the bid was below the floor",
+  101: "the bid was below the deal's floor",
+  102: "another bid was higher",
+  103: "a bid on a deal won",
+  104: "the seat is blocked",
+  204: "the ad has the wrong format",
+  205: "the advertiser is blocked",
+  206: "the app is blocked",
+  209: "the category is blocked",
+  213: "the deal does not allow the ad"
+}
+
+/** Translates the code in a loss notice into words. */
+export const describeLossCode = (code: string): string =>
+  Object.entries(meanings).find(([known]) => known === code)?.[1] ?? `unknown reason ${code}`
+
+const loss = (code: keyof typeof meanings, cause: string): Loss => ({ code, cause })
 
 export const outbid = loss(102, "a higher bid")
 export const outbidByDeal = loss(103, "a higher bid")

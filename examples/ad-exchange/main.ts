@@ -1,6 +1,7 @@
 /**
  * A small ad exchange. It processes the bid requests in the given files. Default: the samples of the OpenRTB 2.5 specification.
  */
+import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
@@ -12,7 +13,7 @@ import { live, program } from "./program.ts"
 const samples = Effect.gen(function* () {
   const directory = fileURLToPath(new URL("openrtb/", import.meta.url))
   const { readDirectory } = yield* FileSystem.FileSystem
-  return (yield* readDirectory(directory)).toSorted().map((file) => directory + file)
+  return (yield* readDirectory(directory)).toSorted().map((file) => relative(".", directory + file))
 })
 
 const command = Command.make(

@@ -4,6 +4,9 @@ import type { Workflow } from "sluice"
 import { match, P } from "ts-pattern"
 import type { Notice, Settled } from "./bidders.ts"
 import { type AdExchange, Bids, type PartnerBid } from "./definition.ts"
+import { describeLossCode } from "./losses.ts"
+
+const maxColumns = 120
 
 export type ExchangeEvent = Workflow.EventOf<typeof AdExchange>
 export type Outcome = Workflow.Outcome<typeof AdExchange>
@@ -28,7 +31,7 @@ export const linesOf = (event: ExchangeEvent, start: number): ReadonlyArray<stri
     ])
     .with({ _tag: "BranchInterrupted" }, ({ branch }) => [`  ${branch} aborted`])
     .otherwise(() => [])
-    .map((line) => `${String(Math.round(event.time - start)).padStart(6)} ms  ${line}`)
+    .flatMap((line) => wrap(`${String(Math.round(event.time - start)).padStart(6)} ms  ${line}`))
 
 const resultOf = (outcome: Outcome): string =>
   match(outcome)
@@ -82,10 +85,34 @@ export const accountOf = (row: Required<Row>, notices: ReadonlyArray<Notice>): s
     `  bids: ${row.bids}`,
     `  declined: ${row.declined}`,
     `  aborted (seen by the bidder): ${row.aborted}`,
-    `  notices (seen by the bidder): ${list(notices.map(noticeOf))}`
-  ].join("\n")
+    `  notices (seen by the bidder):${notices.length === 0 ? " none" : ""}`,
+    ...notices.map((notice) => `    ${noticeOf(notice)}`)
+  ]
+    .flatMap(wrap)
+    .join("\n")
 
-const noticeOf = ({ bidder, of, price, reason }: Notice) =>
-  `${of}${price === "" ? "" : ` at ${price}`} to ${bidder}${of === "loss" ? ` (${reason})` : ""}`
+const noticeOf = ({ bidder, of, price, reason }: Notice): string => {
+  const atPrice = price === "" ? "" : ` at ${price}`
+  return of === "loss" ? `${bidder} lost${atPrice}: ${describeLossCode(reason)}` : `${bidder} won${atPrice}`
+}
+
+/** Returns the columns of the final table. Long values are cut off, because the report of each run has them in full. */
+export const summaryOf = ({ ms, outcome, request, result }: Row): Row => ({
+  request: truncate(request, 36),
+  outcome,
+  result: truncate(result, 40),
+  ...(ms === undefined ? {} : { ms })
+})
+
+const truncate = (text: string, maxLength: number): string =>
+  text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text
+
+/** Breaks a long line at a space if it can, and indents the continuation. */
+const wrap = (line: string): ReadonlyArray<string> => {
+  if (line.length <= maxColumns) return [line]
+  const space = line.lastIndexOf(" ", maxColumns)
+  const end = space > maxColumns / 2 ? space : maxColumns
+  return [line.slice(0, end), ...wrap(`      ${line.slice(end).trimStart()}`)]
+}
 
 const list = (items: ReadonlyArray<string>): string => items.join(", ") || "none"
