@@ -2,8 +2,8 @@
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { givingWay } from "../src/durable/backends/cloudflare/givingWay.ts"
 import { type ObjectStorage, openStorage } from "../src/durable/backends/cloudflare/storage.ts"
+import { givingWay } from "../src/durable/backends/cloudflare/yieldToRuntime.ts"
 
 class Count extends Workflow.define("Count").state("Step", Schema.Int, ["Step", "Done"]).exit("Done").start("Step") {}
 

@@ -9,8 +9,8 @@
  */
 import { Clock, Effect } from "effect"
 import type { Journal } from "../durable/journal/Journal.ts"
-import { rateName } from "../durable/journal/names.ts"
-import { untilAvailable, whenAvailable } from "../durable/journal/whenAvailable.ts"
+import { untilAvailable, whenAvailable } from "../durable/journal/retryWhileUnavailable.ts"
+import { rateName } from "../durable/journal/storedNames.ts"
 import type { Charge } from "./charges.ts"
 
 type Entry = readonly [name: string, usedUntil: number, writtenAt?: number]

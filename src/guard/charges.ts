@@ -3,7 +3,7 @@ import { type Clock, Duration, Record, Result } from "effect"
 import { bindAsyncContext } from "../core/base/asyncHooks.ts"
 import { InvalidOptions } from "../core/base/Errors.ts"
 import { hash } from "../core/base/hash.ts"
-import { countProblems, periodProblems } from "../core/base/numbersAndTimes.ts"
+import { countProblems, periodProblems } from "../core/base/numericValidation.ts"
 import type { SharedRateOptions } from "./options.ts"
 
 type Limits = SharedRateOptions["limits"]

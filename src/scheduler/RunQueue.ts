@@ -1,13 +1,13 @@
 /** Due runs of a job, and the one in progress. Queued ticks are in the state of the job, and triggered runs only in this process. */
 import { Array, DateTime, Deferred, Exit, Latch, Result } from "effect"
-import { type CurrentRun, type Due, endRun, makeDue, type Running } from "./Due.ts"
+import { type CurrentRun, type Due, endRun, makeDue, type Running } from "./DueRun.ts"
 import { queueOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
 import { isKnown, type JobState } from "./JobState.ts"
+import type { DropReason, WaitingTriggers } from "./PendingTriggers.ts"
 import type { SharedState } from "./SharedState.ts"
-import type { JobChange } from "./Skips.ts"
+import type { JobChange } from "./SkippedTicks.ts"
 import { dropTicks, overtaking } from "./tickQueue.ts"
-import type { DropReason, WaitingTriggers } from "./WaitingTriggers.ts"
 
 const timeOf = ({ scheduled }: Due): number => DateTime.toEpochMillis(scheduled)
 

@@ -2,7 +2,7 @@
 import { Effect, Function } from "effect"
 import type { JobSetup } from "./JobSetup.ts"
 import type { JobState } from "./JobState.ts"
-import { type JobChange, withSkips } from "./Skips.ts"
+import { type JobChange, withSkips } from "./SkippedTicks.ts"
 
 export class SharedState {
   private readonly job: JobSetup

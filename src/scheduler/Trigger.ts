@@ -1,7 +1,7 @@
 /** Triggers for the runs of a job: a cron text, an interval, or only calls. */
 import { DateTime, Duration, Result } from "effect"
 import { match } from "ts-pattern"
-import { periodProblems } from "../core/base/numbersAndTimes.ts"
+import { periodProblems } from "../core/base/numericValidation.ts"
 import { type CronOptions, cronTimetable } from "./cron.ts"
 
 /** Times at which the runs of a job start, as plain data. */

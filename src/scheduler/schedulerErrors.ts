@@ -1,8 +1,8 @@
 /** Errors of a scheduler. */
 import { Data, Option, Schema } from "effect"
-import { withReasons } from "../core/base/errorLine.ts"
-import { printAsText } from "../core/base/errorText.ts"
-import { count } from "../core/base/words.ts"
+import { count } from "../core/base/displayText.ts"
+import { printAsText } from "../core/base/formatError.ts"
+import { withReasons } from "../core/base/formatErrorLine.ts"
 
 /**
  * Scheduler with an invalid definition or invalid options. `Scheduler.define` and `layer` throw this error. It lists every problem, not

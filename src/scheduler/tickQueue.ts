@@ -3,11 +3,11 @@
  * one takes it from the queue, and begins its run. So no stop and no crash can lose a tick.
  */
 import { Result } from "effect"
-import { tickId } from "./Due.ts"
+import { tickId } from "./DueRun.ts"
 import { queueOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
 import { begin, isKnown, type JobState } from "./JobState.ts"
-import type { SkipReason, Skips } from "./Skips.ts"
+import type { SkipReason, Skips } from "./SkippedTicks.ts"
 import { storedTrigger, type Timetable, timetable } from "./Trigger.ts"
 
 /** Delay from which a tick counts as missed, in milliseconds. */

@@ -2,7 +2,7 @@
 import { Context, Effect, Layer, Scope } from "effect"
 import { type Memory, make } from "../durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../durable/journal/Journal.ts"
-import { type Mortality, MortalProcess } from "./MortalProcess.ts"
+import { type Mortality, MortalProcess } from "./SimulatedProcess.ts"
 
 /** Common parts of the processes. */
 export interface Processes<A, E> extends Mortality {

@@ -7,7 +7,7 @@ import type { SharedRateOptions } from "sluice/types"
 import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
 import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
-import { rateName } from "../../src/durable/journal/names.ts"
+import { rateName } from "../../src/durable/journal/storedNames.ts"
 import { passing } from "../support/processes.ts"
 import { peakOf } from "../support/rates.ts"
 

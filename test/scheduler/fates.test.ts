@@ -6,10 +6,10 @@ import fc from "fast-check"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Scheduler from "sluice/scheduler"
-import { remove } from "../../src/durable/backends/memory/deleting.ts"
 import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { remove } from "../../src/durable/backends/memory/retention.ts"
 import type { JobOptions, TimeOptions } from "../../src/scheduler/Job.ts"
-import { MortalProcess } from "../../src/testing/MortalProcess.ts"
+import { MortalProcess } from "../../src/testing/SimulatedProcess.ts"
 import { patientClock } from "../support/processes.ts"
 
 class Bill extends Workflow.define("Bill")

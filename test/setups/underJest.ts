@@ -5,7 +5,7 @@ import { DatabaseSync } from "node:sqlite"
 import { Effect, Layer } from "effect"
 import { SqlClient } from "effect/sql"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { realPath } from "../../src/durable/backends/sqlite/fileProblems.ts"
+import { realPath } from "../../src/durable/backends/sqlite/fileErrors.ts"
 
 const refusalOf = (filename: string) =>
   Effect.map(Effect.flip(Layer.build(SqliteJournal.layer({ filename }))), ({ message }) => message)

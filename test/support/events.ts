@@ -2,7 +2,7 @@
 import { Cause, type Context, Effect, Exit, Layer, Predicate, type Scope } from "effect"
 import type { Event } from "sluice"
 import { match, P } from "ts-pattern"
-import { observerLayer } from "../../src/core/engine/watch/observers.ts"
+import { observerLayer } from "../../src/core/engine/telemetry/observers.ts"
 import { settle } from "./runs.ts"
 
 type RunEvent = Event.RunEvent

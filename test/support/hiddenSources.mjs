@@ -1,8 +1,8 @@
 /**
- * Replaces `reach.ts` when `SLUICE_HIDE_SOURCES` is set. The engine then sees every handler as a bound function, which has no source, so
+ * Replaces `sourceAnalysis.ts` when `SLUICE_HIDE_SOURCES` is set. The engine then sees every handler as a bound function, which has no source, so
  * it takes the general path that a wrapped handler would take.
  */
-import * as reach from "../../src/core/engine/call/reach.ts"
+import * as reach from "../../src/core/engine/userCode/sourceAnalysis.ts"
 
 export const reachOf = (f) => reach.reachOf(f.bind(undefined))
 

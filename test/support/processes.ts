@@ -3,8 +3,8 @@ import { Effect, type Layer, type Scope } from "effect"
 import { TestClock } from "effect/testing"
 import type { Memory } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../src/durable/journal/Journal.ts"
-import type { Boundary } from "../../src/testing/MortalProcess.ts"
 import { keepUp as keepProcessUp } from "../../src/testing/processes.ts"
+import type { Boundary } from "../../src/testing/SimulatedProcess.ts"
 
 /** What runs have done: all that a process had done since it last wrote something is forgotten with it, for it is done again. */
 export class Deeds implements Witness {

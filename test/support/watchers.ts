@@ -1,6 +1,6 @@
 /** Watchers of a run, on which its behaviour must not depend. */
 import { Context, Effect, Layer, type Scope, Tracer } from "effect"
-import { observerLayer } from "../../src/core/engine/watch/observers.ts"
+import { observerLayer } from "../../src/core/engine/telemetry/observers.ts"
 
 /** Someone who watches the runs in a context, and keeps nothing of what is told. */
 export interface Watcher {

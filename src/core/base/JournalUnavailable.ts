@@ -1,5 +1,5 @@
 import { Schema } from "effect"
-import { printAsText } from "./errorText.ts"
+import { printAsText } from "./formatError.ts"
 
 /**
  * The journal of durable runs cannot be read or written now: its disk is full, its file is missing or locked, or its server cannot be

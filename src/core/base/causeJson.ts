@@ -1,7 +1,7 @@
 /** Schemas that write failures and values without a known schema as JSON, and read them. */
 import { Cause, Redactable, Schema, SchemaTransformation } from "effect"
 import { errorFromJson, errorToJson } from "./errorJson.ts"
-import { errorLine, isError, readProperty } from "./errorLine.ts"
+import { errorLine, isError, readProperty } from "./formatErrorLine.ts"
 
 const asJson = (encode: (value: unknown) => Schema.Json) =>
   Schema.Json.pipe(Schema.decodeTo(Schema.Unknown, SchemaTransformation.transform({ decode: errorFromJson, encode })))

@@ -1,6 +1,6 @@
 /** Errors of join strategies that have been replaced. */
 import { Duration, Schema } from "effect"
-import { printAsText } from "./errorText.ts"
+import { printAsText } from "./formatError.ts"
 
 /**
  * Failure of `Join.partialTimeout`. At the end of the time, no branch had succeeded or failed, or there was no branch at all.

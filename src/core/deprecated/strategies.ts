@@ -1,6 +1,6 @@
 /** Join strategies that the rules of `Join` have replaced. Their results and errors have not changed. */
 import type { DateTime, Duration } from "effect"
-import { toDuration } from "../base/numbersAndTimes.ts"
+import { toDuration } from "../base/numericValidation.ts"
 import type {
   PartialResults,
   PartialTimeout,

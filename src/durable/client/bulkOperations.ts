@@ -2,13 +2,13 @@
  * Operations on many runs at once.
  */
 import { Array, Clock, Effect, Hash } from "effect"
+import { count } from "../../core/base/displayText.ts"
 import { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
-import { count } from "../../core/base/words.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { limitsName } from "../journal/names.ts"
+import { limitsName } from "../journal/storedNames.ts"
 import { readLimits } from "../journal/tagLimits.ts"
 
 /** Number of runs that are changed together, in one transaction if the journal supports that. */

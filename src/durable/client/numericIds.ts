@@ -6,7 +6,7 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Journal } from "../journal/Journal.ts"
-import { withOwnWrites } from "./within.ts"
+import { withOwnWrites } from "./inTransaction.ts"
 
 export const isNumeric = (id: unknown): boolean => Number.isFinite(id) || typeof id === "bigint"
 

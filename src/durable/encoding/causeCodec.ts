@@ -3,10 +3,10 @@ import { Cause, Record, Schema } from "effect"
 import { AnyError } from "../../core/base/causeJson.ts"
 import { CompensationFailed, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
 import { errorToJson, isJsonObject, limits, listingTags } from "../../core/base/errorJson.ts"
-import { causeLine, errorLine, isInstance } from "../../core/base/errorLine.ts"
-import { orWithoutRules } from "../../core/graph/rules/rules.ts"
+import { causeLine, errorLine, isInstance } from "../../core/base/formatErrorLine.ts"
+import { orWithoutRules } from "../../core/graph/refinements/refinements.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
-import { withStoredErrors } from "./carriedErrors.ts"
+import { withStoredErrors } from "./nestedErrors.ts"
 
 /** Codec of causes. */
 export interface CauseCodec {

@@ -5,7 +5,7 @@
 import { Function, Predicate, Redacted, Schema, SchemaAST, SchemaGetter } from "effect"
 import { hidden } from "../../core/base/secrets.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import { withoutRules } from "../../core/graph/rules/rules.ts"
+import { withoutRules } from "../../core/graph/refinements/refinements.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 

@@ -1,5 +1,5 @@
 import { Predicate, Record } from "effect"
-import { identityOf } from "../../core/base/sameValue.ts"
+import { identityOf } from "../../core/base/valueIdentity.ts"
 import type { TextCodec } from "./codecs.ts"
 
 /**

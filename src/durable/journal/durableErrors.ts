@@ -1,6 +1,6 @@
 /** Further errors of durable runs. They have their own file, so that a program with runs in memory does not bundle them. */
 import { Data, Schema } from "effect"
-import { printAsText } from "../../core/base/errorText.ts"
+import { printAsText } from "../../core/base/formatError.ts"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /** A durable run has no step with this number. */

@@ -2,7 +2,7 @@
  * Limits of queues. A queue has the runs of a workflow with equal values of all limited tags. All journals use the rules of this file.
  */
 import { Duration, Record } from "effect"
-import { count } from "../../core/base/words.ts"
+import { count } from "../../core/base/displayText.ts"
 import { type GraphTag, isLimited } from "../../core/graph/Graph.ts"
 import type { LoadedRun, Move, RunFilter } from "./Journal.ts"
 import { hasBegun } from "./runStatus.ts"

@@ -7,7 +7,7 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { limitsName } from "../journal/names.ts"
+import { limitsName } from "../journal/storedNames.ts"
 import { readLimits, waitsForSlot, withEqualTags } from "../journal/tagLimits.ts"
 import { workflowOf } from "./parts.ts"
 

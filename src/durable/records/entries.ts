@@ -1,6 +1,6 @@
 /** Records that belong to a run, and are stored beside the values of its store. */
 import { tryOr } from "../../core/base/tryOr.ts"
-import type { EndedGenerations } from "../../core/engine/keys/idempotencyKeys.ts"
+import type { EndedGenerations } from "../../core/engine/idempotency/idempotencyKeys.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Change, LoadedRun, RunRecord, Visit } from "../journal/Journal.ts"
 import {
@@ -12,9 +12,9 @@ import {
   overdueCell,
   separateCell,
   successorCell
-} from "../journal/names.ts"
+} from "../journal/storedNames.ts"
+import { declareEntry, declareOwnEntry, type Entries } from "./declareRecord.ts"
 import type { OnceRecord } from "./once.ts"
-import { declareEntry, declareOwnEntry, type Entries } from "./Stored.ts"
 
 /** `aside`: a catch has chosen the transition, or a handler with a key of its own. `moved`: an operator or a migration has. */
 export type Left = "aside" | "moved"

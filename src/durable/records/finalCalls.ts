@@ -1,6 +1,6 @@
 /** Entries in the store of a run for its callees that have final steps. */
 import type { LoadedRun } from "../journal/Journal.ts"
-import { finalCallCell } from "../journal/names.ts"
+import { finalCallCell } from "../journal/storedNames.ts"
 
 const prefix = finalCallCell("")
 

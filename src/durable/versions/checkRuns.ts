@@ -2,15 +2,15 @@
 import { Array, Effect, Equal } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../core/base/status.ts"
-import { isDoneByWork } from "../encoding/keptItems.ts"
+import { isDoneByWork } from "../encoding/storedBranches.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { workflowOf } from "../records/parts.ts"
+import { describe } from "./CompatibilityCheck.ts"
+import { keptNameOf, Rehearsal, type Served, type StepInVisit, servingOf, type TakenSignal } from "./DryRun.ts"
 import { unconvertedIn } from "./deletedMigrations.ts"
 import { readFingerprint } from "./fingerprint.ts"
-import { describe } from "./Reader.ts"
-import { keptNameOf, Rehearsal, type Served, type StepInVisit, servingOf, type TakenSignal } from "./Rehearsal.ts"
 
 export type { Served }
 

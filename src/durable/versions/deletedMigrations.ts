@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Journal, Step, Visit } from "../journal/Journal.ts"
-import { type Converted, convertedNote, type Names } from "../records/notes.ts"
+import { type Converted, convertedNote, type Names } from "../records/journalNotes.ts"
 import { versionOf } from "./completedParts.ts"
 import type { AnyMigration } from "./Migration.ts"
 

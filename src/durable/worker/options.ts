@@ -2,7 +2,7 @@
  * Options of `Durable.layer`: their defaults and their problems.
  */
 import { Context, Duration, Record } from "effect"
-import { countProblems, durationProblems } from "../../core/base/numbersAndTimes.ts"
+import { countProblems, durationProblems } from "../../core/base/numericValidation.ts"
 import { usualPayloadLimit } from "../journal/payloadLimit.ts"
 import type { AnyMigration } from "../versions/Migration.ts"
 import type { DurableOptions } from "./DurableOptions.ts"

@@ -1,6 +1,6 @@
 /** Draws a run over the picture of its workflow: its path, its present state, and the events in each state. */
 import { match } from "ts-pattern"
-import { count, undoMark } from "../../core/base/words.ts"
+import { count, undoMark } from "../../core/base/displayText.ts"
 import type { RunEvent } from "../../core/types/Event.ts"
 import {
   calleesOf,
@@ -12,10 +12,10 @@ import {
   type Stretch,
   visitsOf
 } from "../history/History.ts"
-import { describeWait, formatMillis, nameCause, nameEnding, withFormattedTimes } from "../history/pictureTexts.ts"
+import { describeWait, formatMillis, nameCause, nameEnding, withFormattedTimes } from "../history/labels.ts"
 import { readHistory } from "../history/readHistory.ts"
-import { lines } from "./handlerTexts.ts"
-import type { NodeStatus, Picture, PictureEdge } from "./Picture.ts"
+import type { NodeStatus, Picture, PictureEdge } from "./DiagramModel.ts"
+import { lines } from "./handlerLabels.ts"
 
 /** Returns the picture of a workflow with its runs among the events. For several runs, it shows the sum. */
 export const overlayRun = (picture: Picture, events: ReadonlyArray<RunEvent>, now: number | undefined): Picture => {

@@ -1,7 +1,7 @@
 /** Makes the lanes of a timeline from the history of runs. */
 
 import { Predicate } from "effect"
-import { count, undoMark } from "../../core/base/words.ts"
+import { count, undoMark } from "../../core/base/displayText.ts"
 import {
   calleesOf,
   type History,
@@ -13,8 +13,8 @@ import {
   type RecordedVisit,
   type Stretch
 } from "../history/History.ts"
-import { describeWait, explainCause, nameCause, nameEnding, withFormattedTimes } from "../history/pictureTexts.ts"
-import { fold } from "./fold.ts"
+import { describeWait, explainCause, nameCause, nameEnding, withFormattedTimes } from "../history/labels.ts"
+import { fold } from "./collapseLanes.ts"
 import { type Lane, type Mark, rowsOf, type SpanKind, type Timeline } from "./Lane.ts"
 import { kindOf, type Now, spansOfAttempt, spansOfVisit } from "./spans.ts"
 import { pausesIn } from "./timeScale.ts"

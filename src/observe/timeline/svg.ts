@@ -1,7 +1,7 @@
 /** Timeline as SVG. */
 import { Array, DateTime, Option } from "effect"
-import { printable } from "../../core/base/words.ts"
-import { formatMillis } from "../history/pictureTexts.ts"
+import { printable } from "../../core/base/displayText.ts"
+import { formatMillis } from "../history/labels.ts"
 import { type Lane, type Row, rowsOf, type SpanKind, spanKinds, type Timeline, wordsOfMarks } from "./Lane.ts"
 import { cut, emsOf, roomOf } from "./textWidth.ts"
 import { barsOf, makeScale, type Scale, ticksOf } from "./timeScale.ts"

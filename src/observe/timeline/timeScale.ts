@@ -1,6 +1,6 @@
 /** Converts times to positions on a line of columns. */
 
-import { formatMillis } from "../history/pictureTexts.ts"
+import { formatMillis } from "../history/labels.ts"
 import type { Row, Span, SpanKind, Timeline } from "./Lane.ts"
 
 /** Scale of a line, which converts times to columns. */

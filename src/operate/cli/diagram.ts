@@ -1,7 +1,7 @@
 /** `sluice diagram`: draws a definition or a workflow, or writes it as data. */
 import { Console, Effect, FileSystem, Option, Path } from "effect"
 import { CliError, Command, Flag } from "effect/cli"
-import { visible } from "../../core/base/visible.ts"
+import { visible } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import * as Diagram from "../../observe/diagram/index.ts"
 import { mermaidNotes } from "../../observe/diagram/mermaid.ts"

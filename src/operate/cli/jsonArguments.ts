@@ -1,9 +1,9 @@
 /** Reads flags and arguments that contain JSON. */
 import { Option } from "effect"
-import { errorLine, messageOf } from "../../core/base/errorLine.ts"
-import { visible } from "../../core/base/visible.ts"
+import { visible } from "../../core/base/escapeControlChars.ts"
+import { errorLine, messageOf } from "../../core/base/formatErrorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import { fromRequest } from "../../core/graph/requests.ts"
+import { fromRequest } from "../../core/graph/rawRequests.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
 import { describeFormats } from "./stringFormats.ts"
 

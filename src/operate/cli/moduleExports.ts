@@ -1,12 +1,12 @@
 /** Definitions and workflows that a module exports. */
 import { Array, Effect, Option, Predicate, Schema } from "effect"
-import { visible } from "../../core/base/visible.ts"
+import { visible } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import type { Policy, Spec } from "../../core/graph/Spec.ts"
+import type { Policy, Spec } from "../../core/graph/HandlerSpec.ts"
 import { definitionProblems } from "../../core/graph/validate.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
 import { load, type Source } from "./loadModule.ts"
-import { overlaps, partsOf } from "./lostHandlers.ts"
+import { overlaps, partsOf } from "./shadowedHandlers.ts"
 import { refusal, type UserError } from "./userErrors.ts"
 
 /** Definition or workflow, with the names of its exports. */

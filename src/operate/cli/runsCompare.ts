@@ -1,9 +1,9 @@
 /** `sluice runs compare`: finds past decisions that the code of a module would take differently. */
 import { Console, Effect } from "effect"
 import { Command, Flag } from "effect/cli"
-import { firstOf } from "../../core/base/errorLine.ts"
-import { visible } from "../../core/base/visible.ts"
-import { count } from "../../core/base/words.ts"
+import { count } from "../../core/base/displayText.ts"
+import { visible } from "../../core/base/escapeControlChars.ts"
+import { firstOf } from "../../core/base/formatErrorLine.ts"
 import { compareDecisions, type Decisions, type Difference, waysOf } from "../deploy/compareDecisions.ts"
 import { notCalledIn, wayOf } from "../deploy/report.ts"
 import { place } from "./journal.ts"

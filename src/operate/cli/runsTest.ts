@@ -3,10 +3,10 @@
  */
 import { Console, Effect, Option, Result, Schema } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
-import { visible } from "../../core/base/visible.ts"
+import { visible } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { hasRedacted } from "../../durable/encoding/redaction.ts"
-import { smallestFailure } from "../deploy/smallestPayload.ts"
+import { smallestFailure } from "../deploy/shrinkPayload.ts"
 import { locate, place, workflow } from "./journal.ts"
 import { source } from "./loadModule.ts"
 import { findIn } from "./moduleExports.ts"

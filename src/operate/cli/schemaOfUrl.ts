@@ -2,7 +2,7 @@
 import type { PgClient } from "@effect/sql-pg/PgClient"
 import { Console, Effect } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
-import { identifier } from "../../durable/backends/postgres/names.ts"
+import { identifier } from "../../durable/backends/postgres/quoting.ts"
 
 /** Returns the schema for the parameter `schema`. That is `sluice` if it names a schema of Prisma without a journal in use. */
 export const schemaFor = Effect.fnUntraced(function* (

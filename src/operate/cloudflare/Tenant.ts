@@ -1,15 +1,15 @@
 /** The journal of an object and the work on it, until `deleteAll()`. */
 import { type Context, Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
-import { answer } from "../../durable/backends/cloudflare/answer.ts"
-import { givingWay } from "../../durable/backends/cloudflare/givingWay.ts"
+import { type AnyLayers, inOrder } from "../../core/builder/provideLayers.ts"
 import type { ObjectAnswer, ObjectCall } from "../../durable/backends/cloudflare/protocol.ts"
-import { type ObjectStorage, type OpenStorage, openStorage } from "../../durable/backends/cloudflare/storage.ts"
+import { answer } from "../../durable/backends/cloudflare/rpcServer.ts"
 import type { Subscribers } from "../../durable/backends/cloudflare/Subscribers.ts"
+import { type ObjectStorage, type OpenStorage, openStorage } from "../../durable/backends/cloudflare/storage.ts"
+import { givingWay } from "../../durable/backends/cloudflare/yieldToRuntime.ts"
 import { type Codecs, codecProblems } from "../../durable/journal/encodedJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
-import { workInContext } from "../../durable/worker/work.ts"
-import { type AnyLayers, inOrder } from "../../promise/provide.ts"
+import { workInContext } from "../../durable/worker/serverless/work.ts"
 import { Alarm } from "./Alarm.ts"
 
 /** Time until an object tries again whose Layer has failed, in milliseconds. */

@@ -1,12 +1,12 @@
 /** Structure of a schema, as it is published and compared. */
 import { Function, Result, type Schema, type SchemaAST } from "effect"
-import { sourceOf } from "../../core/graph/standard/convert.ts"
-import type { Foreign } from "../../core/graph/standard/library.ts"
-import { shapeOf } from "../../core/graph/standard/shape.ts"
-import { read } from "../../core/graph/standard/storedJson.ts"
+import { sourceOf } from "../../core/graph/standardSchema/convert.ts"
+import { shapeOf } from "../../core/graph/standardSchema/inputShape.ts"
+import type { Foreign } from "../../core/graph/standardSchema/safeCalls.ts"
+import { read } from "../../core/graph/standardSchema/storedJson.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
-import { standIn } from "../../durable/versions/standIns.ts"
-import { examplesOf } from "./examples.ts"
+import { standIn } from "../../durable/versions/schemaPlaceholders.ts"
+import { examplesOf } from "./sampleValues.ts"
 
 /** Returns the structure of a schema. For a Standard Schema, it is that of its input. */
 export const astOf = (payload: PayloadSchema): SchemaAST.AST => {

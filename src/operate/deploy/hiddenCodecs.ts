@@ -2,10 +2,10 @@
 import { Function, Result, Schema } from "effect"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
-import { differs, givesEncoded } from "../../durable/versions/standIns.ts"
+import { differs, givesEncoded } from "../../durable/versions/schemaPlaceholders.ts"
 import { astOf } from "./astOf.ts"
-import { examplesOf } from "./examples.ts"
 import { presentFormat } from "./PublishedFormat.ts"
+import { examplesOf } from "./sampleValues.ts"
 import { describeSchema } from "./schemaCode.ts"
 import { storedForm } from "./storedForm.ts"
 

@@ -2,7 +2,7 @@
 
 import { Predicate, Schema, SchemaAST } from "effect"
 import { withChanges } from "../../core/base/withChanges.ts"
-import { standIn } from "../../durable/versions/standIns.ts"
+import { standIn } from "../../durable/versions/schemaPlaceholders.ts"
 
 type AST = SchemaAST.AST
 

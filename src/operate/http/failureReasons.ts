@@ -4,10 +4,10 @@
 import { Cause, Function, Predicate, Schema } from "effect"
 import { CompensationFailed, PollExhausted, Rejected, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
 import { errorToJson, isJsonObject, listingTags } from "../../core/base/errorJson.ts"
-import { causeLine, errorLine, messageOf, nameOf, readProperty } from "../../core/base/errorLine.ts"
+import { causeLine, errorLine, messageOf, nameOf, readProperty } from "../../core/base/formatErrorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import { orWithoutRules } from "../../core/graph/rules/rules.ts"
-import { withStoredErrors } from "../../durable/encoding/carriedErrors.ts"
+import { orWithoutRules } from "../../core/graph/refinements/refinements.ts"
+import { withStoredErrors } from "../../durable/encoding/nestedErrors.ts"
 
 const unexpected = "unexpected error"
 

@@ -2,7 +2,7 @@
 
 import { Effect, Function, Schema, SchemaAST } from "effect"
 import type { Graph, GraphEvent } from "../../core/graph/Graph.ts"
-import { withoutRules } from "../../core/graph/rules/rules.ts"
+import { withoutRules } from "../../core/graph/refinements/refinements.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { masked } from "../../durable/encoding/redaction.ts"

@@ -2,7 +2,7 @@
 import { Effect, Schedule, Stream } from "effect"
 import { HttpServerResponse } from "effect/http"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { StreamsEnd } from "./StreamsEnd.ts"
+import { StreamsEnd } from "./StreamShutdown.ts"
 
 const headers = {
   // A proxy that compresses a response would collect it first.

@@ -1,5 +1,5 @@
 /** HTML in which inserted texts never become markup, and invisible control characters become visible. */
-import { visibleLines } from "../../core/base/visible.ts"
+import { visibleLines } from "../../core/base/escapeControlChars.ts"
 
 /** Markup from this program, in which inserted texts are escaped. */
 export class Html {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import type { Event } from "sluice"
-import { EventLog } from "../../../src/core/engine/watch/EventLog.ts"
+import { EventLog } from "../../../src/core/engine/telemetry/EventLog.ts"
 import { Fan, implement } from "../../support/fan.ts"
 import { heapInUse } from "../../support/memory.ts"
 

@@ -1,6 +1,6 @@
 /** What the engine concludes from a handler's source text. */
 import { expect, it } from "vitest"
-import { fieldsRead, reachOf } from "../../../src/core/engine/call/reach.ts"
+import { fieldsRead, reachOf } from "../../../src/core/engine/userCode/sourceAnalysis.ts"
 
 const isHidden = process.env.SLUICE_HIDE_SOURCES === "true"
 

@@ -1,7 +1,7 @@
 /** Fingerprints are stored, and so stay what release e4a4cf55 has made them. */
 import { assert, it } from "@effect/vitest"
 import { onTestFinished, vi } from "vitest"
-import { fingerprintOf, identityOf } from "../../../src/core/base/sameValue.ts"
+import { fingerprintOf, identityOf } from "../../../src/core/base/valueIdentity.ts"
 
 const cycle: Record<string, unknown> = { id: 1 }
 Object.assign(cycle, { self: cycle, l: [cycle, { a: cycle }] })

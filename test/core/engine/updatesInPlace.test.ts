@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
-import { Contents } from "../../../src/core/base/Contents.ts"
+import { Contents } from "../../../src/core/base/MutationSnapshot.ts"
 
 const empty = () => ({ lines: [{ count: 0 }], totals: new Map([["sum", 0]]), seen: new Set<number>(), at: new Date(0) })
 

@@ -1,7 +1,7 @@
 /** Operations of one moment share a statement in PostgreSQL, and each still gets its own result. */
 import { expect, it } from "@effect/vitest"
 import { Array, Effect } from "effect"
-import { lastJoinCell } from "../../../src/durable/journal/names.ts"
+import { lastJoinCell } from "../../../src/durable/journal/storedNames.ts"
 import { newRun, standing } from "../journal/journal.ts"
 import { connect, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
 

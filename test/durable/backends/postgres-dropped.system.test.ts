@@ -2,7 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import { vi } from "vitest"
-import { identifier } from "../../../src/durable/backends/postgres/names.ts"
+import { identifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import { isLong, long } from "../../support/long.ts"
 import { newRun, standing, to } from "../journal/journal.ts"
 import { connect, forgetfulNetwork, holderOf, newSchema, openIn, serverOfTests, until } from "../postgres.ts"

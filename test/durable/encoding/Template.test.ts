@@ -1,8 +1,8 @@
 /** A value that is copied often is searched only once, and its copies share nothing. */
 import { Array } from "effect"
 import { expect, it } from "vitest"
-import { templateOf } from "../../../src/durable/encoding/Template.ts"
-import { partsIn } from "../../../src/durable/encoding/valueParts.ts"
+import { templateOf } from "../../../src/durable/encoding/CopyTemplate.ts"
+import { partsIn } from "../../../src/durable/encoding/objectTraversal.ts"
 
 const prepared = (value: unknown) => Array.makeBy(10, () => templateOf(value)).at(-1)
 const row = { n: 1 }

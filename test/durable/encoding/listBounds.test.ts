@@ -7,7 +7,7 @@ import { expect, it } from "vitest"
 import { z } from "zod"
 import * as mini from "zod/mini"
 import { z as z3 } from "zod/v3"
-import { convert } from "../../../src/core/graph/standard/convert.ts"
+import { convert } from "../../../src/core/graph/standardSchema/convert.ts"
 import { boundsOf } from "../../../src/durable/encoding/lists/listBounds.ts"
 import { untyped } from "../../support/loose.ts"
 

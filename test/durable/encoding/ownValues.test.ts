@@ -5,7 +5,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { z } from "zod"
-import { copyOf } from "../../../src/core/base/copyOf.ts"
+import { copyOf } from "../../../src/core/base/deepCopy.ts"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../support/processes.ts"
 

@@ -6,7 +6,7 @@ import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal
 import { codecsOf } from "../../../src/durable/encoding/codecs.ts"
 import { migratedCells } from "../../../src/durable/encoding/migratedRun.ts"
 import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
-import * as names from "../../../src/durable/journal/names.ts"
+import * as names from "../../../src/durable/journal/storedNames.ts"
 import { Migrations } from "../../../src/durable/versions/Migrations.ts"
 import { readData } from "../../../src/operate/cli/describeRun.ts"
 

@@ -11,7 +11,7 @@ import {
   isAboutStore,
   lastAsideName,
   queuesNote
-} from "../../../src/durable/journal/names.ts"
+} from "../../../src/durable/journal/storedNames.ts"
 import { newFile } from "../files.ts"
 import { serverOfTests } from "../postgres.ts"
 import { continuedBy, quietly } from "./continued.ts"

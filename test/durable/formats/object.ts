@@ -1,8 +1,8 @@
 /** A Worker whose object leaves or continues runs in its storage. It sets no alarm, so the runs work only where a situation says so. */
 import { Effect, Scope } from "effect"
 import * as Durable from "sluice/durable"
-import { givingWay } from "../../../src/durable/backends/cloudflare/givingWay.ts"
 import { type ObjectStorage, openStorage } from "../../../src/durable/backends/cloudflare/storage.ts"
+import { givingWay } from "../../../src/durable/backends/cloudflare/yieldToRuntime.ts"
 import { continuedBy } from "./continued.ts"
 import * as marks from "./marks/runs.ts"
 import * as situations from "./situations/runs.ts"

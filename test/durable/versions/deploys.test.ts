@@ -8,8 +8,8 @@ import { TestClock } from "effect/testing"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import type { Served } from "../../../src/durable/versions/Rehearsal.ts"
 import { checkRuns } from "../../../src/durable/versions/checkRuns.ts"
+import type { Served } from "../../../src/durable/versions/DryRun.ts"
 import { define, untyped } from "../../support/loose.ts"
 
 const Sum = Schema.Struct({ sum: Schema.Number })

@@ -8,7 +8,7 @@ import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { onceCell, onceVersion } from "../../../src/durable/journal/names.ts"
+import { onceCell, onceVersion } from "../../../src/durable/journal/storedNames.ts"
 import { untyped } from "../../support/loose.ts"
 import { assertBlocked, Failure, minute, Office, options } from "../worker/office.ts"
 

@@ -6,7 +6,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { vi } from "vitest"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { Author, UnwrittenKey } from "../../../src/durable/encoding/unwrittenChanges.ts"
+import { Author, UnwrittenKey } from "../../../src/durable/encoding/pendingStoreChanges.ts"
 import { growingWork } from "../../support/growingWork.ts"
 import { passing } from "../../support/processes.ts"
 

@@ -7,8 +7,8 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as Guard from "sluice/guard"
 import { z } from "zod"
 import type { Graph } from "../../../src/core/graph/Graph.ts"
-import { discouragedForms } from "../../../src/operate/cli/discouragedForms.ts"
-import { partsOf } from "../../../src/operate/cli/lostHandlers.ts"
+import { discouragedForms } from "../../../src/operate/cli/discouragedPatterns.ts"
+import { partsOf } from "../../../src/operate/cli/shadowedHandlers.ts"
 import { passing } from "../../support/processes.ts"
 
 class Line extends Schema.Class<Line>("Line")({ id: Schema.String }) {}

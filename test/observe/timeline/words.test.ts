@@ -1,6 +1,6 @@
 /** Durations, as pictures tell them. */
 import { expect, it } from "vitest"
-import { formatMillis } from "../../../src/observe/history/pictureTexts.ts"
+import { formatMillis } from "../../../src/observe/history/labels.ts"
 
 it.each([
   [0, "0 ms"],

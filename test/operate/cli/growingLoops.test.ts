@@ -2,7 +2,7 @@
 import { assert, it } from "@effect/vitest"
 import { Function, Schema } from "effect"
 import { Workflow } from "sluice"
-import { growingLoops } from "../../../src/operate/cli/growingLoops.ts"
+import { growingLoops } from "../../../src/operate/cli/unboundedUndoLoops.ts"
 import { billing, defineBilling, Payment, payment } from "../../support/billing.ts"
 
 it("finds a loop with compensations, unless it passes a final state", () => {

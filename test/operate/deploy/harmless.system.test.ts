@@ -5,7 +5,7 @@ import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { afterAll, expect, it } from "vitest"
-import { isHarmless } from "../../../src/operate/deploy/harmless.ts"
+import { isHarmless } from "../../../src/operate/deploy/purityCheck.ts"
 import { executeSync } from "../../support/children.ts"
 import { makeShop, removeShops } from "./shop.ts"
 
@@ -128,7 +128,7 @@ export const order = Order.implement({ Pay: async ({ to }) => to.Paid() })`
 it("sees the imports of a module that Node itself has loaded", () => {
   const { file } = makeShop("")
   const all = Object.entries({ ...acting, ...deciding }).map(([name, source]) => `${name}: ${source}`)
-  const harmless = new URL("../../../src/operate/deploy/harmless.ts", import.meta.url)
+  const harmless = new URL("../../../src/operate/deploy/purityCheck.ts", import.meta.url)
   writeFileSync(
     file,
     `import { isHarmless } from "${harmless}"\n${partner}

@@ -1,7 +1,7 @@
 /** The comparison of `sluice check --against`, without its files. */
 import { Option } from "effect"
 import type { AnyMigration } from "../../../src/durable/versions/Migration.ts"
-import { partsOf } from "../../../src/operate/cli/lostHandlers.ts"
+import { partsOf } from "../../../src/operate/cli/shadowedHandlers.ts"
 import { unsafeChanges } from "../../../src/operate/deploy/changedHandlers.ts"
 import { compareWith, type Deployed } from "../../../src/operate/deploy/compareDefinition.ts"
 import { type Published, publishedOf } from "../../../src/operate/deploy/publishedDefinitions.ts"

@@ -1,5 +1,5 @@
 /** The branches of a split and the items of a forEach in one form, so that other code need not tell the two apart. */
-import type { BranchCall, BranchSignal, BranchWork, Callee, Cases, ForEachWork, Work } from "../../graph/Spec.ts"
+import type { BranchCall, BranchSignal, BranchWork, Callee, Cases, ForEachWork, Work } from "../../graph/HandlerSpec.ts"
 
 export type BranchSpec = Pick<ForEachWork, "compensation" | "each" | "journal" | "policies">
 

@@ -1,15 +1,15 @@
 /** Journal in the SQLite of a Durable Object. The platform lets one instance of an object live, so there are no locks and no leases. */
 import { Effect, Latch } from "effect"
-import { isError } from "../../../core/base/errorLine.ts"
+import { isError } from "../../../core/base/formatErrorLine.ts"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { type Codecs, encoded } from "../../journal/encodedJournal.ts"
 import type { Counts, Journal } from "../../journal/Journal.ts"
-import { checkFormat, formatOf, newest, upgrade } from "../sqlite/rules/formats.ts"
-import { makeRules } from "../sqlite/rules/index.ts"
-import { methodsOf, type SqliteHost } from "../sqlite/rules/methods.ts"
-import type { Sql } from "../sqlite/rules/Sql.ts"
-import { longParts } from "./longParts.ts"
+import { checkFormat, formatOf, newest, upgrade } from "../sqlite/shared/formats.ts"
+import { makeRules } from "../sqlite/shared/index.ts"
+import { methodsOf, type SqliteHost } from "../sqlite/shared/journalMethods.ts"
+import type { Sql } from "../sqlite/shared/Sql.ts"
+import { longParts } from "./oversizedParts.ts"
 import type { Subscribers } from "./Subscribers.ts"
 
 /** What Sluice uses of `ctx.storage`. */

@@ -2,7 +2,7 @@
 
 import type { Part, PartKey, Step } from "../../journal/Journal.ts"
 import { afterVisits, stored, visitOfReply } from "../../journal/replies.ts"
-import { firstWhere } from "./firstWhere.ts"
+import { firstWhere } from "./binarySearch.ts"
 
 export class StoredParts {
   /** Parts of visits, in order of their keys. Most are added and removed at the end. */

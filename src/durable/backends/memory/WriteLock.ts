@@ -7,7 +7,7 @@
  */
 import { Effect, type Exit, Hash } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { holdLock, listenToPage } from "./page.ts"
+import { holdLock, listenToPage } from "./browserApis.ts"
 
 /** Time for the last write of a tab to arrive if the tab has left no receipt, because it was closed. In milliseconds. */
 const withoutReceipt = 100

@@ -2,7 +2,7 @@
  * Settings of a server, a database or a role on which the journal depends. It changes them by statements, as a pooler may refuse them at the
  * start of a connection.
  */
-import { constant } from "./names.ts"
+import { constant } from "./quoting.ts"
 
 /** The journal waits longer than most programs for locks and notifications. */
 const limits = {

@@ -1,5 +1,5 @@
 /** Server functions that read the store of a run. What `functions.ts` says about changes holds for them, too. */
-import { piecesMark } from "../../journal/lists.ts"
+import { piecesMark } from "../../journal/storeLists.ts"
 import { functionSettings as settings } from "./settings.ts"
 
 /** Returns a list with the appends after a position, as `joinLists` does. */

@@ -14,7 +14,7 @@ import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.t
 import { attempt } from "./connection.ts"
 import type { Database } from "./Database.ts"
 import { OwnerFile, touchedAt } from "./OwnerFile.ts"
-import type { Rules } from "./rules/index.ts"
+import type { Rules } from "./shared/index.ts"
 
 /** Time after which a waiting process checks again whether it can become the owner, in milliseconds. */
 const lookEvery = 100

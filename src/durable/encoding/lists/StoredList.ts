@@ -1,10 +1,10 @@
 /** One key of the store of a run, while its value is a list: what was last encoded, and what the journal has. */
 import { Result } from "effect"
 import type { Appended } from "../../journal/Journal.ts"
-import { isList } from "../../journal/lists.ts"
+import { isList } from "../../journal/storeLists.ts"
 import type { ValueCodec } from "../codecs.ts"
+import { ListText, noItems } from "./AppendOnlyJson.ts"
 import { type Items, writeItems } from "./itemCodec.ts"
-import { ListText, noItems } from "./ListText.ts"
 
 /** Length from which a list gets appends. A shorter one is cheaper as one row. */
 const shortest = 1024

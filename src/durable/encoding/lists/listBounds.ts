@@ -3,8 +3,8 @@
  * others. Any form that is not known here gets the whole list, which is slower and always right.
  */
 import { Predicate, Result, type Schema, SchemaAST } from "effect"
-import { sourceOf } from "../../../core/graph/standard/convert.ts"
-import type { Foreign } from "../../../core/graph/standard/library.ts"
+import { sourceOf } from "../../../core/graph/standardSchema/convert.ts"
+import type { Foreign } from "../../../core/graph/standardSchema/safeCalls.ts"
 
 /** Smallest and largest number of items. */
 export interface Bounds {

@@ -1,17 +1,17 @@
 /** What the helpers of an `Execution` see of it. They cannot import that class, because it imports them. */
 import type { Effect } from "effect"
-import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { RunJournal } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
-import type { AcceptedValues } from "../../encoding/AcceptedValues.ts"
 import type { EarlierVisits } from "../../encoding/earlierVisits.ts"
 import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
+import type { AcceptedValues } from "../../encoding/ValidatedValues.ts"
 import type { Change, LoadedRun, StatusRecord, Step } from "../../journal/Journal.ts"
-import type { Host } from "../Host.ts"
+import type { Host } from "../WorkerHost.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { PendingChange } from "./PendingChange.ts"
-import type { Stop } from "./Stop.ts"
+import type { Stop } from "./StopController.ts"
 
 export interface ExecutionCore extends RunJournal {
   readonly host: Host

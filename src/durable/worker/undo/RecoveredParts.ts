@@ -2,9 +2,10 @@
  * Parts that earlier processes have left in the present visit of a run: completed branches and unfinished work. A process that restarts the
  * visit continues with the parts that it needs again. It undoes the others.
  */
+
+import { first, type Named, type WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { CompletedBranch, CompletedStep } from "../../../core/engine/model.ts"
-import { first, type WorkId, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import { isFallback } from "../../encoding/keptItems.ts"
+import { isFallback } from "../../encoding/storedBranches.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
 
 export class RecoveredParts {

@@ -2,12 +2,12 @@
 
 import { Effect } from "effect"
 import type { CompletedStep } from "../../../core/engine/model.ts"
-import { calledRunOf } from "../../encoding/calleeSteps.ts"
+import { calledRunOf } from "../../encoding/childSteps.ts"
 import type { Step } from "../../journal/Journal.ts"
 import { workflowOf } from "../../records/parts.ts"
 import { unconvertedIn } from "../../versions/deletedMigrations.ts"
 import type { ExecutionCore } from "../execution/ExecutionCore.ts"
-import type { Host } from "../Host.ts"
+import type { Host } from "../WorkerHost.ts"
 
 /** Largest number of steps that are read at once. */
 const page = 256

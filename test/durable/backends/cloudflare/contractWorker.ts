@@ -1,8 +1,8 @@
 /** Worker that has the contract of journals. `/` lists the cases, and `/7` runs one of them in an empty object. */
 import { Effect } from "effect"
-import { answer } from "../../../../src/durable/backends/cloudflare/answer.ts"
 import type { Stub } from "../../../../src/durable/backends/cloudflare/protocol.ts"
 import { remoteJournal } from "../../../../src/durable/backends/cloudflare/remoteJournal.ts"
+import { answer } from "../../../../src/durable/backends/cloudflare/rpcServer.ts"
 import { type ObjectStorage, openStorage } from "../../../../src/durable/backends/cloudflare/storage.ts"
 import { testConversations } from "../../journal/conversations.ts"
 import { testJournal } from "../../journal/journal.ts"

@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { DurableOptions } from "sluice/types"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { lastJoinCell } from "../../../../src/durable/journal/names.ts"
+import { lastJoinCell } from "../../../../src/durable/journal/storedNames.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
 class Trip extends Workflow.define("Trip")

@@ -8,7 +8,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import type { TimeContext } from "sluice/types"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
-import { metadataCell, onceCell } from "../../../../src/durable/journal/names.ts"
+import { metadataCell, onceCell } from "../../../../src/durable/journal/storedNames.ts"
 import { newFile } from "../../files.ts"
 
 class Order extends Workflow.define("Order")

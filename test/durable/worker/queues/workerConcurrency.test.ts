@@ -4,7 +4,7 @@ import { Array, Effect, Layer, Logger, Random, Schema, Semaphore } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { passingOn } from "../../../../src/durable/journal/features.ts"
+import { passingOn } from "../../../../src/durable/journal/optionalFeatures.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
 class Render extends Workflow.define("Render")

@@ -4,7 +4,7 @@ import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { passingOn } from "../../../../src/durable/journal/features.ts"
+import { passingOn } from "../../../../src/durable/journal/optionalFeatures.ts"
 import { passing } from "../../../support/processes.ts"
 
 class Offer extends Workflow.define("Offer")

@@ -4,7 +4,7 @@ import { Clock, Effect, Exit, Layer, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { handlersName } from "../../../../src/durable/journal/names.ts"
+import { handlersName } from "../../../../src/durable/journal/storedNames.ts"
 import { manyOwners } from "../../../simulator/world/manyOwners.ts"
 import { memoryJournal } from "../../kinds.ts"
 
