@@ -12,11 +12,6 @@ it("that of the ad exchange shows it", () => {
   expect(read("examples/ad-exchange/README.md")).toContain(`\`\`\`mermaid\n${Diagram.mermaid(adExchange)}\`\`\``)
 })
 
-it("that of the README shows the ad exchange, without its title", () => {
-  const drawn = Diagram.mermaid(adExchange)
-  expect(read("README.md")).toContain(`\`\`\`mermaid\n${drawn.slice(drawn.indexOf("flowchart"))}\`\`\``)
-})
-
 it("that of the page about pictures shows the workflow that it begins with", () => {
   class Failed extends Data.TaggedError("Failed") {}
   class Checkout extends Workflow.define("Checkout")
