@@ -1,4 +1,4 @@
-/** Code of earlier releases that `Awaitable` and `abortSignal` refuse, each with the edit that docs/upgrading.md gives. */
+/** Code of earlier releases that `Awaitable` and `abortSignal` refuse, each with the edit that docs/upgrading-from-0.1.md gives. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import type { Cells, Store } from "sluice/types"
