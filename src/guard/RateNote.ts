@@ -9,8 +9,8 @@
  */
 import { Clock, Effect } from "effect"
 import type { Journal } from "../durable/journal/Journal.ts"
-import { untilAvailable, whenAvailable } from "../durable/journal/retryWhileUnavailable.ts"
-import { rateName } from "../durable/journal/storedNames.ts"
+import { retryAfterFailure, retryWhileUnavailable } from "../durable/journal/retryWhileUnavailable.ts"
+import { rateNoteName } from "../durable/journal/storedNames.ts"
 import type { Charge } from "./charges.ts"
 
 type Entry = readonly [name: string, usedUntil: number, writtenAt?: number]
@@ -43,15 +43,15 @@ export class RateNote {
   }
 
   static inJournal(journal: Journal, service: string): RateNote {
-    const name = rateName(service)
+    const name = rateNoteName(service)
     const read = Effect.suspend(() => journal.note(name))
     return new RateNote({
       // Yielding lets calls that arrive together share one reservation, and so one write.
-      read: Effect.andThen(Effect.yieldNow, whenAvailable(journal, name, read)),
+      read: Effect.andThen(Effect.yieldNow, retryWhileUnavailable(journal, name, read)),
       replace: (before, text) => {
         const replace = Effect.suspend(() => journal.replaceNote(name, before, text))
         // A reservation that had to wait out an outage is stale, so it counts as a conflict.
-        return Effect.catch(replace, (error) => Effect.as(untilAvailable(journal, name, replace, error, {}), false))
+        return Effect.catch(replace, (error) => Effect.as(retryAfterFailure(journal, name, replace, error, {}), false))
       }
     })
   }

@@ -7,7 +7,7 @@ import type { SharedRateOptions } from "sluice/types"
 import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
 import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
-import { rateName } from "../../src/durable/journal/storedNames.ts"
+import { rateNoteName } from "../../src/durable/journal/storedNames.ts"
 import { passing } from "../support/processes.ts"
 import { peakOf } from "../support/rates.ts"
 
@@ -120,7 +120,7 @@ describe("Guard.sharedRate with a journal", () => {
         journal
       )
     }
-    const note = yield* journal.note(rateName("model"))
+    const note = yield* journal.note(rateNoteName("model"))
     expect(note).not.toContain("south")
     expect(JSON.parse(note!)).toHaveLength(1)
   })

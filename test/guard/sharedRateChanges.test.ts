@@ -8,7 +8,7 @@ import type { SharedRateOptions } from "sluice/types"
 import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
 import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
-import { rateName } from "../../src/durable/journal/storedNames.ts"
+import { rateNoteName } from "../../src/durable/journal/storedNames.ts"
 import { passing, patientClock } from "../support/processes.ts"
 import { peakOf } from "../support/rates.ts"
 
@@ -207,10 +207,10 @@ describe("a wrong clock", () => {
     const memory = new Memory()
     const journal = make(memory)
     yield* floodAhead(memory, 1, () => 0)
-    const text = (yield* journal.note(rateName("model")))!
+    const text = (yield* journal.note(rateNoteName("model")))!
     const [[name, usedUntil]] = [...new Map<string, number>(JSON.parse(text))] as [[string, number]]
     expect(usedUntil).toBe(53.5)
-    yield* journal.replaceNote(rateName("model"), text, JSON.stringify([[name, 5050]]))
+    yield* journal.replaceNote(rateNoteName("model"), text, JSON.stringify([[name, 5050]]))
     expect(yield* floodAhead(memory, 1, () => 0)).toEqual([5000])
   })
 })

@@ -10,7 +10,7 @@ import * as Page from "sluice/page"
 import { make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { showUntaken } from "../../src/durable/client/unconsumedSignals.ts"
 import { textCodec } from "../../src/durable/encoding/codecs.ts"
-import { fingerprintName } from "../../src/durable/journal/storedNames.ts"
+import { fingerprintNoteName } from "../../src/durable/journal/storedNames.ts"
 import { fingerprint } from "../../src/durable/versions/fingerprint.ts"
 import { untakenLines } from "../../src/operate/cli/describeRun.ts"
 import { storedGraph } from "../../src/operate/cli/storedGraphs.ts"
@@ -62,7 +62,7 @@ const storedSignal = (payload: Schema.Codec<unknown, unknown>) =>
   Effect.gen(function* () {
     const { graph } = Workflow.define("Any").signal("Go", payload).state("Open", Schema.Void, ["Open"]).start("Open")
     const journal = make()
-    yield* journal.note(fingerprintName("Any", 1), JSON.stringify(fingerprint(graph)))
+    yield* journal.note(fingerprintNoteName("Any", 1), JSON.stringify(fingerprint(graph)))
     return (yield* storedGraph(journal, "Any", 1))!.signals[0]!
   })
 

@@ -8,7 +8,7 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { limitsName } from "../journal/storedNames.ts"
+import { limitsNoteName } from "../journal/storedNames.ts"
 import { readLimits } from "../journal/tagLimits.ts"
 
 /** Number of runs that are changed together, in one transaction if the journal supports that. */
@@ -90,7 +90,7 @@ export const removable = <R extends EndedRun>(
 
 /** Reads for how many milliseconds an ended run may still count for the rate limit of its workflow; 0 without such a limit. */
 export const rateWindow = (journal: Journal, workflow: string): Effect.Effect<number, JournalUnavailable> =>
-  Effect.map(journal.note(limitsName(workflow)), (note) => readLimits(note).rate?.window ?? 0)
+  Effect.map(journal.note(limitsNoteName(workflow)), (note) => readLimits(note).rate?.window ?? 0)
 
 /** Deletes the ended runs among `runs`, callers before their callees. Returns the number of deleted runs. */
 export const removeAll = (journal: Journal, runs: ReadonlyArray<number>): Effect.Effect<number, JournalUnavailable> =>

@@ -10,7 +10,7 @@ import { requestOf } from "../../core/graph/rawRequests.ts"
 import type { Codecs, TextCodec } from "../encoding/codecs.ts"
 import { storedIdentityOf } from "../encoding/storedIdentity.ts"
 import type { Journal, LoadedRun, NewRun } from "../journal/Journal.ts"
-import { requestCell } from "../journal/storedNames.ts"
+import { startRequestEntryName } from "../journal/storedNames.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
 /** The client that repeats the start. Its version may be older or newer than that of the run. */
@@ -32,7 +32,7 @@ export const requestEntry = (input: unknown, text: string): NewRun["cells"] => {
   const given = withoutDefaults(stored, request)
   if (JSON.stringify(given) === JSON.stringify(stored)) return undefined
   // The JSON of a request lacks the contents of a Map or a `Redacted` value. The stored form has them.
-  return { [requestCell]: JSON.stringify(hash(identityOf([request, given]))) }
+  return { [startRequestEntryName]: JSON.stringify(hash(identityOf([request, given]))) }
 }
 
 /** Returns the parts of a stored input that its request has, too. */
@@ -51,8 +51,9 @@ export const wasStartedWith = (
   run: LoadedRun,
   { cells, input }: Pick<NewRun, "cells" | "input">
 ): Effect.Effect<boolean, JournalUnavailable> => {
-  const request = cells?.[requestCell]
-  if (run.input === input || (request !== undefined && request === run.cells[requestCell])) return Effect.succeed(true)
+  const request = cells?.[startRequestEntryName]
+  if (run.input === input || (request !== undefined && request === run.cells[startRequestEntryName]))
+    return Effect.succeed(true)
   const codec = codecs.payload(graph.start)
   // A text that cannot be read or converted is another input.
   const isSame = (stored: () => string) => tryOr(() => areEqual(codec, stored(), input), false)

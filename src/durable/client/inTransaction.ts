@@ -3,7 +3,7 @@ import { type Effect, Predicate } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { DriverTransaction } from "../journal/DriverTransaction.ts"
 import type { Journal } from "../journal/Journal.ts"
-import { needsPostgres, unfitTransaction } from "../journal/transaction.ts"
+import { invalidTransactionError, needsPostgres } from "../journal/transaction.ts"
 
 /** Executes an operation in the transaction of a driver, if there is one. */
 export const within = <A, E>(
@@ -22,7 +22,7 @@ export const withOwnWrites = <A, E>(
 /** Throws if the options of an operation have a transaction, which it would ignore. The types refuse that only in a literal. */
 export const refuseTransaction = (operation: string, options: unknown): void => {
   if (Predicate.hasProperty(options, "transaction") && options.transaction !== undefined)
-    throw unfitTransaction(
+    throw invalidTransactionError(
       `is not for ${operation}: only \`start\`, \`signal\` and \`cancel\` of \`sluice/durable\` or of \`open\` can be part of one`
     )
 }

@@ -1,43 +1,46 @@
-/** Waiters of this process for the end of runs. Another process may execute these runs. */
+/** Lets callers in this process wait for a run to end, even if another process executes the run. */
 import { Effect, Latch } from "effect"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { Listeners } from "./Listeners.ts"
 
 export class EndWaiters {
-  /** Latches of the waiters, by run key. */
-  private readonly waiting = new Listeners<number, Latch.Latch>()
-  private closings = 0
+  private readonly latchesByRun = new Listeners<number, Latch.Latch>()
+  private closeCount = 0
 
-  /** Keys of the runs with waiters. */
   get runs(): ReadonlyArray<number> {
-    return this.waiting.runs
+    return this.latchesByRun.runs
   }
 
-  /** Waits for the end of a run. `look` returns whether the run has already ended. If it has not, `notify` ends the wait later. */
-  wait<E>(run: number, look: Effect.Effect<boolean, E>): Effect.Effect<void, E | JournalUnavailable> {
+  /**
+   * Waits for a run to end. Returns immediately if `checkHasEnded` finds that it already has, and otherwise waits for
+   * `notify`.
+   */
+  wait<E>(run: number, checkHasEnded: Effect.Effect<boolean, E>): Effect.Effect<void, E | JournalUnavailable> {
     return Effect.suspend(() => {
       const ended = Latch.makeUnsafe()
-      const { closings } = this
-      const stop = this.waiting.add(run, ended)
+      const { closeCount: closings } = this
+      const removeListener = this.latchesByRun.add(run, ended)
       const notified = Effect.flatMap(ended.await, () =>
-        this.closings > closings ? Effect.fail(closed()) : Effect.void
+        this.closeCount > closings ? Effect.fail(journalClosedError()) : Effect.void
       )
-      const waiting = Effect.flatMap(look, (hasEnded) => (hasEnded ? Effect.void : notified))
-      return Effect.ensuring(waiting, Effect.sync(stop))
+      const checkThenWait = Effect.flatMap(checkHasEnded, (hasEnded) => (hasEnded ? Effect.void : notified))
+      return Effect.ensuring(checkThenWait, Effect.sync(removeListener))
     })
   }
 
-  /** Ends all waits for a run, because it has ended. */
   notify(run: number): void {
-    for (const ended of this.waiting.of(run) ?? []) ended.openUnsafe()
+    for (const ended of this.latchesByRun.forRun(run) ?? []) ended.openUnsafe()
   }
 
-  /** Fails the present waits, because their journal closes. A journal in memory can still be used afterwards. */
+  /**
+   * Fails all current waits because the journal is closing. Later waits still work, since an in-memory journal can be
+   * reused.
+   */
   readonly close: Effect.Effect<void> = Effect.sync(() => {
-    this.closings++
+    this.closeCount++
     for (const run of this.runs) this.notify(run)
   })
 }
 
-const closed = (): JournalUnavailable =>
+const journalClosedError = (): JournalUnavailable =>
   new JournalUnavailable({ reason: "It was closed during a wait for a run: wait while its Layer is open" })

@@ -1,23 +1,23 @@
-/** Listeners of this process for changes of runs, by the ids or keys of the runs. */
+/** A registry of this process's listeners for changes to runs, indexed by run id or journal key. */
 export class Listeners<K, A> {
-  private readonly all = new Map<K, Set<A>>()
+  private readonly listenersByRun = new Map<K, Set<A>>()
 
   /** Adds a listener. Returns a function that removes it. */
   add(run: K, listener: A): () => void {
-    const listeners = this.all.get(run) ?? new Set()
-    this.all.set(run, listeners.add(listener))
+    const listeners = this.listenersByRun.get(run) ?? new Set()
+    this.listenersByRun.set(run, listeners.add(listener))
     return () => {
       listeners.delete(listener)
-      if (listeners.size === 0) this.all.delete(run)
+      if (listeners.size === 0) this.listenersByRun.delete(run)
     }
   }
 
-  of(run: K): Iterable<A> | undefined {
-    return this.all.get(run)
+  forRun(run: K): Iterable<A> | undefined {
+    return this.listenersByRun.get(run)
   }
 
-  /** Ids or keys of the runs with listeners. */
+  /** The ids or keys of the runs that have at least one listener. */
   get runs(): ReadonlyArray<K> {
-    return [...this.all.keys()]
+    return [...this.listenersByRun.keys()]
   }
 }

@@ -1,9 +1,12 @@
-/** Further errors of durable runs. They have their own file, so that a program with runs in memory does not bundle them. */
+/**
+ * Errors that only durable runs produce. They are in a separate file so that applications with only in-memory runs do
+ * not bundle them.
+ */
 import { Data, Schema } from "effect"
 import { printAsText } from "../../core/base/formatError.ts"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
-/** A durable run has no step with this number. */
+/** The durable run has no step with the number `visit`. */
 export class VisitNotFound extends Schema.TaggedError<VisitNotFound>()("VisitNotFound", {
   workflow: Schema.String,
   runId: Schema.String,
@@ -14,12 +17,15 @@ export class VisitNotFound extends Schema.TaggedError<VisitNotFound>()("VisitNot
   }
 }
 
-/** Status of a durable run that does not allow an operation: the run is in progress, say, or has ended. */
+/**
+ * The durable run's status does not allow the operation, for example because the run is still in progress or has
+ * already ended.
+ */
 export class RunNotReady extends Schema.TaggedError<RunNotReady>()("RunNotReady", {
   workflow: Schema.String,
   runId: Schema.String,
   status: Schema.String,
-  /** Requirement of the refused operation, as a text for people. */
+  /** A human-readable description of what the rejected operation requires. */
   needs: Schema.optionalKey(Schema.String)
 }) {
   override get message(): string {
@@ -29,8 +35,8 @@ export class RunNotReady extends Schema.TaggedError<RunNotReady>()("RunNotReady"
 }
 
 /**
- * A durable run has 1,000 signals of one name that it has not taken, and did not receive this one. Send it again later. This error is a
- * `JournalUnavailable`, with the same `_tag`.
+ * The signal was not delivered, because the durable run already has 1,000 unconsumed signals with that name. Send it
+ * again later. This error is a `JournalUnavailable`, and has the same `_tag`.
  */
 export class InboxFull extends JournalUnavailable.extend<InboxFull>("InboxFull")({
   workflow: Schema.String,
@@ -42,8 +48,8 @@ export class InboxFull extends JournalUnavailable.extend<InboxFull>("InboxFull")
 }
 
 /**
- * The workflow of a definition is provided by its own `layer`, so its runs are in no journal. A call that needs a run in a journal dies
- * with this error.
+ * A call needs a durable run, but the workflow was provided by its own `layer`, so its runs are only in memory. The
+ * call dies with this error.
  */
 export class NotDurable extends Data.TaggedError("NotDurable")<{ readonly workflow: string }> {
   override get message(): string {
@@ -51,7 +57,10 @@ export class NotDurable extends Data.TaggedError("NotDurable")<{ readonly workfl
   }
 }
 
-/** A payload that the schema of its state cannot write. The durable run dies with this error; `issue` says why. */
+/**
+ * A payload could not be encoded with its state's schema. The durable run dies with this error, and `issue` says what
+ * is wrong.
+ */
 export class PayloadNotStorable extends Data.TaggedError("PayloadNotStorable")<{
   readonly workflow: string
   readonly runId: string
@@ -66,20 +75,20 @@ export class PayloadNotStorable extends Data.TaggedError("PayloadNotStorable")<{
 }
 
 /**
- * A text of a durable run is larger than its limit: it has `size` bytes, and the limit is `limit`. Nothing of it is stored. For a payload
- * or a store value, the run dies with this error. For the input of a new run, or a signal, the call dies with it. Store large data
- * elsewhere, and pass on its address; or raise `payloadLimit`.
+ * An encoded value has `size` bytes, which exceeds `limit`, so it was not stored. For a payload or a store value, the
+ * run dies with this error. For a new run's input or a signal, the call that sends it dies. Store large data elsewhere
+ * and pass a reference to it, or raise `payloadLimit`.
  */
 export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
   readonly workflow: string
   readonly runId: string
-  /** The state that the run is in, or begins in; empty for a signal. */
+  /** The state that the run is in or begins in. Empty for a signal. */
   readonly state: string
-  /** Name of the place whose payload it is, of the signal, or of the value in the store. */
+  /** The name of the state, exit, signal or store key that the value was meant for. */
   readonly target: string
   readonly size: number
   readonly limit: number
-  /** Kind of the text. Default: `payload`. */
+  /** Which kind of value is too large. Default: `payload`. */
   readonly kind?: "payload" | "input" | "signal" | "value"
 }> {
   override get message(): string {
@@ -103,8 +112,8 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
 }
 
 /**
- * A durable run has called a workflow in memory with completed steps that may have to be undone. Such steps cannot outlast their state.
- * The run dies with this error. Provide the child workflow by `Durable.layer`, too.
+ * A durable run has called an in-memory child workflow that completed steps with compensations. Those steps cannot
+ * outlive the calling state, so the run dies with this error. Provide the child workflow with `Durable.layer` too.
  */
 export class StepsNotKept extends Data.TaggedError("StepsNotKept")<{
   readonly workflow: string

@@ -1,20 +1,26 @@
-/**
- * Rules for tables of another release: what each database stores about its format, and when a process may use the tables.
- */
+/** Decides whether this release may write to tables that a newer release has upgraded. */
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
-/** Oldest format whose release may write tables of the present one. A release with an older format has to wait: it would miss the appends of lists. */
-export const oldestWriter = "7"
+/**
+ * The oldest table format whose release may still write to the current tables. Releases with older formats are locked
+ * out, because they would miss items appended to lists.
+ */
+export const oldestWriterFormat = "7"
 
 /**
- * Returns the error for tables of a newer release that this release may not write; `undefined` if it may. `oldest` is the text of their
- * note.
+ * Returns an error if the tables are too new for this release to write to. `oldestAllowed` is the `oldestWriterFormat`
+ * that the newer release stored.
  */
-export const refusalOf = (format: number, newest: number, oldest: unknown): JournalUnavailable | undefined =>
-  format <= newest || (oldest !== undefined && Number(oldest) <= newest) ? undefined : newerTables(format, newest)
+export const checkWritableFormat = (
+  format: number,
+  newestSupported: number,
+  oldestAllowed: unknown
+): JournalUnavailable | undefined =>
+  format <= newestSupported || (oldestAllowed !== undefined && Number(oldestAllowed) <= newestSupported)
+    ? undefined
+    : newerTablesError(format, newestSupported)
 
-/** Returns the error for tables of a format that this release may not write. */
-export const newerTables = (format: number, newest: number): JournalUnavailable =>
+export const newerTablesError = (format: number, newestSupported: number): JournalUnavailable =>
   new JournalUnavailable({
-    reason: `The journal has table format ${format}, and this release of Sluice supports up to ${newest}: upgrade Sluice`
+    reason: `The journal has table format ${format}, and this release of Sluice supports up to ${newestSupported}: upgrade Sluice`
   })

@@ -1,9 +1,7 @@
-/**
- * Metrics of journals and of the runs in them.
- */
+/** Metrics about the journal and the runs stored in it. */
 import { Context, Metric } from "effect"
 
-/** Duration of journal transactions until they are on disk, in seconds. */
+/** How long a journal transaction takes to reach the disk, in seconds. */
 export const commitDuration = Metric.histogram("workflow.journal.commit.duration", {
   description: "Duration of journal transactions",
   attributes: { unit: "s" },
@@ -16,7 +14,10 @@ export const commitSize = Metric.histogram("workflow.journal.commit.size", {
   boundaries: [1, 2, 4, 8, 16, 32, 64, 128, 256]
 })
 
-/** Durable runs, by workflow and status: open runs in the journal, and runs that this process has ended. */
+/**
+ * The number of durable runs by workflow and status. It counts all open runs in the journal, but only those ended runs
+ * that this process executed.
+ */
 export const durableRuns = Metric.gauge("workflow.durable_runs", { description: "Durable runs, by status" })
 
 /** Durable runs that are due and that no process has taken yet, by workflow. */
@@ -24,21 +25,24 @@ export const backlogLength = Metric.gauge("workflow.backlog", {
   description: "Durable runs that are due and have no owner yet"
 })
 
-/** Time for which the first run of the backlog has been due, in seconds. */
+/** How long the oldest unclaimed run has been due, in seconds. */
 export const backlogAge = Metric.gauge("workflow.backlog.age", {
   description: "Time for which the first run of the backlog has been due",
   attributes: { unit: "s" }
 })
 
-/** Number of operations that wait because the journal is not available, by workflow. Most are states that cannot continue. */
+/**
+ * The number of operations waiting for an unavailable journal, by workflow. Most of them are runs that cannot save
+ * their progress.
+ */
 export const journalStalled = Metric.gauge("workflow.journal.stalled", {
   description: "Operations that wait because the journal is not available"
 })
 
 const noContext = Context.empty()
 
-/** Records a transaction that began at a time of `performance.now()`. */
-export const measureCommit = (began: number, size: number): void => {
-  commitDuration.updateUnsafe((performance.now() - began) / 1000, noContext)
-  commitSize.updateUnsafe(size, noContext)
+/** Records the duration and size of a transaction. `startedAt` is a `performance.now()` timestamp. */
+export const measureCommit = (startedAt: number, changeCount: number): void => {
+  commitDuration.updateUnsafe((performance.now() - startedAt) / 1000, noContext)
+  commitSize.updateUnsafe(changeCount, noContext)
 }

@@ -1,19 +1,21 @@
-/** Makes a whole journal from the members that only its backend can provide. */
+/** Builds a complete journal from the core methods of a backend, by adding default implementations of the rest. */
 import { Array, Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type Journal, type LoadedRun, maxBacklog, type RunFilter, type Waiting } from "./Journal.ts"
-import { woken } from "./runStatus.ts"
+import { wokenStatus } from "./runStatus.ts"
 
-/** Members that follow from the core. They read all runs or visits in question, so a backend with an index has its own. */
-type Derived = "counts" | "versions" | "backlog" | "firstVisit" | "wakeWaiting" | "purge" | "lastMessage"
+/**
+ * Methods that can be built from the core methods. The defaults scan all candidate runs or visits, so a backend with
+ * indexes should override them.
+ */
+type DerivedMethod = "counts" | "versions" | "backlog" | "firstVisit" | "wakeWaiting" | "purge" | "lastMessage"
 
-/** Members that runs can do without. `Journal` says for each one what is missing then. */
+/** Optional methods. Each one's comment in `Journal` says what is lost without it. */
 export type Feature = "requeue" | "trim" | "namedSignals" | "bringForward" | "stamps" | "past" | "over" | "aside"
 
-/** Members that each backend implements. */
-export type JournalCore = Omit<Journal, Derived | Feature>
+/** The methods that every backend must implement. */
+export type JournalCore = Omit<Journal, DerivedMethod | Feature>
 
-/** Returns a journal with all members of a backend, and with defaults for those that it does not have. */
 export const makeJournal = (core: JournalCore & Partial<Journal>): Journal => ({
   counts: counts(core),
   versions: versions(core),
@@ -28,11 +30,14 @@ export const makeJournal = (core: JournalCore & Partial<Journal>): Journal => ({
   ...core
 })
 
-/** Number of runs or visits that are read at once. */
+/** How many runs or visits are read per query. */
 export const pageSize = 1000
 
 /** Returns all runs that match a filter, the oldest first. */
-const allRuns = (core: JournalCore, filter: RunFilter): Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable> =>
+const readAllRuns = (
+  core: JournalCore,
+  filter: RunFilter
+): Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable> =>
   Effect.gen(function* () {
     const runs: Array<LoadedRun> = []
     while (true) {
@@ -42,19 +47,19 @@ const allRuns = (core: JournalCore, filter: RunFilter): Effect.Effect<ReadonlyAr
     }
   })
 
-/** Returns the next `limit` runs that match a filter after the key `after`. */
-const nextRuns = (
+/** Returns the first `limit` matching runs whose keys are above `after`. */
+const readRunsAfter = (
   core: JournalCore,
   filter: RunFilter,
   after: number,
   limit: number
 ): Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable> =>
-  Effect.map(allRuns(core, filter), (runs) => runs.filter(({ key }) => key > after).slice(0, limit))
+  Effect.map(readAllRuns(core, filter), (runs) => runs.filter(({ key }) => key > after).slice(0, limit))
 
 const counts =
   (core: JournalCore): Journal["counts"] =>
   (workflow, statuses, { limit = Number.POSITIVE_INFINITY, place } = {}) =>
-    Effect.map(allRuns(core, { workflow, statuses, place }), (runs) =>
+    Effect.map(readAllRuns(core, { workflow, statuses, place }), (runs) =>
       Record.map(
         Array.groupBy(runs, ({ status }): string => status),
         ({ length }) => Math.min(limit, length)
@@ -64,19 +69,19 @@ const counts =
 const versions =
   (core: JournalCore): Journal["versions"] =>
   (workflow, status, after, limit) =>
-    Effect.map(nextRuns(core, { workflow, statuses: [status] }, after, limit), (runs) =>
-      Object.values(Array.groupBy(runs, ({ version }) => String(version))).map((some) => {
-        const { key, version } = Array.lastNonEmpty(some)
-        return { version, count: some.length, last: key }
+    Effect.map(readRunsAfter(core, { workflow, statuses: [status] }, after, limit), (runs) =>
+      Object.values(Array.groupBy(runs, ({ version }) => String(version))).map((versionRuns) => {
+        const { key, version } = Array.lastNonEmpty(versionRuns)
+        return { version, count: versionRuns.length, last: key }
       })
     )
 
 const backlog =
   (core: JournalCore): Journal["backlog"] =>
   (workflow, now) =>
-    Effect.map(allRuns(core, { workflow }), (runs) => {
-      const times = runs.flatMap(({ wakeAt }) => (wakeAt !== undefined && wakeAt <= now ? wakeAt : []))
-      return { length: Math.min(times.length, maxBacklog), since: times.sort((one, other) => one - other)[0] }
+    Effect.map(readAllRuns(core, { workflow }), (runs) => {
+      const dueTimes = runs.flatMap(({ wakeAt }) => (wakeAt !== undefined && wakeAt <= now ? wakeAt : []))
+      return { length: Math.min(dueTimes.length, maxBacklog), since: dueTimes.sort((a, b) => a - b)[0] }
     })
 
 const firstVisit =
@@ -91,19 +96,20 @@ const firstVisit =
       }
     })
 
-const isAmong = ({ signals, states }: Waiting, { visit, waitsFor }: LoadedRun): boolean =>
+const matchesWaitFilter = ({ signals, states }: Waiting, { visit, waitsFor }: LoadedRun): boolean =>
   states.includes(visit.place) || waitsFor.some((name) => signals.includes(name))
 
 const wakeWaiting =
   (core: JournalCore): Journal["wakeWaiting"] =>
   (which, at, after, limit) =>
     Effect.gen(function* () {
-      const page = yield* nextRuns(core, { workflow: which.workflow, statuses: ["waiting"] }, after, limit)
-      for (const { id } of page.filter((run) => isAmong(which, run))) {
-        // `revise` writes the notes, too. The run may have parked with new ones since the page was read.
+      const page = yield* readRunsAfter(core, { workflow: which.workflow, statuses: ["waiting"] }, after, limit)
+      for (const { id } of page.filter((run) => matchesWaitFilter(which, run))) {
+        // Read the run again, because `revise` also overwrites its checkpoint, which may have changed since the page
+        // was read.
         const run = yield* core.find(which.workflow, id)
         if (run?.status === "waiting")
-          yield* core.revise({ run: run.key, seq: run.visit.seq, standing: woken(run, at) }, ["waiting"])
+          yield* core.revise({ run: run.key, seq: run.visit.seq, standing: wokenStatus(run, at) }, ["waiting"])
       }
       return page.length < limit ? undefined : page.at(-1)?.key
     })
@@ -112,20 +118,22 @@ const purge =
   (core: JournalCore): Journal["purge"] =>
   (workflow, status, endedBefore, limit) =>
     Effect.gen(function* () {
-      const old = yield* Effect.filter(yield* allRuns(core, { workflow, statuses: [status] }), ({ key, since }) =>
-        since < endedBefore && status === "failed"
-          ? Effect.map(core.toUndo(key, undefined, 1), ({ length }) => length === 0)
-          : Effect.succeed(since < endedBefore)
+      const expiredRuns = yield* Effect.filter(
+        yield* readAllRuns(core, { workflow, statuses: [status] }),
+        ({ key, since }) =>
+          since < endedBefore && status === "failed"
+            ? Effect.map(core.toUndo(key, undefined, 1), ({ length }) => length === 0)
+            : Effect.succeed(since < endedBefore)
       )
-      const keys = new Set(old.map(({ key }) => key))
-      // A callee is not deleted in the same call as its caller.
-      const candidates = old
+      const keys = new Set(expiredRuns.map(({ key }) => key))
+      // Never delete a child run in the same call as its parent.
+      const candidates = expiredRuns
         .filter(({ caller }) => caller === undefined || !keys.has(caller))
-        .sort((one, other) => one.since - other.since)
+        .sort((a, b) => a.since - b.since)
         .map(({ key }) => key)
-      let removed = 0
-      // `remove` keeps the callees of other callers. Younger runs are deleted in their place.
-      while (removed < limit && candidates.length > 0)
-        removed += yield* core.remove(candidates.splice(0, limit - removed))
-      return removed
+      let removedCount = 0
+      // `remove` skips children whose parents still exist, so keep trying newer runs until `limit` are deleted.
+      while (removedCount < limit && candidates.length > 0)
+        removedCount += yield* core.remove(candidates.splice(0, limit - removedCount))
+      return removedCount
     })

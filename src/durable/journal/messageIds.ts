@@ -1,10 +1,17 @@
-/** Ids of messages: those that senders give, and those that Sluice makes. */
+/**
+ * Message ids let the journal discard duplicate signals. A sender may supply one, and otherwise Sluice generates it.
+ */
 
-/** Time for which the id of a signal outlasts `keep.visits`, in milliseconds. Webhooks are commonly repeated for up to three days. */
-export const idsStay = 7 * 86_400_000
+/**
+ * How long a signal's id is remembered, even if `keep.visits` would delete it sooner. Webhooks are commonly redelivered
+ * for up to three days.
+ */
+export const signalIdRetentionMillis = 7 * 86_400_000
 
-/** Start of each id that Sluice makes. No sender repeats such a message, so it is deleted with its visit. */
-export const madeIdPrefix = "sluice-made:"
+/**
+ * Marks the ids that Sluice generates. No sender can repeat such an id, so the message can be deleted together with its
+ * visit.
+ */
+export const generatedIdPrefix = "sluice-made:"
 
-/** Returns an id for a message whose sender has given none. */
-export const makeId = (): string => madeIdPrefix + crypto.randomUUID()
+export const generateMessageId = (): string => generatedIdPrefix + crypto.randomUUID()

@@ -1,17 +1,23 @@
-/** Data that only some journals store. One that was written or wrapped for an earlier release would drop it. */
+/**
+ * Detects which optional data a journal can store. A backend or wrapper written for an older release would silently
+ * drop such data.
+ */
 import type { Journal, StoresAll } from "./Journal.ts"
 
-/** Whether a journal stores `Change.appended`, `Change.batch` or `NewMessage.start`. Otherwise it must not be given them. */
-export const stores = (journal: Journal, feature: "appends" | "batches" | "starts"): boolean =>
+/**
+ * Whether the journal stores `Change.appended`, `Change.batch` or `NewMessage.start`. Never pass these fields to a
+ * journal that does not.
+ */
+export const supportsFeature = (journal: Journal, feature: "appends" | "batches" | "starts"): boolean =>
   feature === "starts"
     ? journal.send.storesAll === true
     : journal.commit.storesAll === true && (feature === "appends" || journal.batches !== undefined)
 
-/** Marks the `commit` or the `send` of a backend. */
-export const storingAll = <F extends object>(method: F): F & StoresAll => Object.assign(method, { storesAll: true })
+/** Marks a backend's `commit` or `send` as storing all optional fields. */
+export const markStoresAll = <F extends object>(method: F): F & StoresAll => Object.assign(method, { storesAll: true })
 
-/** Gives a wrapper that passes on all data the marks of its journal. */
-export const passingOn = (journal: Journal, wrapper: Journal): Journal => {
+/** Copies the journal's `storesAll` markers to a wrapper that forwards all data to it. */
+export const inheritFeatureMarkers = (journal: Journal, wrapper: Journal): Journal => {
   Object.assign(wrapper.commit, journal.commit)
   Object.assign(wrapper.send, journal.send)
   return wrapper

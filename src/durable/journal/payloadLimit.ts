@@ -1,11 +1,13 @@
-/** Limit for the texts that a run stores. A text that is too large is refused when it arrives, not when the run passes it on days later. */
+/**
+ * The size limit for values that a run stores. It is checked as soon as a value arrives, so that the run does not fail
+ * days later when it passes the value on.
+ */
 
-/** Default limit of a workflow, in bytes. */
-export const usualPayloadLimit: number = 1024 * 1024
+export const defaultPayloadLimitBytes: number = 1024 * 1024
 
-/** Size in bytes of a text that is over a limit; `undefined` for any other. */
-export const sizeOver = (text: string, limit: number): number | undefined => {
-  // A unit of `length` has at most three bytes in UTF-8.
+/** Returns the UTF-8 size of `text` in bytes if it exceeds `limit`, and otherwise `undefined`. */
+export const sizeIfOverLimit = (text: string, limit: number): number | undefined => {
+  // A UTF-16 code unit takes at most three bytes in UTF-8, so short strings need not be measured.
   if (text.length * 3 <= limit) return undefined
   const size = new TextEncoder().encode(text).length
   return size > limit ? size : undefined

@@ -1,12 +1,18 @@
-/** Journals by which a Cloudflare Worker reaches a Durable Object. Their reads are billed, and their callers can share no timer. */
+/**
+ * Extra methods for journals that a Cloudflare Worker reaches through a Durable Object. Ordinary polling suits them
+ * badly, because every row read is billed and requests cannot share a timer.
+ */
 import type { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal } from "./Journal.ts"
 
 export interface RemoteObject {
-  /** Text that changes with each write of the object. It costs one call, and no row. */
+  /** A string that changes whenever the Durable Object writes. Fetching it costs one call, but reads no rows. */
   readonly revision: Effect.Effect<string, JournalUnavailable>
-  /** Calls `changed` once it is connected, and whenever a run may have changed. Ends with its connection; `false` if it got none. */
+  /**
+   * Calls `changed` once connected, and then whenever the run may have changed. Completes when the connection closes,
+   * with `false` if it never connected.
+   */
   subscribe(run: number, changed: () => void): Effect.Effect<boolean>
 }
 

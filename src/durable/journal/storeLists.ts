@@ -1,13 +1,19 @@
-/** Lists in the store. A journal has a list as one whole value and the items that were added later, and returns it as one text. */
+/**
+ * Reassembles lists in a run's store. A journal stores a list as an initial value plus appended chunks, but returns it
+ * as one string.
+ */
 
-/** Prefix of a list whose pieces a codec has written. The pieces follow as JSON, for the codec to read them one by one. */
-export const piecesMark = "encoded pieces:"
+/**
+ * Marks a list whose chunks are encrypted or compressed, and so cannot be concatenated. A JSON array of the chunks
+ * follows, for the codec to decode one by one.
+ */
+export const encodedChunksPrefix = "encoded pieces:"
 
 export const isList = (text: string): boolean => text.startsWith("[")
 
-/** Joins lists in JSON. */
-export const joinLists = (pieces: ReadonlyArray<string>): string => {
-  if (pieces.length === 1) return pieces[0]!
-  if (!pieces.every(isList)) return piecesMark + JSON.stringify(pieces)
-  return `[${pieces.flatMap((piece) => (piece === "[]" ? [] : piece.slice(1, -1))).join(",")}]`
+/** Concatenates JSON arrays without parsing them. */
+export const joinLists = (chunks: ReadonlyArray<string>): string => {
+  if (chunks.length === 1) return chunks[0]!
+  if (!chunks.every(isList)) return encodedChunksPrefix + JSON.stringify(chunks)
+  return `[${chunks.flatMap((chunk) => (chunk === "[]" ? [] : chunk.slice(1, -1))).join(",")}]`
 }

@@ -1,5 +1,7 @@
 /**
- * Limits of queues. A queue has the runs of a workflow with equal values of all limited tags. All journals use the rules of this file.
+ * Enforces concurrency and rate limits on tags. Runs of a workflow that have the same values for all limited tags form
+ * a queue, for example one queue per customer. All journal backends use these rules to decide which queued runs may
+ * begin.
  */
 import { Duration, Record } from "effect"
 import { count } from "../../core/base/displayText.ts"
@@ -7,30 +9,30 @@ import { type GraphTag, isLimited } from "../../core/graph/Graph.ts"
 import type { LoadedRun, Move, RunFilter } from "./Journal.ts"
 import { hasBegun } from "./runStatus.ts"
 
-/** Limits for each queue of a workflow. A note in the journal stores them. */
+/** The limits that apply to each of a workflow's queues. They are stored as JSON in a journal note. */
 export interface QueueLimits {
-  /** Names of the tags in which the runs of a queue are equal. */
+  /** The names of the limited tags. Runs with the same values for these tags share a queue. */
   readonly tags: ReadonlyArray<string>
-  /** Number of runs of a queue that execute at once; absent if there is no such limit. */
+  /** How many runs of one queue may execute at the same time. Absent if there is no limit. */
   readonly concurrency?: number | undefined
   readonly rate?: Rate | undefined
-  /** Present if the newest input has to be executed last. No run then begins before an older one that is paused. */
+  /** Set if the newest input must be executed last. A run then never overtakes an older run that is paused. */
   readonly keepsOrder?: true | undefined
 }
 
-/** Largest number of runs of a queue that begin within any window, and the length of the window in milliseconds. */
+/** At most `limit` runs of a queue may begin within any period of `window` milliseconds. */
 export interface Rate {
   readonly limit: number
   readonly window: number
 }
 
-/** Limits of a workflow without a note. Releases that do not write the note have no other limits. */
+/** The default if the journal has no limits note. Releases that do not write the note only support this limit. */
 const oneAtATime: QueueLimits = { tags: [], concurrency: 1 }
 
 export const readLimits = (note: string | undefined): QueueLimits =>
   note === undefined ? oneAtATime : JSON.parse(note)
 
-/** Limits of a definition; `undefined` if its tags have none. */
+/** Returns the queue limits that a definition's tags declare, or `undefined` if no tag is limited. */
 export const limitsOf = (tags: ReadonlyArray<GraphTag>): QueueLimits | undefined => {
   const limited = tags.filter(isLimited)
   const [first] = limited
@@ -44,70 +46,81 @@ export const limitsOf = (tags: ReadonlyArray<GraphTag>): QueueLimits | undefined
   }
 }
 
-/** Returns the queue of a run with these stored tags. `names` are the limited tags, in the order of their declaration. */
+/**
+ * Returns the name of the queue for a run with these encoded tags. `names` lists the limited tags in declaration order.
+ */
 export const queueOf = (names: ReadonlyArray<string>, tags: Readonly<Record<string, string>>): string =>
   JSON.stringify(names.map((name) => tags[name]))
 
-/** Returns the filter for the runs with the limited tags of a run. */
-export const withEqualTags = ({ tags: names }: QueueLimits, { tags, workflow }: LoadedRun): RunFilter => ({
+/** Returns a filter for the runs whose limited tags have the same values as this run's. */
+export const sameQueueFilter = ({ tags: names }: QueueLimits, { tags, workflow }: LoadedRun): RunFilter => ({
   workflow,
   tags: Record.filter(tags, (_, name) => names.includes(name))
 })
 
-/** Whether a run has a queue, and no slot of it. */
 export const waitsForSlot = ({ isFirst, queue }: LoadedRun): boolean => queue !== undefined && !isFirst
 
 /**
- * Returns the move of a run to the queue that these limits give it; `undefined` if it is there. A run without any of the limited tags stays
- * where it is. Otherwise all runs from before a new tag would wait for each other.
+ * Returns the move that puts a run into the right queue for these limits, or `undefined` if it is already there. A run
+ * that has none of the limited tags stays where it is, because otherwise all runs that predate a new tag would share
+ * one queue.
  */
-export const moveOf = ({ tags: names }: QueueLimits, run: LoadedRun): Move | undefined => {
+export const requiredQueueMove = ({ tags: names }: QueueLimits, run: LoadedRun): Move | undefined => {
   const queue = queueOf(names, run.tags)
   return queue === run.queue || !names.some((name) => Object.hasOwn(run.tags, name))
     ? undefined
     : { run: run.key, queue, hasBegun: run.queue === undefined && hasBegun(run) }
 }
 
-/** Access to a queue within a transaction of a journal. */
+/** The operations on one queue that a backend provides within a transaction. */
 export interface Queue {
-  /** Upper bound of the number of its runs, which is known without counting them. */
-  readonly mostRuns: number
-  /** Number of runs that have a slot. */
+  /** An upper bound on the number of runs in the queue, which is available without counting them. */
+  readonly maxRuns: number
+  /** Counts the runs that hold a concurrency slot. */
   readonly usedSlots: () => number
-  /** Key of the next run in the order of the starts; `undefined` if that run is not queued. */
+  /** Returns the key of the next run in start order, or `undefined` if that run's status is not `queued`. */
   readonly next: () => number | undefined
-  /** Number of runs that have a slot, but have not been taken by a process since. */
+  /** Counts the runs that have been given a slot, but that no process has claimed yet. */
   readonly due: () => number
-  /** Time at which the `n`th last run has begun, from 1; `undefined` if fewer runs have begun after the time `after`. */
+  /**
+   * Returns when the `n`th most recent run began, counting from 1. Returns `undefined` if fewer than `n` runs have
+   * begun since `after`.
+   */
   readonly begun: (n: number, after: number) => number | undefined
   /**
-   * Gives a run a slot, and makes it due. In a queue with a rate, the run stays `queued` until a process takes it, which is when it begins.
+   * Gives a run a slot and makes it due. Under a rate limit, the run stays `queued` until a process claims it, and only
+   * then counts as begun.
    */
   readonly admit: (run: number) => void
-  /** Makes a run due at `until`, so that it checks the limits again. */
+  /** Makes a run due at `until`, when it will check the limits again. */
   readonly putOff: (run: number, until: number) => void
-  /** Gives the status `queued` to all due runs without an owner that have to queue now. */
+  /** Sets the status `queued` on all due, unclaimed runs that now have to wait for a slot. */
   readonly queueDue: () => void
 }
 
-/** Last instant that a date can have, in milliseconds since the epoch. A long window may end after it. */
-export const lastInstant = 8.64e15
+/**
+ * The latest time that a `Date` can represent, in milliseconds since the epoch. A very long rate window could end after
+ * it.
+ */
+export const maxDateMillis = 8.64e15
 
 /**
- * Lets the next runs of a queue begin, as far as its limits allow. If the queue is then full, its other due runs are queued at once.
- * Otherwise a process would have to take each of them before it reaches the runs of other queues.
+ * Gives slots to the next runs in a queue, as far as its limits allow. If the queue is then full, its remaining due
+ * runs are all marked `queued`. Otherwise a worker would have to claim each of them in turn before it reached the runs
+ * of other queues.
  */
-export const admit = ({ concurrency, rate }: QueueLimits, queue: Queue, now: number): void => {
-  // Runs are not counted for a limit that they cannot reach. A retried run counts twice for a rate: as begun, and as due.
-  const isInReach = (limit: number) => limit <= 2 * queue.mostRuns
-  const free =
-    concurrency !== undefined && isInReach(concurrency) ? concurrency - queue.usedSlots() : Number.POSITIVE_INFINITY
-  for (let admitted = 0; admitted < free; admitted++) {
+export const admitQueuedRuns = ({ concurrency, rate }: QueueLimits, queue: Queue, now: number): void => {
+  // Skip counting if the queue is too short to reach the limit. The factor is 2 because a rate limit counts a retried
+  // run as both begun and due.
+  const isReachable = (limit: number) => limit <= 2 * queue.maxRuns
+  const freeSlots =
+    concurrency !== undefined && isReachable(concurrency) ? concurrency - queue.usedSlots() : Number.POSITIVE_INFINITY
+  for (let admitted = 0; admitted < freeSlots; admitted++) {
     const next = queue.next()
     if (next === undefined) return
-    const at = rate !== undefined && isInReach(rate.limit) ? mayBeginAt(rate, queue, now) : now
+    const at = rate !== undefined && isReachable(rate.limit) ? earliestStartTime(rate, queue, now) : now
     if (at > now) {
-      queue.putOff(next, Math.min(at, lastInstant))
+      queue.putOff(next, Math.min(at, maxDateMillis))
       break
     }
     queue.admit(next)
@@ -115,23 +128,28 @@ export const admit = ({ concurrency, rate }: QueueLimits, queue: Queue, now: num
   queue.queueDue()
 }
 
-/** Time from which another run may begin. It may be later, as runs that are due have not begun yet. */
-const mayBeginAt = ({ limit, window }: Rate, queue: Queue, now: number): number => {
-  const free = limit - queue.due()
-  return free <= 0 ? now + window : (queue.begun(free, now - window) ?? Number.NEGATIVE_INFINITY) + window
+/**
+ * Returns the earliest time at which the rate limit could let another run begin. The real time may be later, because
+ * runs that are due have not begun yet.
+ */
+const earliestStartTime = ({ limit, window }: Rate, queue: Queue, now: number): number => {
+  const remainingStarts = limit - queue.due()
+  return remainingStarts <= 0
+    ? now + window
+    : (queue.begun(remainingStarts, now - window) ?? Number.NEGATIVE_INFINITY) + window
 }
 
-/** Describes what a queued run waits for. `tags` are the stored tags of the run. */
+/** Explains to a person what a queued run is waiting for. `tags` are the run's encoded tags. */
 export const describeQueue = (
   { concurrency, rate, tags: names }: QueueLimits,
   tags: Readonly<Record<string, string>>,
   isPutOff: boolean
 ): string => {
-  const shared = names.map((name) => `${name} ${tags[name]}`).join(" and ")
-  const alike = shared === "" ? "of its queue" : `with ${shared}`
+  const sharedTags = names.map((name) => `${name} ${tags[name]}`).join(" and ")
+  const queueDescription = sharedTags === "" ? "of its queue" : `with ${sharedTags}`
   if (rate !== undefined && (isPutOff || concurrency === undefined)) {
     const window = Duration.format(Duration.millis(rate.window))
-    return `its turn: at most ${count(rate.limit, "run")} ${alike} can start within ${window}`
+    return `its turn: at most ${count(rate.limit, "run")} ${queueDescription} can start within ${window}`
   }
-  return `other runs ${alike}${concurrency === undefined ? "" : `: at most ${concurrency} at a time`}`
+  return `other runs ${queueDescription}${concurrency === undefined ? "" : `: at most ${concurrency} at a time`}`
 }

@@ -1,30 +1,37 @@
-/** The texts in a batch of a stream. The engine's side is in `worker/stream`. */
+/**
+ * The JSON format in which a run's event stream is stored. The events emitted by one function call form a "group",
+ * which is later either kept or discarded. `worker/stream` writes the batches.
+ */
 import type { Batch, StreamEnd } from "../journal/Journal.ts"
 
-/** Entry of a group: an event with its payload, or whether the group is kept. A discarded one names its part if that stays for a `retry`. */
+/**
+ * Either an event with its payload, or the decision to keep or discard a group of events. A discard includes a part
+ * number if that branch result remains stored for a `retry`.
+ */
 export type StoredEntry =
   | readonly [group: number, event: string, payload: unknown]
   | readonly [group: number, keeps: boolean, part?: number]
 
-/** Group of a branch, and the number of the part with the value of that branch. */
-export type Link = readonly [group: number, part: number]
+/** Links a branch's group of events to the part row that stores the branch's result. */
+export type GroupLink = readonly [group: number, part: number]
 
 /**
- * What the next owner needs to find the groups without an end, and those whose parts stay: the oldest of them, and the links that this batch
- * adds. A list of all would be written again for each item of a forEach.
+ * Lets the run's next owner find the event groups that are still undecided or linked to a stored branch. It holds only
+ * the oldest such group and this batch's new links, because a full list would be rewritten for every `forEach` item.
  */
-export type Open = readonly [] | readonly [oldest: number, ...links: ReadonlyArray<Link>]
+export type OpenGroups = readonly [] | readonly [oldest: number, ...links: ReadonlyArray<GroupLink>]
 
-/** Returns an entry for an event without its group, which has no number yet. */
-export const eventText = (event: string, payload: string): string => `${JSON.stringify(event)},${payload}`
+/** Serializes an event's entry without the group number, which is assigned later. */
+export const serializeEvent = (event: string, payload: string): string => `${JSON.stringify(event)},${payload}`
 
-export const endText = (keeps: boolean, part?: number): string => (part === undefined ? `${keeps}` : `${keeps},${part}`)
+export const serializeGroupEnd = (keeps: boolean, part?: number): string =>
+  part === undefined ? `${keeps}` : `${keeps},${part}`
 
 export const writeBatch = (
   n: number,
   seq: number,
   entries: ReadonlyArray<readonly [group: number, text: string]>,
-  open: Open
+  open: OpenGroups
 ): Batch => ({
   n,
   next: n + entries.length,
@@ -33,6 +40,7 @@ export const writeBatch = (
   entries: `[${entries.map(([group, text]) => `[${group},${text}]`)}]`
 })
 
-export const entriesIn = ({ entries }: Batch): ReadonlyArray<StoredEntry> => JSON.parse(entries)
+export const readBatchEntries = ({ entries }: Batch): ReadonlyArray<StoredEntry> => JSON.parse(entries)
 
-export const openIn = (end: StreamEnd | undefined): Open => (end === undefined ? [] : JSON.parse(end.open))
+export const readOpenGroups = (end: StreamEnd | undefined): OpenGroups =>
+  end === undefined ? [] : JSON.parse(end.open)

@@ -1,22 +1,26 @@
-/** The two places for a stored record with a name: an entry beside the store of a run, and a note of the journal. Both hold JSON. */
+/**
+ * Declares typed accessors for the JSON records that Sluice stores by name. An "entry" belongs to one run and is stored
+ * alongside its store values. A "note" is stored in the journal separately from any run.
+ */
 import { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 
-/** Texts of the store of a run and of the records beside it, by name. */
+/** A run's encoded store values and Sluice's own entries, by name. */
 export type Entries = Readonly<Record<string, string>>
 
 export interface Entry<A> {
   read(cells: Entries): A
-  /** Returns the `cells` of a change that stores a value. */
+  /** Returns the entries to add to `Change.cells` in order to store `value`. */
   write(value: NonNullable<A>): Entries
 }
 
-const parseOr = <A>(text: string | undefined, absent: A): A => (text === undefined ? absent : JSON.parse(text))
+const parseOr = <A>(text: string | undefined, defaultValue: A): A =>
+  text === undefined ? defaultValue : JSON.parse(text)
 
-/** Declares an entry. `absent` is its value in a run that has never written it. */
-export const declareEntry = <A>(name: string, absent: NoInfer<A>): Entry<A> => ({
-  read: (cells) => parseOr(cells[name], absent),
+/** Declares a per-run record. Reading it returns `defaultValue` if the run has never written it. */
+export const declareEntry = <A>(name: string, defaultValue: NoInfer<A>): Entry<A> => ({
+  read: (cells) => parseOr(cells[name], defaultValue),
   write: (value) => ({ [name]: JSON.stringify(value) })
 })
 
@@ -25,7 +29,10 @@ export interface OwnEntry<Fields extends ReadonlyArray<unknown>> {
   write(run: number, ...fields: Fields): Entries
 }
 
-/** Declares an entry that holds only for the run that has written it. Run 7 stores `[7, ...fields]`, and its fork 9 reads the copy as empty. */
+/**
+ * Declares a per-run record that a fork does not inherit. Run 7 stores `[7, ...fields]`, so when its fork 9 reads the
+ * copied entry, the key does not match and the result is empty.
+ */
 export const declareOwnEntry = <Fields extends ReadonlyArray<unknown>>(name: string): OwnEntry<Fields> => {
   const entry = declareEntry<readonly [run: number, ...Fields] | undefined>(name, undefined)
   return {
@@ -39,28 +46,33 @@ export const declareOwnEntry = <Fields extends ReadonlyArray<unknown>>(name: str
   }
 }
 
-/** Answer of a journal. */
-export type Answer<A> = Effect.Effect<A, JournalUnavailable>
+export type JournalEffect<A> = Effect.Effect<A, JournalUnavailable>
 
 export interface Note<A> {
-  readonly read: Answer<A>
-  /** The stored text, for a comparison or for `replace`. */
-  readonly text: Answer<string | undefined>
+  readonly read: JournalEffect<A>
+  /** Reads the note's raw JSON, to compare it or to pass it to `replace`. */
+  readonly text: JournalEffect<string | undefined>
   parse(text: string | undefined): A
-  write(value: NonNullable<A>): Answer<unknown>
-  /** Writes a value if the note still has the text `before`. Returns whether it had. */
-  replace(before: string | undefined, value: A): Answer<boolean>
-  /** Writes the result of `change`, unless that is its argument, and returns it. If another process writes first, `change` is called again. */
-  update(change: (value: A, now: number) => A | Answer<A>): Answer<A>
+  write(value: NonNullable<A>): JournalEffect<unknown>
+  /** Compare-and-set: writes `value` only if the note's raw JSON still equals `before`. Returns whether it did. */
+  replace(before: string | undefined, value: A): JournalEffect<boolean>
+  /**
+   * Atomically applies `change` to the note, and returns the new value. Nothing is written if `change` returns its
+   * argument. If another process writes first, `change` is called again.
+   */
+  update(change: (value: A, now: number) => A | JournalEffect<A>): JournalEffect<A>
 }
 
-/** Declares a note for each owner, such as a workflow. `absent` is its value until it is written. */
+/**
+ * Declares a journal note that exists once per owner, which is usually a workflow. Reading it returns `defaultValue`
+ * until it is first written.
+ */
 export const declareNote =
-  <A, Of extends ReadonlyArray<unknown> = [workflow: string]>(nameOf: (...owner: Of) => string, absent: A) =>
+  <A, Of extends ReadonlyArray<unknown> = [workflow: string]>(nameOf: (...owner: Of) => string, defaultValue: A) =>
   (journal: Journal, ...owner: Of): Note<A> => {
     const name = nameOf(...owner)
     const text = Effect.suspend(() => journal.note(name))
-    const parse: Note<A>["parse"] = (text) => parseOr(text, absent)
+    const parse: Note<A>["parse"] = (text) => parseOr(text, defaultValue)
     const write: Note<A>["write"] = (value) => journal.note(name, JSON.stringify(value))
     const replace: Note<A>["replace"] = (before, value) => journal.replaceNote(name, before, JSON.stringify(value))
     const update: Note<A>["update"] = Effect.fnUntraced(function* (change) {
@@ -68,8 +80,8 @@ export const declareNote =
         const stored = yield* text
         const before = parse(stored)
         const changed = change(before, yield* Clock.currentTimeMillis)
-        // A stored value is JSON, and so no Effect.
-        const after = Effect.isEffect(changed) ? yield* changed as Answer<A> : changed
+        // A note's value is plain JSON, so an Effect can only be the Effect that `change` is allowed to return.
+        const after = Effect.isEffect(changed) ? yield* changed as JournalEffect<A> : changed
         if (after === before || (yield* replace(stored, after))) return after
       }
     })

@@ -1,122 +1,167 @@
-/** Records that belong to a run, and are stored beside the values of its store. */
+/**
+ * The bookkeeping records that Sluice keeps for each run, alongside the run's store values. They are stored as JSON, so
+ * their field names must not change.
+ */
 import { tryOr } from "../../core/base/tryOr.ts"
 import type { EndedGenerations } from "../../core/engine/idempotency/idempotencyKeys.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Change, LoadedRun, RunRecord, Visit } from "../journal/Journal.ts"
 import {
-  behindCell,
-  earlierCell,
-  finalCell,
-  leftCell,
-  movingCell,
-  overdueCell,
-  separateCell,
-  successorCell
+  departureEntryName,
+  earlierVisitsEntryName,
+  finalVisitEntryName,
+  overdueFunctionEntryName,
+  rewoundSignalsEntryName,
+  separateStoreEntryName,
+  successorEntryName,
+  transitionSignalsEntryName
 } from "../journal/storedNames.ts"
 import { declareEntry, declareOwnEntry, type Entries } from "./declareRecord.ts"
 import type { OnceRecord } from "./once.ts"
 
-/** `aside`: a catch has chosen the transition, or a handler with a key of its own. `moved`: an operator or a migration has. */
-export type Left = "aside" | "moved"
+/**
+ * What chose a transition if the state's own work did not. `aside` means a `catch`, or a signal or timer handler with
+ * its own idempotency key. `moved` means an operator or a migration.
+ */
+export type DepartureKind = "aside" | "moved"
 
-const leftEntry = declareOwnEntry<[seq: number, how: Left, to?: number]>(leftCell)
+const departureEntry = declareOwnEntry<[seq: number, how: DepartureKind, to?: number]>(departureEntryName)
 
-/** Says how a run has left a visit whose work has not chosen the transition. `to` is the first visit that an operator may have ordered again. */
-export const writeLeft = (run: number, seq: number, how: Left, to?: number): Entries =>
-  to === undefined ? leftEntry.write(run, seq, how) : leftEntry.write(run, seq, how, to)
+/**
+ * Records that something other than the state's own work chose the transition out of visit `seq`. If an operator moved
+ * the run back, `to` is the first visit whose work they may have asked to repeat.
+ */
+export const writeDeparture = (run: number, seq: number, how: DepartureKind, to?: number): Entries =>
+  to === undefined ? departureEntry.write(run, seq, how) : departureEntry.write(run, seq, how, to)
 
-/** Reads how a run has left the visit `seq`, from the store at the start of the next one. */
-export const readLeft = (
+/** Reads what made the run leave visit `seq`. `cells` must be the store as of the start of the next visit. */
+export const readDeparture = (
   key: number,
   seq: number,
   cells: Entries
-): { readonly how?: Left | undefined; readonly to?: number | undefined } => {
-  const [ofVisit, how, to] = leftEntry.read({ cells, key })
-  return ofVisit === seq ? { how, to } : {}
+): { readonly how?: DepartureKind | undefined; readonly to?: number | undefined } => {
+  const [recordedSeq, how, to] = departureEntry.read({ cells, key })
+  return recordedSeq === seq ? { how, to } : {}
 }
 
-const overdueEntry = declareOwnEntry<[seq: number, what: string]>(overdueCell)
+const overdueEntry = declareOwnEntry<[seq: number, what: string]>(overdueFunctionEntryName)
 
-/** Returns the change that stores the overdue function for which a visit waits. Without `what`, it removes the entry. */
-export const writeOverdue = (run: number, seq: number, what: string | undefined): Change => ({
+/**
+ * Returns a change that records which interrupted function the run is still waiting for. Passing no `description`
+ * removes the record.
+ */
+export const writeOverdue = (run: number, seq: number, description: string | undefined): Change => ({
   run,
   seq,
-  cells: what === undefined ? { [overdueCell]: null } : overdueEntry.write(run, seq, what)
+  cells: description === undefined ? { [overdueFunctionEntryName]: null } : overdueEntry.write(run, seq, description)
 })
 
-/** Returns what the present visit of a run waits for. A retry may have copied the entry of another visit. */
+/**
+ * Describes the interrupted function that the run is still waiting for. Ignores an entry from another visit, which a
+ * retry may have copied.
+ */
 export const readOverdue = (run: LoadedRun): string | undefined => {
-  const [seq, what] = isEncoded(run.cells[overdueCell] ?? "") ? [] : overdueEntry.read(run)
-  return seq === run.visit.seq ? what : undefined
+  const [seq, description] = isEncoded(run.cells[overdueFunctionEntryName] ?? "") ? [] : overdueEntry.read(run)
+  return seq === run.visit.seq ? description : undefined
 }
 
-export const finalEntry = declareOwnEntry<[seq: number]>(finalCell)
+export const finalEntry = declareOwnEntry<[seq: number]>(finalVisitEntryName)
 
-/** Reads the number of the last visit to a final state or exit. Without a readable entry it is 0, so all visits are searched for steps. */
-export const readSince = (run: LoadedRun): number =>
-  finalCell in run.cells ? tryOr(() => finalEntry.read(run)[0] ?? 0, 0) : 0
+/**
+ * Returns the number of the run's last visit to a final state or exit, which is where a rollback stops. Returns 0 if
+ * the entry is missing or unreadable, so that all visits are searched.
+ */
+export const readLastFinalVisit = (run: LoadedRun): number =>
+  finalVisitEntryName in run.cells ? tryOr(() => finalEntry.read(run)[0] ?? 0, 0) : 0
 
-export const successorEntry = declareOwnEntry<[id: string]>(successorCell)
+export const successorEntry = declareOwnEntry<[id: string]>(successorEntryName)
 
-/** Signals that have ended the visit `seq`, or its branches. */
-export interface Moving {
+/** The signals that ended visit `seq` or its branches. A retry uses them to decide which signals may be sent again. */
+export interface TransitionSignals {
   readonly seq: number
-  /** `key`: the handler has read its idempotency key. `store`: it has changed a value of the store that it has not simply replaced. */
+  /**
+   * `key` is set if the signal's handler read its idempotency key. `store` is set if the handler updated a store value
+   * rather than simply overwriting it.
+   */
   readonly signals: ReadonlyArray<{ readonly n: number; readonly key?: true; readonly store?: true }>
-  /** Numbers of the signals that branches have taken. */
+  /** The message numbers of the signals that branches have consumed. */
   readonly branches?: ReadonlyArray<number>
 }
 
-export const movingEntry = declareEntry<Moving | undefined>(movingCell, undefined)
+export const transitionSignalsEntry = declareEntry<TransitionSignals | undefined>(transitionSignalsEntryName, undefined)
 
-/** Whether the id of a signal is free again after a retry, by the number of its message. */
-export const behindEntry = declareEntry<Readonly<Record<number, boolean>>>(behindCell, {})
+/** For each signal that a retry has rewound, by message number: whether its id may be used again. */
+export const rewoundSignalsEntry = declareEntry<Readonly<Record<number, boolean>>>(rewoundSignalsEntryName, {})
 
-/** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
+/**
+ * Store values that are already in the form of a newer `version` than the run's, and so are kept apart until its next
+ * transition. A key that is in `keys` but not in `cells` has been removed.
+ */
 export interface SeparateStore {
   readonly version: number
   readonly seq: number
   readonly keys: ReadonlyArray<string>
   readonly cells: Readonly<Record<string, string>>
-  /** Version of the input, if a process without the migration has moved the run back to a visit of an older one. */
+  /**
+   * The definition version of the run's input. Set if a process that lacked the migration moved the run back to a step
+   * of an older version.
+   */
   readonly inputVersion?: number | undefined
 }
 
-export const separateEntry = declareEntry<SeparateStore | undefined>(separateCell, undefined)
+export const separateStoreEntry = declareEntry<SeparateStore | undefined>(separateStoreEntryName, undefined)
 
-/** What decides the keys that the work of a visit had. `id` and `origin` are those of its run. */
+/**
+ * Everything needed to reconstruct the idempotency keys that were used in a visit before a retry. `id` and `origin`
+ * identify the run that made the visit.
+ */
 export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly seq: number
-  /** Generations that had ended within the visit. */
+  /**
+   * The generations that ended during the visit. A generation ends when its work is undone, and the next one gets a new
+   * idempotency key.
+   */
   readonly lives?: EndedGenerations | undefined
-  /** Whether later work has chosen the transition, or still had a step to undo at the end of its run; only if generations have ended. */
+  /**
+   * Whether the work's latest generation chose the transition, or still had a step to undo when the run ended. Only set
+   * if `lives` is.
+   */
   readonly isComplete?: boolean
-  /** Pieces that were undone after the visit. */
+  /** The names of the units of work that were undone after the visit had ended. */
   readonly undone?: ReadonlyArray<string> | undefined
-  /** Pieces that have a compensation; only if generations have ended. */
+  /** The names of the units of work that have a compensation. Only set if `lives` is. */
   readonly compensated?: ReadonlyArray<string> | undefined
-  /** Signal whose function had the key of the visit: its number if the run still has it, otherwise `taken`; `unknown` if the retry did not know the state. */
+  /**
+   * The signal whose handler received the visit's idempotency key: its message number if it is still in the inbox, and
+   * otherwise `taken`. It is `unknown` if the process that retried the run did not know the state.
+   */
   readonly signal?: number | "taken" | "unknown" | undefined
-  /** What the visit has used its keys for, by the name of the use. */
+  /** Records what the visit used its idempotency keys for, such as a hash of a child's input, by usage name. */
   readonly uses?: Readonly<Record<string, number>> | undefined
-  /** Only an earlier release writes it: a callee has failed in the visit, and the work of the state has got a new key. */
+  /**
+   * Set if a child workflow failed during the visit, and the state's work then got a new idempotency key. Only an older
+   * release writes this.
+   */
   readonly isRenewed?: true
-  /** What `Durable.once` has done in the visit. Earlier releases do not write it. */
+  /** The visit's `Durable.once` results. Older releases do not write this. */
   readonly once?: OnceRecord | undefined
-  /** Work that the visit has repeated itself. */
+  /** If this visit was itself a repeat after an earlier retry, the work that it repeated. */
   readonly before?: EarlierWork | undefined
 }
 
 export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
   readonly work: EarlierWork
   /**
-   * Present if the visit is that of a callee with another input, was blocked before some of its work, or an operator has ordered
-   * its work again. It may be the same work or not.
+   * Set if we cannot tell whether a matching new visit is the same work. That happens if this visit belonged to a child
+   * with a different input, was blocked partway through, or an operator asked for its work to be done again.
    */
   readonly isOther?: true
 }
 
-/** Visits that a retry may repeat, in the run whose keys begin with `origin`. */
-export const earlierEntry = declareEntry<
+/**
+ * The visits that a retried run may repeat. `origin` is the run's idempotency key prefix, which shows whether the entry
+ * was copied from another run.
+ */
+export const earlierVisitsEntry = declareEntry<
   { readonly origin: string; readonly visits: ReadonlyArray<EarlierVisit> } | undefined
->(earlierCell, undefined)
+>(earlierVisitsEntryName, undefined)

@@ -1,20 +1,28 @@
-/** Entries in the store of a run for its callees that have final steps. */
+/**
+ * Records in a parent run's store which of its child runs have final steps, because a retry must not repeat those
+ * children.
+ */
 import type { LoadedRun } from "../journal/Journal.ts"
-import { finalCallCell } from "../journal/storedNames.ts"
+import { finalChildEntryName } from "../journal/storedNames.ts"
 
-const prefix = finalCallCell("")
+const prefix = finalChildEntryName("")
 
-/** Returns the changes of the store that add a callee of the run with the key `run`, and remove others. */
+/**
+ * Returns the store changes that record child `id` for the parent with key `run`, and remove the records of the
+ * `replaced` children.
+ */
 export const writeFinalCall = (
   run: number,
   id: string,
   replaced: ReadonlyArray<string>
 ): ReadonlyArray<readonly [name: string, value: string | null]> => [
-  ...replaced.map((id) => [finalCallCell(id), null] as const),
-  [finalCallCell(id), String(run)]
+  ...replaced.map((id) => [finalChildEntryName(id), null] as const),
+  [finalChildEntryName(id), String(run)]
 ]
 
-/** Reads the ids of the callees. A fork has the entries of another run. */
+/**
+ * Returns the ids of the run's children that have final steps. Ignores entries that a fork has copied from another run.
+ */
 export const readFinalCalls = ({ cells, key }: LoadedRun): ReadonlyArray<string> =>
   Object.keys(cells)
     .filter((name) => name.startsWith(prefix) && cells[name] === String(key))

@@ -3,12 +3,16 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Journal, Step, Visit } from "../journal/Journal.ts"
-import { type Converted, convertedNote, type Names } from "../records/journalNotes.ts"
+import { type ConvertedNames, convertedNote, type StateAndStoreNames } from "../records/journalNotes.ts"
 import { versionOf } from "./completedParts.ts"
 import type { AnyMigration } from "./Migration.ts"
 
 /** Whether a migration between two versions, in any order, has a function for one of some parts. */
-export const isConverted = (converted: Converted, versions: readonly [number, number], parts: Names): boolean =>
+export const isConverted = (
+  converted: ConvertedNames,
+  versions: readonly [number, number],
+  parts: StateAndStoreNames
+): boolean =>
   Object.entries(converted).some(
     ([from, { cells, states }]) =>
       Number(from) >= Math.min(...versions) &&
@@ -25,7 +29,7 @@ export const noteConverted = Effect.fnUntraced(function* (
   if (migrations.length === 0) return
   const note = convertedNote(journal, workflow)
   const before = yield* note.read
-  const own: Converted = Object.fromEntries(
+  const own: ConvertedNames = Object.fromEntries(
     migrations.map(({ cases, from }) => [
       from.version,
       { states: Object.keys(cases.states ?? {}), cells: Object.keys(cases.cells ?? {}) }

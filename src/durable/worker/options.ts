@@ -3,7 +3,7 @@
  */
 import { Context, Duration, Record } from "effect"
 import { countProblems, durationProblems } from "../../core/base/numericValidation.ts"
-import { usualPayloadLimit } from "../journal/payloadLimit.ts"
+import { defaultPayloadLimitBytes } from "../journal/payloadLimit.ts"
 import type { AnyMigration } from "../versions/Migration.ts"
 import type { DurableOptions } from "./DurableOptions.ts"
 import type { Keep } from "./maintenance/retention.ts"
@@ -57,7 +57,7 @@ export const settingsOf = ({
   keep = {},
   maxRecoveries = 10,
   migrations = [],
-  payloadLimit = usualPayloadLimit,
+  payloadLimit = defaultPayloadLimitBytes,
   readBack = true,
   stopWithin,
   shutdownTimeout = stopWithin

@@ -1,7 +1,7 @@
 /** Operations of one moment share a statement in PostgreSQL, and each still gets its own result. */
 import { expect, it } from "@effect/vitest"
 import { Array, Effect } from "effect"
-import { lastJoinCell } from "../../../src/durable/journal/storedNames.ts"
+import { lastJoinEntryName } from "../../../src/durable/journal/storedNames.ts"
 import { newRun, standing } from "../journal/journal.ts"
 import { connect, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
 
@@ -111,7 +111,7 @@ it.live.each([
   Effect.gen(function* () {
     const journal = yield* owning
     const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
-    const summary = (text: string) => ({ [lastJoinCell]: JSON.stringify([text]) })
+    const summary = (text: string) => ({ [lastJoinEntryName]: JSON.stringify([text]) })
     // A run that has parked in its split has written a summary for this visit before.
     yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
     const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Latch, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
+import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import { long } from "../../support/long.ts"
 import { testStarts } from "../client/talk.ts"
 import { testConversations } from "../journal/conversations.ts"
@@ -22,7 +22,7 @@ long.describe("with a codec", () => {
     "PostgresJournal",
     Effect.map(
       inServer,
-      Effect.map((journal) => encoded(journal, codec))
+      Effect.map((journal) => encodedJournal(journal, codec))
     )
   )
 })

@@ -6,7 +6,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
-import { handlersName } from "../../../src/durable/journal/storedNames.ts"
+import { handlersNoteName } from "../../../src/durable/journal/storedNames.ts"
 import { everywhere, keepUp, passing } from "../../support/processes.ts"
 import { Bank, type Context } from "../Bank.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
@@ -360,7 +360,7 @@ describe("a retry that goes back", () => {
       const stored = yield* Effect.provide(Journal, journal)
       const withOldHandlers: Journal = {
         ...stored,
-        note: (name, text) => (name === handlersName("Order") ? stored.note(name) : stored.note(name, text))
+        note: (name, text) => (name === handlersNoteName("Order") ? stored.note(name) : stored.note(name, text))
       }
       const layer = Layer.provide(Durable.layer(renamed, { migrations }), Layer.succeed(Journal, withOldHandlers))
       const done = Effect.andThen(Durable.retry(Renamed, id), Durable.wait(Renamed, id))

@@ -7,9 +7,9 @@ import * as Durable from "sluice/durable"
 import * as v from "valibot"
 import { z } from "zod"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
+import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import type { Journal, LoadedRun } from "../../../src/durable/journal/Journal.ts"
-import { passingOn } from "../../../src/durable/journal/optionalFeatures.ts"
+import { inheritFeatureMarkers } from "../../../src/durable/journal/optionalFeatures.ts"
 import { untyped } from "../../support/loose.ts"
 import { everywhere, keepUp, passing } from "../../support/processes.ts"
 
@@ -59,7 +59,7 @@ const counting = (real: Journal = make(new Memory())) => {
     items.read += count(run?.cells.lines) + count(run?.lists?.lines?.added)
     return run
   }
-  const journal = passingOn(real, {
+  const journal = inheritFeatureMarkers(real, {
     ...real,
     commit: (change) => {
       items.written += count(change.cells?.lines) + count(change.appended?.lines?.items)
@@ -233,8 +233,8 @@ test("the key of a codec may change between two appends", () =>
       encode: (text: string) => key + text,
       decode: (text: string) => text.slice(key.length)
     })
-    yield* over(Durable.layer(chat), encoded(make(memory), codec("a")))(Effect.andThen(start, next(1, 2)))
-    const later = over(Durable.layer(chat), encoded(make(memory), [codec("bb"), codec("a")]))
+    yield* over(Durable.layer(chat), encodedJournal(make(memory), codec("a")))(Effect.andThen(start, next(1, 2)))
+    const later = over(Durable.layer(chat), encodedJournal(make(memory), [codec("bb"), codec("a")]))
     yield* later(Effect.andThen(next(3, 4), expectLines([0, 1, 2, 3, 4])))
   }))
 

@@ -13,10 +13,10 @@ import { readData } from "../../../src/operate/cli/describeRun.ts"
 const fixed = Object.entries(names).flatMap(([key, name]) =>
   key.endsWith("Cell") && typeof name === "string" ? [name] : []
 )
-const reserved = [...fixed, names.finalCallCell("o-1/3"), names.actionCell(5, "retry")]
+const reserved = [...fixed, names.finalChildEntryName("o-1/3"), names.actionEntryName(5, "retry")]
 
 it("the CLI shows no reserved entry as a value of the store", async () => {
-  const all = [...reserved, names.eventCell("Step"), "total"]
+  const all = [...reserved, names.eventEntryName("Step"), "total"]
   const cells = Object.fromEntries(all.map((name) => [name, "1"]))
   const run = { workflow: "Order", version: 1, cells } as LoadedRun
   const { events, store } = await Effect.runPromise(readData(make(new Memory()), run))
@@ -30,6 +30,6 @@ it("a migrated run has its reserved entries, and does not write them again", () 
   const migrations = new Migrations(migration.to, [migration], codecsOf(migration.to))
   const before = Object.fromEntries(reserved.map((name) => [name, '{"seq":1}']))
   const { cells } = migrations.rest({ version: 1, input: "null", cells: before })
-  expect(Object.keys(cells)).toEqual(reserved.filter((name) => name !== names.separateCell))
-  expect(migratedCells(before, cells, migration.to)).toEqual({ [names.separateCell]: null })
+  expect(Object.keys(cells)).toEqual(reserved.filter((name) => name !== names.separateStoreEntryName))
+  expect(migratedCells(before, cells, migration.to)).toEqual({ [names.separateStoreEntryName]: null })
 })

@@ -5,12 +5,12 @@ import { DatabaseSync } from "node:sqlite"
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schedule } from "effect"
 import {
-  actionCell,
-  actionCellPattern,
-  changeName,
-  isAboutStore,
-  lastAsideName,
-  queuesNote
+  actionEntryName,
+  actionEntryPattern,
+  isStoreChangeMetadata,
+  queuesNoteValues,
+  recentDeadLettersNoteName,
+  storeChangeName
 } from "../../../src/durable/journal/storedNames.ts"
 import { newFile } from "../files.ts"
 import { serverOfTests } from "../postgres.ts"
@@ -112,14 +112,17 @@ it.live("the same runs store each of these names today", () =>
 )
 
 it("the note that only a server has keeps its name", () => {
-  expect(readFileSync(join(import.meta.dirname, `${stored.name}.sql`), "utf8")).toContain(`('${lastAsideName}', `)
+  expect(readFileSync(join(import.meta.dirname, `${stored.name}.sql`), "utf8")).toContain(
+    `('${recentDeadLettersNoteName}', `
+  )
 })
 
 it("the note of queues whose move a crash has interrupted keeps its text", () => {
-  expect(queuesNote.stale).toBe("stale")
+  expect(queuesNoteValues.stale).toBe("stale")
 })
 
 it("the patterns that these runs do not need match the stored names", () => {
-  expect(actionCell(1, "cancel")).toMatch(actionCellPattern)
-  for (const what of ["first", "last", "work"] as const) expect(isAboutStore(changeName("sum", what))).toBe(true)
+  expect(actionEntryName(1, "cancel")).toMatch(actionEntryPattern)
+  for (const what of ["first", "last", "work"] as const)
+    expect(isStoreChangeMetadata(storeChangeName("sum", what))).toBe(true)
 })

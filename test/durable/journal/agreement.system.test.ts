@@ -4,7 +4,7 @@ import { Effect, Exit, Scope } from "effect"
 import fc from "fast-check"
 import { endedStatuses, priorities, runStatuses } from "../../../src/core/base/status.ts"
 import type { Journal, RunFilter } from "../../../src/durable/journal/Journal.ts"
-import { limitsName } from "../../../src/durable/journal/storedNames.ts"
+import { limitsNoteName } from "../../../src/durable/journal/storedNames.ts"
 import { memoryJournal, type Open, sqliteJournal } from "../kinds.ts"
 import { postgresJournal, serverOfTests } from "../postgres.ts"
 import { newRun, standing, to } from "./journal.ts"
@@ -112,7 +112,7 @@ const perform = (journal: Journal, step: Step, now: number) =>
     }
     if (step.does === "limit") {
       const { concurrency, keepsOrder, rate } = step
-      return yield* journal.note(limitsName("Order"), JSON.stringify({ tags: [], concurrency, keepsOrder, rate }))
+      return yield* journal.note(limitsNoteName("Order"), JSON.stringify({ tags: [], concurrency, keepsOrder, rate }))
     }
     if (step.does === "commit" || step.does === "revise") {
       const run = yield* journal.find("Order", step.id)

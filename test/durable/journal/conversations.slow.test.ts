@@ -1,5 +1,5 @@
 import { Effect } from "effect"
-import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
+import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
 import { testConversations } from "./conversations.ts"
 
@@ -10,5 +10,5 @@ testConversations("SqliteJournal", sqliteJournal)
 testConversations("a journal in the storage of a browser", storedJournal)
 testConversations(
   "a journal with a codec",
-  Effect.map(sqliteJournal, (open) => Effect.map(open, (journal) => encoded(journal, codec)))
+  Effect.map(sqliteJournal, (open) => Effect.map(open, (journal) => encodedJournal(journal, codec)))
 )

@@ -10,7 +10,7 @@ import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { CompensationFailed } from "sluice/Errors"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
+import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import { newRun, standing, to } from "./journal.ts"
 
 class Diagnosis extends Workflow.define("Diagnosis")
@@ -90,7 +90,7 @@ it.effect("a write that is repeated is the same write for the journal", () =>
         return memory.send(run, message)
       }
     }
-    const journal = encoded(counting, { encode: (text) => text, decode: (text) => text })
+    const journal = encodedJournal(counting, { encode: (text) => text, decode: (text) => text })
     yield* journal.own(() => {})
     const { key } = yield* journal.create(newRun("o-1"))
     const writes: ReadonlyArray<Effect.Effect<unknown, Durable.JournalUnavailable>> = [
@@ -119,7 +119,7 @@ it.effect("the key of a codec can change while runs are in flight, again and aga
     const all = [codecOf(), codecOf("2025"), codecOf("2026")] as const
     for (const [n, latest] of all.entries()) {
       const codecs = [latest, ...all.slice(0, n).toReversed()] as const
-      const journal = Layer.sync(Durable.Journal, () => encoded(make(memory), codecs))
+      const journal = Layer.sync(Durable.Journal, () => encodedJournal(make(memory), codecs))
       const client = Layer.provide(Durable.client(Diagnosis), journal)
       yield* Effect.provide(Durable.start(Diagnosis, `${n}`, { id: `d-${n}` }), client)
       const found = yield* Effect.provide(
@@ -143,7 +143,7 @@ it.effect("a run that the codec cannot read is blocked, and goes on when it can"
     const memory = new Memory()
     const journalOf = (key: string) =>
       Layer.sync(Durable.Journal, () =>
-        encoded(make(memory), {
+        encodedJournal(make(memory), {
           encode: (text) => key + text,
           decode: (text) => {
             if (text.startsWith(key)) return text.slice(key.length)

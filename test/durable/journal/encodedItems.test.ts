@@ -9,7 +9,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
+import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import { Bank } from "../Bank.ts"
 import { Failure } from "../worker/office.ts"
 import { newRun } from "./journal.ts"
@@ -121,7 +121,7 @@ it.effect.each([
 it.effect("a codec reads the plain name of an item that an earlier release has stored, beside encoded names", () =>
   Effect.gen(function* () {
     const plain = make()
-    const journal = encoded(plain, codec)
+    const journal = encodedJournal(plain, codec)
     yield* journal.own(() => {})
     const { key: run } = yield* journal.create(newRun("o-1"))
     const [old, ...added] = ["DE89", "DE90", "encoded:", "a\nb"].map(

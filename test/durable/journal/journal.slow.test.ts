@@ -1,6 +1,6 @@
 /** The journals, each held against the same tests. */
 import { Effect } from "effect"
-import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
+import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
 import { testJournal } from "./journal.ts"
 
@@ -14,6 +14,6 @@ testJournal("SqliteJournal", sqliteJournal)
 testJournal("a journal in the storage of a browser", storedJournal, notInMemory)
 testJournal(
   "a journal with a codec",
-  Effect.map(memoryJournal, (open) => Effect.map(open, (journal) => encoded(journal, backwards))),
+  Effect.map(memoryJournal, (open) => Effect.map(open, (journal) => encodedJournal(journal, backwards))),
   notInMemory
 )

@@ -11,7 +11,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { identifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import { statements } from "../../../src/durable/backends/sqlite/shared/statements.ts"
-import { firstReplySeq, stored } from "../../../src/durable/journal/replies.ts"
+import { firstReplySeq, toStoredPart } from "../../../src/durable/journal/replies.ts"
 import { connect, newSchema, openWith, serverOfTests, until } from "../postgres.ts"
 import { newRun } from "./journal.ts"
 
@@ -78,7 +78,7 @@ it.live("SQLite finds a message and its reply by whole keys", () =>
 
 it("the key of a reply fits the columns, whatever the number of its message", () => {
   const name = String(Number.MAX_SAFE_INTEGER)
-  const { n, seq } = stored({ seq: 0, n: 0, state: "Open", kind: "reply", name, value: "7", undo: false })
+  const { n, seq } = toStoredPart({ seq: 0, n: 0, state: "Open", kind: "reply", name, value: "7", undo: false })
   assert.isTrue(seq >= firstReplySeq && seq < 2 ** 31 && n < 2 ** 31)
 })
 

@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Client } from "../../../src/durable/client/Client.ts"
-import { fingerprintName } from "../../../src/durable/journal/storedNames.ts"
+import { fingerprintNoteName } from "../../../src/durable/journal/storedNames.ts"
 import { changes, fingerprint } from "../../../src/durable/versions/fingerprint.ts"
 import { storedGraphs } from "../../../src/operate/cli/storedGraphs.ts"
 import { storedClient } from "../storedClient.ts"
@@ -73,7 +73,7 @@ describe("the fingerprint of a definition", () => {
         .exit("Closed")
         .start("Open")
       const journal = make(new Memory())
-      yield* journal.note(fingerprintName("Stock", 1), JSON.stringify(fingerprint(graph)))
+      yield* journal.note(fingerprintNoteName("Stock", 1), JSON.stringify(fingerprint(graph)))
       const { codecs } = yield* Effect.provide(storedClient("Stock"), Layer.succeed(Durable.Journal, journal))
       expect(codecs.signal("Count").decode('{"lamp":1}')).toEqual({ lamp: 1 })
       expect(codecs.payload("Open").decode('{"by":"Ada"}')).toEqual({ by: "Ada" })
@@ -89,7 +89,7 @@ describe("the fingerprint of a definition", () => {
         const Stock = Workflow.define("Stock", { version }).state("Open", Schema.Void, ["Closed"]).exit("Closed")
         const { graph } = Stock.start("Open")
         yield* new Client(graph, journal, () => ({})).begin(undefined, {})
-        if (version < 3) yield* journal.note(fingerprintName("Stock", version), JSON.stringify(fingerprint(graph)))
+        if (version < 3) yield* journal.note(fingerprintNoteName("Stock", version), JSON.stringify(fingerprint(graph)))
       }
       expect(yield* storedGraphs(journal)).toMatchObject([{ name: "Stock", version: 2 }])
     })

@@ -8,7 +8,7 @@ import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { onceCell, onceVersion } from "../../../src/durable/journal/storedNames.ts"
+import { onceResultsEntryName, onceVersionKey } from "../../../src/durable/journal/storedNames.ts"
 import { untyped } from "../../support/loose.ts"
 import { assertBlocked, Failure, minute, Office, options } from "../worker/office.ts"
 
@@ -36,7 +36,7 @@ const ofRelease = (journal: Durable.Journal): Durable.Journal => ({
   ...journal,
   commit: (change) => {
     const strip = (text: string | null, name: string) =>
-      name === onceCell && text !== null ? text.replace(/,"version":\d+/g, "") : text
+      name === onceResultsEntryName && text !== null ? text.replace(/,"version":\d+/g, "") : text
     return journal.commit({ ...change, cells: change.cells && Record.map(change.cells, strip) })
   }
 })
@@ -93,7 +93,7 @@ const shop = (hasRefund = false) => {
       return { ...(yield* Durable.get(Order, "o")), toUndo: yield* Durable.toUndo(Order, "o") }
     })
     const run = yield* office.process(layer, acting, end === "crashes" ? "crash" : "stop")
-    if (isRelease) yield* sql`update sluice_once set cells = json_remove(cells, ${`$."${onceVersion}"`})`
+    if (isRelease) yield* sql`update sluice_once set cells = json_remove(cells, ${`$."${onceVersionKey}"`})`
     return run
   })
   return { booked, process }

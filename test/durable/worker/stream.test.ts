@@ -7,7 +7,7 @@ import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change, Journal } from "../../../src/durable/journal/Journal.ts"
-import { passingOn } from "../../../src/durable/journal/optionalFeatures.ts"
+import { inheritFeatureMarkers } from "../../../src/durable/journal/optionalFeatures.ts"
 import { keepUp } from "../../../src/testing/processes.ts"
 import { keptOf, textsOf } from "../../support/streams.ts"
 import { newFile } from "../files.ts"
@@ -59,7 +59,7 @@ const later = <A, E, R>(millis: number, effect: Effect.Effect<A, E, R>) =>
 
 const watching = (around: (change: Change, commit: ReturnType<Journal["commit"]>) => ReturnType<Journal["commit"]>) => {
   const real = make(new Memory())
-  return passingOn(real, { ...real, commit: (change) => around(change, real.commit(change)) })
+  return inheritFeatureMarkers(real, { ...real, commit: (change) => around(change, real.commit(change)) })
 }
 
 const saying = Chat.task("Think", (context) => Effect.map(say(context, "abc"), context.to.Done))

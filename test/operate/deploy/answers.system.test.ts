@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { afterAll, describe, expect, it } from "vitest"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
-import { fingerprintName } from "../../../src/durable/journal/storedNames.ts"
+import { fingerprintNoteName } from "../../../src/durable/journal/storedNames.ts"
 import { NoCompensation } from "../../../src/durable/versions/completedParts.ts"
 import { until } from "../../durable/postgres.ts"
 import { executeSync } from "../../support/children.ts"
@@ -358,7 +358,7 @@ describe("a run with ended callees, branches and signals", () => {
     const { filename, shop } = await waiting()
     await Effect.gen(function* () {
       const journal = yield* Journal
-      const name = fingerprintName("Tour", 1)
+      const name = fingerprintNoteName("Tour", 1)
       const text = yield* journal.note(name)
       yield* journal.note(name, text!.replace(/,"signal":(null|"\w+")/g, ""))
     }).pipe(Effect.provide(SqliteJournal.layer({ filename })), Effect.runPromise)

@@ -3,7 +3,7 @@ import { Effect, Latch } from "effect"
 import { isError } from "../../../core/base/formatErrorLine.ts"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
-import { type Codecs, encoded } from "../../journal/encodedJournal.ts"
+import { type Codecs, encodedJournal } from "../../journal/encodedJournal.ts"
 import type { Counts, Journal } from "../../journal/Journal.ts"
 import { checkFormat, formatOf, newest, upgrade } from "../sqlite/shared/formats.ts"
 import { makeRules } from "../sqlite/shared/index.ts"
@@ -99,7 +99,7 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
     }
   }
   return {
-    journal: codec === undefined ? journal : encoded(journal, codec),
+    journal: codec === undefined ? journal : encodedJournal(journal, codec),
     isNew: format === 0,
     revision,
     isDeleted,

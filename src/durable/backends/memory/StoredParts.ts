@@ -1,7 +1,7 @@
 /** Parts of a run in memory. No operation but `trim` reads the parts that it does not return. */
 
 import type { Part, PartKey, Step } from "../../journal/Journal.ts"
-import { afterVisits, stored, visitOfReply } from "../../journal/replies.ts"
+import { afterVisitsKey, toStoredPart, visitOfReply } from "../../journal/replies.ts"
 import { firstWhere } from "./binarySearch.ts"
 
 export class StoredParts {
@@ -22,7 +22,7 @@ export class StoredParts {
   add(part: Part): void {
     if (part.kind === "aside") this.remove(part)
     if (part.kind !== "reply") this.ordered.splice(this.indexOf(part), 0, part)
-    else if (!this.replies.has(Number(part.name))) this.replies.set(Number(part.name), stored(part))
+    else if (!this.replies.has(Number(part.name))) this.replies.set(Number(part.name), toStoredPart(part))
   }
 
   /** Removes a part, and returns whether it was there. */
@@ -40,7 +40,7 @@ export class StoredParts {
 
   /** Parts of the signals that are set aside. */
   get aside(): ReadonlyArray<Part> {
-    return this.ordered.slice(this.indexOf(afterVisits))
+    return this.ordered.slice(this.indexOf(afterVisitsKey))
   }
 
   get branches(): ReadonlyArray<Part> {

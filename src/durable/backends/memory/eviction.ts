@@ -1,5 +1,5 @@
 /** Data that a memory gives up when its storage is full. */
-import { idsStay } from "../../journal/messageIds.ts"
+import { signalIdRetentionMillis } from "../../journal/messageIds.ts"
 import { mayBeTrimmed } from "../../journal/runStatus.ts"
 import type { Memory } from "./MemoryDatabase.ts"
 import { isOver, remove, trim } from "./retention.ts"
@@ -15,7 +15,7 @@ export const trimHistories = (memory: Memory, keptVisits: ReadonlyMap<string, nu
     // The visit before the present one may have a reply that its sender has not read yet.
     const kept = isToEnd(memory, run.key) ? 1 : Math.max(2, limit)
     const present = run.visits.at(-1)!
-    const idsSince = isToEnd(memory, run.key) ? undefined : present.at - idsStay
+    const idsSince = isToEnd(memory, run.key) ? undefined : present.at - signalIdRetentionMillis
     if (mayBeTrimmed(run.standing)) trim(run, present.seq + 1 - kept, Number.POSITIVE_INFINITY, idsSince)
   }
 }

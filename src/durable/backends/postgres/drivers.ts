@@ -2,7 +2,7 @@
 import { Effect, Predicate } from "effect"
 import { SqlError, UnknownError } from "effect/sql/SqlError"
 import type { DriverTransaction } from "../../journal/DriverTransaction.ts"
-import { unfitTransaction } from "../../journal/transaction.ts"
+import { invalidTransactionError } from "../../journal/transaction.ts"
 import type { Executor } from "./connection.ts"
 import { fromOpaque, toOpaque } from "./opaqueRows.ts"
 
@@ -13,7 +13,7 @@ const aborted = "25P02"
 export const executorOf = (transaction: DriverTransaction): Executor => {
   const query = queryOf(transaction)
   if (query === undefined)
-    throw unfitTransaction(
+    throw invalidTransactionError(
       "is not a client of node-postgres, the `tx` of postgres.js, Drizzle or Prisma, or `{ query(text, values) }`"
     )
   return {
@@ -21,7 +21,7 @@ export const executorOf = (transaction: DriverTransaction): Executor => {
       Effect.tryPromise({ try: async () => query(...toOpaque(sql, parameters)), catch: errorOfServer }).pipe(
         Effect.catch((cause) =>
           at(cause, "code") === aborted
-            ? Effect.die(unfitTransaction("is aborted, because an earlier statement has failed: roll it back"))
+            ? Effect.die(invalidTransactionError("is aborted, because an earlier statement has failed: roll it back"))
             : Effect.fail(new SqlError({ reason: new UnknownError({ cause, message: String(cause) }) }))
         ),
         Effect.map(rowsOf)
@@ -51,7 +51,7 @@ const has = <K extends string>(
 const rowsOf = (result: unknown): ReadonlyArray<object> => {
   const rows = at(result, "rows") ?? result
   if (Array.isArray(rows)) return Array.from(rows, fromOpaque)
-  throw unfitTransaction("has a `query` that returns no rows: return a Promise of `{ rows }`")
+  throw invalidTransactionError("has a `query` that returns no rows: return a Promise of `{ rows }`")
 }
 
 /** Returns the error of the server within that of a driver. The message of Drizzle itself has the parameters, and so the data of a run. */

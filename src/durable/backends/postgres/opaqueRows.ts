@@ -3,7 +3,7 @@
  * looks like no JSON, number or date.
  */
 import { Buffer } from "node:buffer"
-import { unfitTransaction } from "../../journal/transaction.ts"
+import { invalidTransactionError } from "../../journal/transaction.ts"
 
 const tokens = /'[^']*'|"[^"]*"|[()]|\bselect\b|\$\d+/g
 
@@ -31,7 +31,7 @@ export const fromOpaque = (row: unknown): object => {
     .map(String)
     .find((value) => /^x7b[\da-f]*7d$/i.test(value))
   if (text === undefined)
-    throw unfitTransaction(
+    throw invalidTransactionError(
       "changes the values of the type `text` in its rows: pass a client that leaves them as they are"
     )
   return JSON.parse(Buffer.from(text.slice(1), "hex").toString())

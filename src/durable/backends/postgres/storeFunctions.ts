@@ -1,5 +1,5 @@
 /** Server functions that read the store of a run. What `functions.ts` says about changes holds for them, too. */
-import { piecesMark } from "../../journal/storeLists.ts"
+import { encodedChunksPrefix } from "../../journal/storeLists.ts"
 import { functionSettings as settings } from "./settings.ts"
 
 /** Returns a list with the appends after a position, as `joinLists` does. */
@@ -13,7 +13,7 @@ const list = `create or replace function sluice_list(
       );
     begin
       if exists (select from unnest(pieces) as piece where not starts_with(piece, '[')) then
-        return concat('${piecesMark}', to_json(pieces));
+        return concat('${encodedChunksPrefix}', to_json(pieces));
       end if;
       return concat('[', array_to_string(array(select left(substr(piece, 2), -1) from unnest(pieces) as piece where piece <> '[]'), ','), ']');
     end $$`

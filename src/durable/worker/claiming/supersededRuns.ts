@@ -6,7 +6,7 @@ import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Change, LoadedRun } from "../../journal/Journal.ts"
 import { plannedStart } from "../../journal/runStatus.ts"
-import { limitsOf, withEqualTags } from "../../journal/tagLimits.ts"
+import { limitsOf, sameQueueFilter } from "../../journal/tagLimits.ts"
 import type { WorkflowCode } from "../CompiledWorkflow.ts"
 import { statusRecord } from "../execution/nextStatus.ts"
 import type { Host } from "../WorkerHost.ts"
@@ -25,7 +25,7 @@ export const catchUp = (
   run: LoadedRun
 ): Effect.Effect<Omit<Change, "run" | "seq"> | undefined, JournalUnavailable> => {
   const { graph, migrations } = host.code
-  const filter = withEqualTags(limitsOf(graph.tags)!, run)
+  const filter = sameQueueFilter(limitsOf(graph.tags)!, run)
   return Effect.map(host.journal.list({ ...filter, statuses: ["done"] }, undefined, 1, true), ([newest]) => {
     if (newest === undefined || newest.key < run.key || newest.queue !== run.queue) return undefined
     // The newer run may be of a version that this process cannot read.

@@ -3,7 +3,7 @@ import { Effect, Record } from "effect"
 import { errorLine } from "../../../core/base/formatErrorLine.ts"
 import { warnOnce } from "../../../core/engine/warnOnce.ts"
 import { writeEvents } from "../../encoding/runStore.ts"
-import { eventCell } from "../../journal/storedNames.ts"
+import { eventEntryName } from "../../journal/storedNames.ts"
 import { ExecutionHelper } from "./ExecutionCore.ts"
 
 export class KeptEvents extends ExecutionHelper {
@@ -11,14 +11,14 @@ export class KeptEvents extends ExecutionHelper {
     const { cells, isLeft, run } = this.execution
     // Work that continues after the end of its state emits no events.
     if (isLeft || state !== run.state) return
-    cells.keepEvent(eventCell(event), () => this.encode(event, payload))
+    cells.keepEvent(eventEntryName(event), () => this.encode(event, payload))
     this.host.eventWriter.add(this)
   }
 
   private encode(event: string, payload: unknown): string | undefined {
     const { execution, host } = this
     try {
-      return execution.encoder.value(eventCell(event), payload)
+      return execution.encoder.value(eventEntryName(event), payload)
     } catch (error) {
       const { id, workflow } = execution.run
       const problem = `Event '${event}' of run '${id}' (workflow '${workflow}') was not stored, and the run continues`

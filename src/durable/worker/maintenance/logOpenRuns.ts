@@ -1,13 +1,13 @@
 /** The open runs that a worker finds at its start, for the log. Runs that any client or signal starts later are not among them. */
 import { Effect } from "effect"
 import { openStatuses } from "../../../core/base/status.ts"
-import type { Answer } from "../../records/declareRecord.ts"
+import type { JournalEffect } from "../../records/declareRecord.ts"
 import type { Host } from "../WorkerHost.ts"
 
 const page = 100
 
 /** Returns the key of the newest open run that was started until `now`. In a server, a later start may overtake this read. */
-export const lastFound = ({ code, journal }: Host, now: number): Answer<number | undefined> =>
+export const lastFound = ({ code, journal }: Host, now: number): JournalEffect<number | undefined> =>
   Effect.gen(function* () {
     const filter = { workflow: code.graph.name, statuses: openStatuses }
     let runs = yield* journal.list(filter, undefined, 1, true)
@@ -20,7 +20,7 @@ export const lastFound = ({ code, journal }: Host, now: number): Answer<number |
   })
 
 /** Logs the numbers of open runs up to the key `last`, by status. */
-export const logFound = ({ code, journal }: Host, last: number): Answer<void> =>
+export const logFound = ({ code, journal }: Host, last: number): JournalEffect<void> =>
   Effect.gen(function* () {
     const workflow = code.graph.name
     const counts = { ...(yield* journal.counts(workflow, openStatuses)) }

@@ -1,10 +1,10 @@
 /** Finds what `Durable.once` has done in the visits that a retry repeats. */
 import { Effect } from "effect"
-import { earlierCell } from "../../journal/storedNames.ts"
-import type { Answer } from "../../records/declareRecord.ts"
+import { earlierVisitsEntryName } from "../../journal/storedNames.ts"
+import type { JournalEffect } from "../../records/declareRecord.ts"
 import type { EarlierWork } from "../../records/entries.ts"
-import { metadataIn } from "../../records/metadata.ts"
-import { type NotedResult, type OnceRecord, recordOf } from "../../records/once.ts"
+import { readMetadata } from "../../records/metadata.ts"
+import { type OnceRecord, type RecordedResult, readOnceRecord } from "../../records/once.ts"
 import type { Host } from "../WorkerHost.ts"
 
 /** Returns the earlier work that has had a key, the latest first. It is empty if the key is a new one. */
@@ -24,7 +24,7 @@ export const earlierResult = (
   all: ReadonlyArray<EarlierWork>,
   key: string,
   isTime: boolean
-): Answer<NotedResult | "unknown" | undefined> =>
+): JournalEffect<RecordedResult | "unknown" | undefined> =>
   Effect.gen(function* () {
     let found: "unknown" | undefined
     for (const work of all) {
@@ -37,14 +37,15 @@ export const earlierResult = (
   })
 
 /** Reads the record of work that an earlier release has retried or called again. */
-const readRecord = ({ code, journal }: Host, { id, seq }: EarlierWork, isTime: boolean): Answer<OnceRecord> =>
+const readRecord = ({ code, journal }: Host, { id, seq }: EarlierWork, isTime: boolean): JournalEffect<OnceRecord> =>
   Effect.gen(function* () {
     const run = yield* journal.find(code.graph.name, id)
     if (run === undefined) return { hasGaps: true }
     const after = run.visit.seq === seq ? run.cells : yield* journal.cellsAt(run.key, seq + 1)
-    const record = recordOf(run, seq, after, metadataIn(after))
+    const record = readOnceRecord(run, seq, after, readMetadata(after))
     if (isTime || !record.hasGaps) return record
     // A visit in which the run has ended has no transition, so the row of its work is not deleted.
-    const hasEndedThere = after[earlierCell] !== (yield* journal.cellsAt(run.key, seq))[earlierCell]
+    const hasEndedThere =
+      after[earlierVisitsEntryName] !== (yield* journal.cellsAt(run.key, seq))[earlierVisitsEntryName]
     return hasEndedThere ? { results: record.results } : record
   })

@@ -19,7 +19,7 @@ import {
 import { deadlineOfWait, timeoutLayer } from "../../../core/engine/storedNames.ts"
 import { AbandonedAttempts } from "../../../core/engine/undo/frame.ts"
 import type { AnyEffect } from "../../../core/graph/HandlerSpec.ts"
-import { callingOf, keyHolderOf } from "../../records/legacyCheckpoints.ts"
+import { keyHolderOf, pendingTimerOf } from "../../records/legacyCheckpoints.ts"
 
 export class Checkpoint implements VisitNotes {
   attempt: number
@@ -53,7 +53,7 @@ export class Checkpoint implements VisitNotes {
     this.alarm = notes.alarm
     this.keyHolder = keyHolderOf(notes)
     this.firstCall = notes.firstCall
-    this.calling = callingOf(notes)
+    this.calling = pendingTimerOf(notes)
     this.durations = new Set(notes.durations)
     this.attempt = notes.attempt
     this.begun = notes.begun

@@ -14,7 +14,7 @@ import {
   work
 } from "../../../core/engine/parking/checkpointData.ts"
 import { computedTimer, deadlineOfWait, equalTimers, withoutCount } from "../../../core/engine/storedNames.ts"
-import { callingOf } from "../../records/legacyCheckpoints.ts"
+import { pendingTimerOf } from "../../records/legacyCheckpoints.ts"
 
 type State = Pick<Node, "timers" | "isWait">
 
@@ -66,7 +66,7 @@ export const forPresentTimers = (
   const limits = hadDeadline && !isSameDeadline ? Record.remove(notes.limits, String(work)) : notes.limits
   const matched: NotesData = {
     ...rest,
-    ...callingNotes(names.get(callingOf(notes) ?? "")),
+    ...callingNotes(names.get(pendingTimerOf(notes) ?? "")),
     ...(deadline !== undefined && deadline.calls > 0 && { alarm: deadline }),
     timers,
     limits: !isSameDeadline && isWaiting && deadline?.at ? { ...limits, [work]: deadline.at } : limits,
@@ -136,13 +136,13 @@ const wasCalled = (notes: NotesData, timer: NotedTimer): boolean => {
   const hasFirstCall = timer.name === deadlineOfWait && keyOf(timer) === deadlineOfWait && firstCall !== undefined
   return (
     (timeOf(notes, timer)?.calls ?? 0) > 0 ||
-    callingOf(notes) === timer.name ||
+    pendingTimerOf(notes) === timer.name ||
     (hasFirstCall && firstCall.signal === undefined)
   )
 }
 
 const mayHaveActed = (notes: NotesData, timer: NotedTimer): boolean =>
-  timeOf(notes, timer)?.isPlain ? callingOf(notes) === timer.name : wasCalled(notes, timer)
+  timeOf(notes, timer)?.isPlain ? pendingTimerOf(notes) === timer.name : wasCalled(notes, timer)
 
 /** Whether a timer has moved during its first call, which has the key of the visit only while the timer is the deadline of its wait. */
 const losesKeyOfVisit = (notes: NotesData, former: NotedTimer | undefined, { name }: NotedTimer): boolean =>

@@ -8,7 +8,12 @@ import type { CompensatedCall, CompletedStep, Dropped, Run, Undo } from "../../.
 import { keyOfUndo } from "../../../core/engine/storedNames.ts"
 import { type CalleeStep, writeCalleeStep, writeUnsettledStep } from "../../encoding/childSteps.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
-import { finalStep, finishedStep, inMemory, usedParts } from "../../journal/storedNames.ts"
+import {
+  finalStepMarker,
+  finishedStepMarker,
+  inMemoryChildMarker,
+  usedPartCountName
+} from "../../journal/storedNames.ts"
 import { ExecutionHelper } from "../execution/ExecutionCore.ts"
 import { workOf } from "./RecoveredParts.ts"
 import type { UnsettledWork } from "./UnsettledWork.ts"
@@ -92,7 +97,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
     const { execution } = this
     const { generation, undo } = step
     const workKey = run.keys.keyAt(seq, generation)
-    if (execution.cells.metadata.has(finalStep(execution.seq, workKey))) return false
+    if (execution.cells.metadata.has(finalStepMarker(execution.seq, workKey))) return false
     const ofWork = undo.kind === "run" ? run.keys.calleeIdOf(generation) : workKey
     const name = this.nameOf(undo.kind, ofWork, branch)
     const key = this.execution.parts.takeOver(name)
@@ -100,7 +105,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
     if (undo.kind === "unfinished" && key === undefined && this.isRepeated(ofWork, branch)) return false
     this.kept.set(step, { run, path, workKey, work: run.keys.keptWork(seq, generation), name, key })
     // A write counts as progress. Work that is only repeated must not hide a poison run.
-    if (key === undefined && !execution.cells.metadata.has(finishedStep(execution.seq, name))) this.store(step)
+    if (key === undefined && !execution.cells.metadata.has(finishedStepMarker(execution.seq, name))) this.store(step)
     return true
   }
 
@@ -110,7 +115,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
     const { frame, named, run } = call
     parts.unsettled.add(call, (unsettled) => {
       const { workKey } = unsettled
-      if (cells.metadata.has(finalStep(seq, workKey)) || this.isRepeated(workKey, branch)) return undefined
+      if (cells.metadata.has(finalStepMarker(seq, workKey)) || this.isRepeated(workKey, branch)) return undefined
       const work = run.keys.keptWork(run.seq, run.keys.generationOf(named, frame))
       const value = writeUnsettledStep(call, { path, workKey, work, unsettled })
       return this.part(parts.newKey(), this.nameOf("unfinished", workKey, branch), value)
@@ -133,7 +138,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
     if (kept.key !== undefined) return kept.key
     kept.key = this.execution.parts.newKey()
     this.unwritten.add(step)
-    this.execution.cells.metadata.set(usedParts(this.execution.seq), kept.key.n + 1)
+    this.execution.cells.metadata.set(usedPartCountName(this.execution.seq), kept.key.n + 1)
     return kept.key
   }
 
@@ -143,8 +148,8 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
     this.kept.delete(step)
     this.incomplete.delete(step)
     const { cells, seq } = this.execution
-    if (why === "final") cells.metadata.set(finalStep(seq, kept.workKey), 1)
-    if (why === "over") cells.metadata.set(finishedStep(seq, kept.name), 1)
+    if (why === "final") cells.metadata.set(finalStepMarker(seq, kept.workKey), 1)
+    if (why === "over") cells.metadata.set(finishedStepMarker(seq, kept.name), 1)
     if (!this.unwritten.delete(step) && kept.key !== undefined) this.dropped.push(kept.key)
   }
 
@@ -172,7 +177,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
   }
 
   private part(key: PartKey, name: string, value: string): Part {
-    return { ...key, state: this.execution.run.state, kind: "run", name, value, life: inMemory, undo: true }
+    return { ...key, state: this.execution.run.state, kind: "run", name, value, life: inMemoryChildMarker, undo: true }
   }
 }
 

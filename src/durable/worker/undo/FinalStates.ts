@@ -10,17 +10,17 @@ import { Effect } from "effect"
 import { beginning } from "../../../core/engine/parking/checkpointData.ts"
 import { isDone } from "../../encoding/storedBranches.ts"
 import type { Change, LoadedRun, Part } from "../../journal/Journal.ts"
-import { isCallee } from "../../journal/runStatus.ts"
-import { finalEntry, readSince } from "../../records/entries.ts"
+import { isChildRun } from "../../journal/runStatus.ts"
+import { finalEntry, readLastFinalVisit } from "../../records/entries.ts"
 import { readFinalCalls, writeFinalCall } from "../../records/finalCalls.ts"
 import { partNumbers } from "../../records/parts.ts"
 import { ExecutionHelper, type Forgotten } from "../execution/ExecutionCore.ts"
 
 export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: number | undefined } }> {
   /** Whether a retry may repeat a visit of the run, or a new callee may repeat the run. */
-  readonly mayBeRepeated: boolean = this.host.code.compensates || isCallee(this.execution.loaded)
+  readonly mayBeRepeated: boolean = this.host.code.compensates || isChildRun(this.execution.loaded)
   /** Number of the last visit before which the journal has no step to undo. */
-  since: number = readSince(this.execution.loaded)
+  since: number = readLastFinalVisit(this.execution.loaded)
   /** Number of the visit in which the run was loaded, if its state or exit is final. Later such visits need only their transitions. */
   private readonly loadedAtFinal = this.execution.run.node.isFinal ? this.execution.seq : undefined
 
@@ -103,4 +103,4 @@ const valueOf = (step: Part): ReadonlyArray<Part> =>
   isDone(step) ? [{ ...step, n: partNumbers.finalValue + step.n, undo: false }] : []
 
 /** Whether a stored run or one of its callees has final steps. */
-export const hasFinalSteps = (run: LoadedRun): boolean => readSince(run) > 0 || readFinalCalls(run).length > 0
+export const hasFinalSteps = (run: LoadedRun): boolean => readLastFinalVisit(run) > 0 || readFinalCalls(run).length > 0

@@ -3,7 +3,7 @@ import { Cause, Effect } from "effect"
 import { CompensationFailed } from "../../../core/base/Errors.ts"
 import { type NotesData, readNotes } from "../../../core/engine/parking/checkpointData.ts"
 import type { LoadedRun, Message, StatusRecord } from "../../journal/Journal.ts"
-import { byCaller } from "../../journal/storedNames.ts"
+import { sentByParent } from "../../journal/storedNames.ts"
 import { statusRecord } from "../execution/nextStatus.ts"
 import type { Host } from "../WorkerHost.ts"
 
@@ -15,7 +15,7 @@ export type OperatorsEnd = "cancel" | "terminate" | undefined
 
 /** Returns how an operator has ended a run after one more message. A termination overrules a cancellation. */
 export const operatorsEndAfter = (end: OperatorsEnd, { kind, name }: Pick<Message, "kind" | "name">): OperatorsEnd =>
-  (kind === "cancel" || kind === "terminate") && name !== byCaller && end !== "terminate" ? kind : end
+  (kind === "cancel" || kind === "terminate") && name !== sentByParent && end !== "terminate" ? kind : end
 
 /** Returns what a terminated callee notes for its caller. Only an operator's termination of this very run lets its steps stay. */
 export const notesForCaller = (end: OperatorsEnd): Partial<NotesData> | undefined =>

@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { DurableOptions } from "sluice/types"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { lastJoinCell } from "../../../../src/durable/journal/storedNames.ts"
+import { lastJoinEntryName } from "../../../../src/durable/journal/storedNames.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
 class Trip extends Workflow.define("Trip")
@@ -119,7 +119,7 @@ describe("a summary", () => {
     expect(itemsThat("succeeded")).toEqual([895, 896, 897, 898, 899])
     expect(itemsThat("failed")).toEqual([0, 10, 20, 30, 40])
     expect(itemsThat("interrupted")).toHaveLength(5)
-    expect((yield* world.journal.find("Trip", "t"))!.cells[lastJoinCell]!.length).toBeLessThan(2500)
+    expect((yield* world.journal.find("Trip", "t"))!.cells[lastJoinEntryName]!.length).toBeLessThan(2500)
   })
 
   play("has no secrets, even where an error or a name is cut in the middle of one", function* (world) {
@@ -140,7 +140,7 @@ describe("a summary", () => {
       }
     ).join(Join.allSettled, done)
     yield* world.work(Trip.implement({ Book }))
-    expect((yield* world.journal.find("Trip", "t"))!.cells[lastJoinCell]).not.toContain("hunter")
+    expect((yield* world.journal.find("Trip", "t"))!.cells[lastJoinEntryName]).not.toContain("hunter")
     expect((yield* lines)[1]).toBe(
       "1 https://<redacted>@bank.example/pay failed 0 x1 POST https://bank.example/pay?<redacted> failed"
     )
@@ -156,7 +156,7 @@ describe("a summary", () => {
     const trip = Trip.implement({ Book: Trip.split("Book", { flight: () => takes(10) }).join(Join.all, done) })
     const worker = Layer.provide(Durable.layer(trip), Layer.succeed(Durable.Journal, { ...journal, commit }))
     yield* Effect.provide(takes(1000), worker)
-    expect(changes).toEqual([["Booked", [lastJoinCell]]])
+    expect(changes).toEqual([["Booked", [lastJoinEntryName]]])
   })
 })
 

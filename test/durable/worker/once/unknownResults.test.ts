@@ -8,7 +8,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import type { TimeContext } from "sluice/types"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
-import { metadataCell, onceCell } from "../../../../src/durable/journal/storedNames.ts"
+import { metadataEntryName, onceResultsEntryName } from "../../../../src/durable/journal/storedNames.ts"
 import { newFile } from "../../files.ts"
 
 class Order extends Workflow.define("Order")
@@ -175,7 +175,10 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
       change.seq === 1
         ? {
             ...change,
-            cells: Record.filter(change.cells ?? {}, (_, name) => name !== onceCell && name !== metadataCell)
+            cells: Record.filter(
+              change.cells ?? {},
+              (_, name) => name !== onceResultsEntryName && name !== metadataEntryName
+            )
           }
         : change
     )

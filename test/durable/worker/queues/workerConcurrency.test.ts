@@ -4,7 +4,7 @@ import { Array, Effect, Layer, Logger, Random, Schema, Semaphore } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { passingOn } from "../../../../src/durable/journal/optionalFeatures.ts"
+import { inheritFeatureMarkers } from "../../../../src/durable/journal/optionalFeatures.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
 class Render extends Workflow.define("Render")
@@ -36,7 +36,7 @@ const jitter = Effect.flatMap(Random.nextIntBetween(0, 12), Effect.sleep)
 
 /** Answers after a random delay, as a database does. The races need several calls to be in flight together. */
 const withLatency = (journal: Durable.Journal): Durable.Journal =>
-  passingOn(journal, {
+  inheritFeatureMarkers(journal, {
     ...journal,
     create: (...args) => Effect.tap(journal.create(...args), jitter),
     take: (...args) => Effect.tap(journal.take(...args), jitter),

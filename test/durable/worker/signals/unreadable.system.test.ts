@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { DateTime, Effect, Latch, Layer, Logger, Schema, SchemaTransformation } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { encoded } from "../../../../src/durable/journal/encodedJournal.ts"
+import { encodedJournal } from "../../../../src/durable/journal/encodedJournal.ts"
 import { type Journal, maxSignals } from "../../../../src/durable/journal/Journal.ts"
 import { invoices, sendJson } from "../../../support/invoices.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../../kinds.ts"
@@ -166,17 +166,17 @@ describe.each(Object.entries(kinds))("in %s", (name, kind) => {
         decode: (text: string) => atob(text).slice(key.length)
       })
       const [old, present] = [codecOf("old"), codecOf("present")]
-      yield* sendJson(encoded(journal, present), "Pay", 5)
-      yield* sendJson(encoded(journal, old), "Pay", "ten")
-      yield* beside(lenient, hasAside(2), (own) => encoded(own, old))
+      yield* sendJson(encodedJournal(journal, present), "Pay", 5)
+      yield* sendJson(encodedJournal(journal, old), "Pay", "ten")
+      yield* beside(lenient, hasAside(2), (own) => encodedJournal(own, old))
       const hiddenSignal = { signal: "Pay", payload: "<redacted>", reason: "<redacted>" }
       expect((yield* outside(get)).setAside).toMatchObject([hiddenSignal, hiddenSignal])
       yield* beside(
         lenient,
         until(get, ({ seq }) => seq === 1),
-        (own) => encoded(own, [present, old])
+        (own) => encodedJournal(own, [present, old])
       )
-      const run = yield* Effect.provide(get, lenient.client(encoded(journal, [present, old])))
+      const run = yield* Effect.provide(get, lenient.client(encodedJournal(journal, [present, old])))
       expect(run).toMatchObject({ payload: [5], setAside: [{ payload: "ten", reason: "Expected number" }] })
     })
   )

@@ -4,7 +4,7 @@ import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { passingOn } from "../../../../src/durable/journal/optionalFeatures.ts"
+import { inheritFeatureMarkers } from "../../../../src/durable/journal/optionalFeatures.ts"
 import { passing } from "../../../support/processes.ts"
 
 class Offer extends Workflow.define("Offer")
@@ -24,7 +24,7 @@ const offer = Offer.implement({
 const setUp = () => {
   const calls: Array<string> = []
   const journal = make(new Memory())
-  const counted = passingOn(journal, {
+  const counted = inheritFeatureMarkers(journal, {
     ...journal,
     take: (...args) => Effect.tap(journal.take(...args), () => Effect.sync(() => calls.push("take"))),
     nextDue: (...args) => Effect.tap(journal.nextDue(...args), () => Effect.sync(() => calls.push("nextDue")))

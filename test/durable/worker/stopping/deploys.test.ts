@@ -4,7 +4,7 @@ import { Clock, Effect, Exit, Layer, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { handlersName } from "../../../../src/durable/journal/storedNames.ts"
+import { handlersNoteName } from "../../../../src/durable/journal/storedNames.ts"
 import { manyOwners } from "../../../simulator/world/manyOwners.ts"
 import { memoryJournal } from "../../kinds.ts"
 
@@ -49,7 +49,7 @@ it.effect.each(["before", "after"])("an old process that has started %s the new 
     yield* old.kill
     yield* minutes(20)
     expect((yield* real.find("Job", "j"))?.status).toBe("done")
-    expect(yield* real.note(handlersName("Job"))).toContain("limit")
+    expect(yield* real.note(handlersNoteName("Job"))).toContain("limit")
     expect(searches).toBe(2)
   })
 )

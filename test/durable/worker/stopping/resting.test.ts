@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, JoinTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { encoded } from "../../../../src/durable/journal/encodedJournal.ts"
+import { encodedJournal } from "../../../../src/durable/journal/encodedJournal.ts"
 import { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
 import { beside, upUntilStop } from "../beside.ts"
@@ -488,7 +488,7 @@ it.effect("the failures of a parked run pass the codec of its journal", () =>
     )
     const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), diary().parcels)
     const peek = (id: string) => Effect.map(stored.find("Order", id), (run) => notes.push(run?.notes))
-    const journal = encoded(stored, { encode: reversed, decode: reversed })
+    const journal = encodedJournal(stored, { encode: reversed, decode: reversed })
     const { end } = yield* Effect.provideService(play(layer, { 1: peek }), Journal, journal)
     expect(end).toBe("card 4242")
     expect(notes).toEqual([expect.stringContaining("2424 drac")])

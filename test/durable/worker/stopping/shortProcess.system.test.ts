@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { identifier } from "../../../../src/durable/backends/postgres/quoting.ts"
-import { fingerprintName, unwokenName } from "../../../../src/durable/journal/storedNames.ts"
+import { fingerprintNoteName, statesToWakeNoteName } from "../../../../src/durable/journal/storedNames.ts"
 import { newRun } from "../../journal/journal.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../../kinds.ts"
 import { connect, newSchema, openIn, postgresJournal, serverOfTests, until } from "../../postgres.ts"
@@ -19,7 +19,7 @@ it.live("a deploy wakes the runs of a first process, however slowly that stores 
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(memoryJournal)
     const note: typeof journal.note = (name, text) =>
-      Effect.andThen(name === fingerprintName("Job", 1) ? Effect.sleep(200) : Effect.void, journal.note(name, text))
+      Effect.andThen(name === fingerprintNoteName("Job", 1) ? Effect.sleep(200) : Effect.void, journal.note(name, text))
     const slow = Layer.succeed(Durable.Journal, { ...journal, note })
     const Wait = Job.wait("Wait", { Go: ({ to }) => to.Done() })
     const parked = until(Durable.get(Job, "j"), ({ status }) => status === "waiting")
@@ -88,7 +88,7 @@ it.live("a run that an old process parks beside a new one gets the new timer", (
     yield* Effect.provide(park("before"), old)
     const journal = yield* open
     const present = yield* Layer.build(processOf(timed, journal))
-    yield* until(journal.note(unwokenName("Job")), (text) => text?.includes("[]") === true)
+    yield* until(journal.note(statesToWakeNoteName("Job")), (text) => text?.includes("[]") === true)
     yield* Effect.provide(park("beside"), old)
     yield* Scope.close(scope, Exit.void)
     yield* Effect.provide(Effect.all([ends("before"), ends("beside")]), present)

@@ -1,7 +1,7 @@
 /** Queues of runs with an equal tag. */
 import type { Move } from "../../../journal/Journal.ts"
-import { limitsName } from "../../../journal/storedNames.ts"
-import { admit, type Queue, type QueueLimits, readLimits } from "../../../journal/tagLimits.ts"
+import { limitsNoteName } from "../../../journal/storedNames.ts"
+import { admitQueuedRuns, type Queue, type QueueLimits, readLimits } from "../../../journal/tagLimits.ts"
 import { one } from "./Sql.ts"
 import type { Tables } from "./Tables.ts"
 
@@ -18,7 +18,7 @@ export class Queues {
   }
 
   limitsOf(workflow: string): QueueLimits {
-    return readLimits(this.tables.note(limitsName(workflow), undefined))
+    return readLimits(this.tables.note(limitsNoteName(workflow), undefined))
   }
 
   /** Lets the next runs of a queue begin. */
@@ -26,7 +26,7 @@ export class Queues {
     const limits = this.limitsOf(workflow)
     const status = limits.rate === undefined ? "running" : "queued"
     const access: Queue = {
-      mostRuns: one<{ n: number }>(this.tables.sql.lastRun)!.n,
+      maxRuns: one<{ n: number }>(this.tables.sql.lastRun)!.n,
       usedSlots: () => one<{ count: number }>(this.tables.sql.usedSlots, workflow, queue)!.count,
       next: () => one<{ n: number }>(this.tables.sql.nextInQueue, workflow, queue, limits.keepsOrder ? 1 : 0)?.n,
       due: () => one<{ count: number }>(this.tables.sql.dueInQueue, workflow, queue)!.count,
@@ -35,6 +35,6 @@ export class Queues {
       putOff: (run, until) => void this.tables.sql.delay.run(until, run),
       queueDue: () => void this.tables.sql.queueDue.run(workflow, queue, now)
     }
-    admit(limits, access, now)
+    admitQueuedRuns(limits, access, now)
   }
 }

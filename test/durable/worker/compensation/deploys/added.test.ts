@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { addedName } from "../../../../../src/durable/journal/storedNames.ts"
+import { addedCompensationsNoteName } from "../../../../../src/durable/journal/storedNames.ts"
 import type { Context } from "../../../Bank.ts"
 import { memoryJournal, sqliteJournal } from "../../../kinds.ts"
 import { Approve, cancelled, Down, define, ended, layerOf, Order, openShop, paid, type Shop, start } from "../shop.ts"
@@ -206,7 +206,7 @@ describe("the run fails, and asks for an operator", () => {
       const shop = yield* openShop()
       const [before, after] = undone["a task with a catch"]![0](shop)
       const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
-        journal.note(addedName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
+        journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
       )
       yield* shop.process(before, Effect.andThen(paid, unmarked))
       yield* shop.process(after, asking)
