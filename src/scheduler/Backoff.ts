@@ -1,6 +1,6 @@
 /** Delays of a job after failures: one step of a schedule for each failure in a row. */
 import { Cause, Duration, Effect, Exit, Predicate, Schedule } from "effect"
-import { delayProblems, doubling } from "../core/graph/delays.ts"
+import { delayProblems, exponentialBackoff } from "../core/graph/delays.ts"
 
 /** Delays that need no `Schedule`. */
 export type Delays = {
@@ -30,7 +30,9 @@ export class Backoff {
 
   constructor(backoff: Failures | Delays | undefined, now: () => number) {
     this.schedule =
-      backoff === undefined || Schedule.isSchedule(backoff) ? backoff : doubling(backoff.delay, backoff.maxDelay)
+      backoff === undefined || Schedule.isSchedule(backoff)
+        ? backoff
+        : exponentialBackoff(backoff.delay, backoff.maxDelay)
     this.now = now
   }
 

@@ -3,7 +3,7 @@ import type { Effect, Layer } from "effect"
 import { assemble } from "../core/builder/Implementation.ts"
 import { ServiceKey, workflowLayer } from "../core/builder/service.ts"
 import type { Graph, GraphPlace } from "../core/graph/Graph.ts"
-import type { Spec } from "../core/graph/HandlerSpec.ts"
+import type { HandlerSpec } from "../core/graph/HandlerSpec.ts"
 import type { RunInfo } from "../core/types/Context.ts"
 import type { CheckedCallee, OutcomeParts } from "../core/types/Stubs.ts"
 import type { AnyDefinition, ExitName, Input, ServiceOf } from "../core/types/Table.ts"
@@ -56,7 +56,7 @@ export const layer = <
   const states = places
     .filter((place) => entries.includes(place.name))
     .map((place): GraphPlace => ({ ...place, targets }))
-  const spec: Spec = { work: { _tag: "task", run: asFunction(outcome) }, policies: [] }
+  const spec: HandlerSpec = { work: { _tag: "task", run: asFunction(outcome) }, policies: [] }
   const workflow = assemble({
     definition: { ...graph, name: stubName(name), entries, places: [...states, ...exits], fallback: [], tags: [] },
     specs: new Map(entries.map((entry) => [entry, spec])),

@@ -1,6 +1,6 @@
 import { Clock, Context, Duration, Effect } from "effect"
 import { TestClock } from "effect/testing"
-import { despiteFakeTimers, hasFakeTimers, realTimers } from "../core/base/realTimers.ts"
+import { hasFakeTimers, realSchedulerServices, realTimers } from "../core/base/realTimers.ts"
 
 /** Gives an Effect a `TestClock` of its own. The real time of that clock also passes under fake timers. */
 export const underTestClock = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
@@ -19,5 +19,5 @@ const inRealTime = (outer: Clock.Clock): Context.Context<never> => {
       const timer = setTimeout(() => resume(Effect.void), Math.min(Duration.toMillis(duration), longestTimer))
       return Effect.sync(() => clearTimeout(timer))
     })
-  return Context.add(despiteFakeTimers(), Clock.Clock, Object.create(outer, { sleep: { value: sleep } }))
+  return Context.add(realSchedulerServices(), Clock.Clock, Object.create(outer, { sleep: { value: sleep } }))
 }

@@ -5,8 +5,8 @@ import { Effect, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open, toPromise } from "sluice/promise"
-import { copyOf } from "../../src/core/base/deepCopy.ts"
-import { Contents } from "../../src/core/base/MutationSnapshot.ts"
+import { deepCopy } from "../../src/core/base/deepCopy.ts"
+import { MutationSnapshot } from "../../src/core/base/MutationSnapshot.ts"
 import { isMap, localPrototypeOf } from "../../src/core/base/realms.ts"
 import { identityOf } from "../../src/core/base/valueIdentity.ts"
 import { templateOf } from "../../src/durable/encoding/CopyTemplate.ts"
@@ -28,7 +28,7 @@ describe.each([
 
   it("is copied, so that a change to the copy leaves it alone", () => {
     const value = foreign(source)
-    const copy = copyOf(value)
+    const copy = deepCopy(value)
     expect(identityOf(copy)).toBe(identityOf(local(source)))
     change(copy)
     expect(identityOf(value)).toBe(identityOf(local(source)))
@@ -55,8 +55,8 @@ describe.each([
 
   it("is restored after a change", () => {
     const value = foreign(source)
-    const contents = new Contents()
-    contents.note(value)
+    const contents = new MutationSnapshot()
+    contents.record(value)
     change(value)
     contents.restore()
     expect(identityOf(value)).toBe(identityOf(local(source)))

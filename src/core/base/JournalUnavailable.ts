@@ -2,10 +2,12 @@ import { Schema } from "effect"
 import { printAsText } from "./formatError.ts"
 
 /**
- * The journal of durable runs cannot be read or written now: its disk is full, its file is missing or locked, or its server cannot be
- * reached. Runs in progress wait until the journal is available. A call that starts a run or sends a signal fails with this error. Nothing
- * was started or sent then, unless `mayBeDone` is `true`: the answer of the server was lost. In this case, repeat the call with the same
- * id.
+ * The journal cannot be read or written at the moment, because its disk is full, its file is missing or locked, or its
+ * server is unreachable. Runs in progress wait for it to come back, but a call that starts a run or sends a signal
+ * fails with this error.
+ *
+ * The call had no effect, unless `mayBeDone` is `true`, which means that the server's response was lost. In that case,
+ * repeat the call with the same id.
  */
 export class JournalUnavailable extends Schema.TaggedError<JournalUnavailable>()("JournalUnavailable", {
   reason: Schema.String,

@@ -2,57 +2,68 @@ import { isDate, isMap, isSet, localPrototypeOf } from "./realms.ts"
 
 type Fields = Record<string, unknown>
 
-/** Contents of data at one time, so that changes within it can be taken back. Unlike a copy, this leaves each object the same one. */
-export class Contents {
-  /** Noted objects, in groups such as the rows of a list, with their shallow copies. */
-  private groups: Array<{ readonly parts: ReadonlyArray<unknown>; readonly before: ReadonlyArray<unknown> }> = []
-  /** Noted objects that have others within them. To note a flat row twice costs less than to look it up. */
-  private readonly nested = new Set<object>()
-  private notes = 0
+/**
+ * Records the contents of some objects, so that in-place mutations can be reverted later. Unlike swapping in a deep
+ * copy, `restore` writes the old contents back into the same objects, so existing references stay valid.
+ */
+export class MutationSnapshot {
+  /** Recorded values in batches, such as the elements of one array. `before[i]` is a shallow copy of `values[i]`. */
+  private groups: Array<{ readonly values: ReadonlyArray<unknown>; readonly before: ReadonlyArray<unknown> }> = []
+  /**
+   * Avoids recording an object twice. Flat objects normally bypass this set, because copying one again is cheaper than
+   * a lookup.
+   */
+  private readonly visited = new Set<object>()
+  private recordCount = 0
 
-  /** Notes the objects of a value that are not noted yet. `isData` chooses instances of classes that count as plain objects. */
-  note(value: unknown, isData?: (instance: object) => boolean): void {
-    // A loop of updates brings the same rows each time, in a new list. Then all objects are looked up.
-    const isLoop = ++this.notes > fewNotes
-    const open: Array<ReadonlyArray<unknown>> = [[value]]
-    for (const parts of open) {
-      const before = new Array<unknown>(parts.length)
-      for (let at = 0; at < parts.length; at++) {
-        const part = parts[at]
-        if (!isObject(part) || (isLoop && this.nested.has(part))) continue
-        if (!isLoop && part !== value && isFlatRow(part)) before[at] = { ...part }
-        else if (isDate(part)) before[at] = part.getTime()
-        else if (!this.nested.has(part) && (plain.includes(localPrototypeOf(part)) || isData?.(part))) {
-          this.nested.add(part)
-          const copy = shallowCopyOf(part)
-          before[at] = copy
-          open.push(Array.isArray(copy) ? copy : isMap(copy) ? [...copy.values()] : Object.values(copy))
+  /** Records every object reachable from `value`. Class instances are skipped unless `isData` returns true for them. */
+  record(value: unknown, isData?: (instance: object) => boolean): void {
+    // Many calls suggest a loop that updates the same rows each time. Then we deduplicate flat objects too, so that the
+    // copies do not pile up.
+    const isLoop = ++this.recordCount > loopThreshold
+    const pending: Array<ReadonlyArray<unknown>> = [[value]]
+    for (const values of pending) {
+      const before = new Array<unknown>(values.length)
+      for (let index = 0; index < values.length; index++) {
+        const candidate = values[index]
+        if (!isObject(candidate) || (isLoop && this.visited.has(candidate))) continue
+        if (!isLoop && candidate !== value && isFlatObject(candidate)) before[index] = { ...candidate }
+        else if (isDate(candidate)) before[index] = candidate.getTime()
+        else if (
+          !this.visited.has(candidate) &&
+          (plainPrototypes.includes(localPrototypeOf(candidate)) || isData?.(candidate))
+        ) {
+          this.visited.add(candidate)
+          const copy = shallowCopyOf(candidate)
+          before[index] = copy
+          pending.push(Array.isArray(copy) ? copy : isMap(copy) ? [...copy.values()] : Object.values(copy))
         }
       }
-      this.groups.push({ parts, before })
+      this.groups.push({ values, before })
     }
   }
 
   restore(): void {
-    // The first note of an object counts.
-    for (const { before, parts } of this.groups.reverse())
-      for (const [at, part] of parts.entries()) if (isObject(part)) refill(part, before[at])
-    this.forget()
+    // Restore in reverse, so that the oldest copy wins if an object was recorded twice.
+    for (const { before, values } of this.groups.reverse())
+      for (const [index, candidate] of values.entries())
+        if (isObject(candidate)) restoreContents(candidate, before[index])
+    this.clear()
   }
 
-  forget(): void {
+  clear(): void {
     this.groups = []
-    this.nested.clear()
+    this.visited.clear()
   }
 }
 
-const fewNotes = 8
+const loopThreshold = 8
 
-const plain: ReadonlyArray<unknown> = [Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]
+const plainPrototypes: ReadonlyArray<unknown> = [Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]
 
 const isObject = (value: unknown): value is Fields => typeof value === "object" && value !== null
 
-const isFlatRow = (value: Fields): boolean => {
+const isFlatObject = (value: Fields): boolean => {
   if (localPrototypeOf(value) !== Object.prototype) return false
   for (const key in value) if (isObject(value[key])) return false
   return true
@@ -63,16 +74,16 @@ const shallowCopyOf = (value: object): object => {
   return Array.isArray(value) ? value.slice() : { ...value }
 }
 
-const refill = (value: object, before: unknown): void => {
+const restoreContents = (value: object, before: unknown): void => {
   if (isDate(value) && typeof before === "number") value.setTime(before)
   else if ((isMap(value) || isSet(value)) && before instanceof Map) {
     if (Object.isFrozen(value)) return
     value.clear()
-    for (const [key, inner] of before) isMap(value) ? value.set(key, inner) : value.add(inner)
+    for (const [key, member] of before) isMap(value) ? value.set(key, member) : value.add(member)
   } else if (isObject(before)) {
     // `Reflect` does not throw for a frozen object.
     for (const key of Object.keys(value)) if (!Object.hasOwn(before, key)) Reflect.deleteProperty(value, key)
-    for (const [key, inner] of Object.entries(before)) Reflect.set(value, key, inner)
+    for (const [key, member] of Object.entries(before)) Reflect.set(value, key, member)
     if (Array.isArray(before)) Reflect.set(value, "length", before.length)
   }
 }

@@ -1,41 +1,46 @@
-/** Schemas that write failures and values without a known schema as JSON, and read them. */
+/** Schemas that serialize errors, causes and other values whose type is not known in advance. */
 import { Cause, Redactable, Schema, SchemaTransformation } from "effect"
 import { errorFromJson, errorToJson } from "./errorJson.ts"
-import { errorLine, isError, readProperty } from "./formatErrorLine.ts"
+import { formatErrorLine, isError, readProperty } from "./formatErrorLine.ts"
 
-const asJson = (encode: (value: unknown) => Schema.Json) =>
+const makeJsonCodec = (encode: (value: unknown) => Schema.Json) =>
   Schema.Json.pipe(Schema.decodeTo(Schema.Unknown, SchemaTransformation.transform({ decode: errorFromJson, encode })))
 
-/** Schema for any failure or defect. An error is read as an error again, with what `errorToJson` keeps of it. */
-export const AnyError = asJson(errorToJson)
+/**
+ * Serializes any failure or defect. An `Error` is decoded as an `Error` again, with the fields that `errorToJson`
+ * keeps.
+ */
+export const AnyError = makeJsonCodec(errorToJson)
 
-/** Schema for any value, as far as JSON can represent it. The errors in it are written as by `AnyError`. */
-export const AnyValue = asJson((value) => {
-  if (typeof value === "symbol" || typeof value === "function") return errorLine(value)
+/** Serializes any value as far as JSON can represent it. Errors nested in the value go through `errorToJson`. */
+export const AnyValue = makeJsonCodec((value) => {
+  if (typeof value === "symbol" || typeof value === "function") return formatErrorLine(value)
   try {
-    return JSON.parse(JSON.stringify(plain(value, [])) ?? "null")
+    return JSON.parse(JSON.stringify(toSerializable(value, [])) ?? "null")
   } catch {
     return errorToJson(value)
   }
 })
 
-/** Schema for a cause. The cause itself stays unchanged, with the annotations of its reasons. JSON does not contain these annotations. */
+/** Serializes an Effect `Cause`. The in-memory cause keeps its annotations, but they are left out of the JSON. */
 export const AnyCause = Schema.toCodecJson(Schema.Cause(AnyError, AnyError)).pipe(
   Schema.decodeTo(Schema.declare<Cause.Cause<unknown>>(Cause.isCause))
 )
 
-/** Returns a value that `JSON.stringify` accepts. `path` has the objects that contain the value. */
-const plain = (value: unknown, path: ReadonlyArray<unknown>): unknown => {
+/** Converts a value to something that `JSON.stringify` accepts. `ancestors` is used to drop circular references. */
+const toSerializable = (value: unknown, ancestors: ReadonlyArray<unknown>): unknown => {
   if (isError(value)) return errorToJson(value)
   if (typeof value === "bigint") return `${value}n`
   if (typeof value !== "object" || value === null) return value
-  if (path.includes(value)) return undefined
+  if (ancestors.includes(value)) return undefined
   const redacted = Redactable.redact(value)
   const toJson = readProperty(redacted, "toJSON")
-  const shown: unknown = typeof toJson === "function" ? toJson.call(redacted) : redacted
-  if (typeof shown !== "object" || shown === null) return shown
-  const inner = [...path, value]
-  return Array.isArray(shown)
-    ? shown.map((entry) => plain(entry, inner))
-    : Object.fromEntries(Object.entries(shown).map(([name, field]) => [name, plain(field, inner)]))
+  const serialized: unknown = typeof toJson === "function" ? toJson.call(redacted) : redacted
+  if (typeof serialized !== "object" || serialized === null) return serialized
+  const childAncestors = [...ancestors, value]
+  return Array.isArray(serialized)
+    ? serialized.map((entry) => toSerializable(entry, childAncestors))
+    : Object.fromEntries(
+        Object.entries(serialized).map(([name, field]) => [name, toSerializable(field, childAncestors)])
+      )
 }

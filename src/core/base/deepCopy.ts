@@ -1,94 +1,106 @@
+/** Deep-copies plain data, so that a mutation in one run or handler cannot affect another. */
 import { Function } from "effect"
 import { isDate, isMap, isSet, isUint8Array, localPrototypeOf } from "./realms.ts"
 
-/** Depth to which an item is kept for later. A row with a link to the next one must not bring all others with it. */
-export const itemDepth = 32
+/**
+ * How deeply a `forEach` item is copied or stored. Without a limit, one row of a linked list would drag in all the
+ * others.
+ */
+export const maxItemDepth = 32
 
-/** Lets a copy have objects of an earlier one. */
-export interface Reuse {
-  /** Receives the new objects, by those of the value. */
+/** Lets `deepCopy` reuse objects from an earlier copy, so that they stay `===` across copies. */
+export interface CopyReuse {
+  /** Filled in by `deepCopy`: maps each original object to its new copy. */
   readonly copies: Map<object, object>
-  /** Returns the object that takes the place of a part, if there is one. `isMember` says that a list, a Set or a Map has the part. */
-  readonly known: (part: object, isMember: boolean) => object | undefined
+  /**
+   * Returns an existing copy to use for `original`, if any. `isMember` is true if `original` is an element of an array,
+   * Set or Map.
+   */
+  readonly findReusable: (original: object, isMember: boolean) => object | undefined
 }
 
 /**
- * Returns a deep copy of data: plain objects, lists, Dates, Maps, Sets and bytes. `other` decides what takes the place of any other object,
- * such as an instance of a class. By default, it stays as it is. So does what is within more than `mostDepth` objects.
+ * Copies plain objects, arrays, Dates, Maps, Sets and byte arrays recursively. Any other object, such as a class
+ * instance, is passed to `copyInstance`, which by default returns it as it is. Objects nested deeper than `maxDepth`
+ * are not copied.
  */
-export const copyOf = <A>(
+export const deepCopy = <A>(
   value: A,
-  other: (value: object) => unknown = Function.identity,
-  mostDepth = Number.POSITIVE_INFINITY,
-  reuse?: Reuse
+  copyInstance: (value: object) => unknown = Function.identity,
+  maxDepth = Number.POSITIVE_INFINITY,
+  reuse?: CopyReuse
 ): A => {
   if (typeof value !== "object") return value
-  // An object may occur several times, and may contain itself.
+  // Tracking the copies preserves shared references and cycles.
   const copies = reuse?.copies ?? new Map<object, object>()
   let maps: Array<Map<unknown, unknown>> | undefined
   let depth = 0
-  const copy = (part: unknown, isMember = false): unknown => {
-    if (typeof part !== "object" || part === null) return part
-    const prototype = localPrototypeOf(part)
-    const known = reuse?.known(part, isMember)
-    if (known !== undefined) return known
-    const flat = copyIfFlat(part, prototype)
-    if (flat !== undefined) copies.set(part, flat)
-    const copied = copies.get(part)
-    if (copied !== undefined) return copied
-    if (depth >= mostDepth) return part
-    const made = emptyLike(part, prototype)
-    if (made === undefined) return other(part)
-    copies.set(part, made)
-    if (prototype === Map.prototype && made instanceof Map) {
+  const copy = (original: unknown, isMember = false): unknown => {
+    if (typeof original !== "object" || original === null) return original
+    const prototype = localPrototypeOf(original)
+    const reusable = reuse?.findReusable(original, isMember)
+    if (reusable !== undefined) return reusable
+    const leafCopy = copyDateOrBytes(original, prototype)
+    if (leafCopy !== undefined) copies.set(original, leafCopy)
+    const existingCopy = copies.get(original)
+    if (existingCopy !== undefined) return existingCopy
+    if (depth >= maxDepth) return original
+    const target = startCopy(original, prototype)
+    if (target === undefined) return copyInstance(original)
+    copies.set(original, target)
+    if (prototype === Map.prototype && target instanceof Map) {
       maps ??= []
-      maps.push(made)
+      maps.push(target)
     }
     depth++
-    fill(made, part, copy)
+    copyMembers(target, original, copy)
     depth--
-    return made
+    return target
   }
-  // The copy has the form of the value.
-  const whole = copy(value) as A
-  if (maps !== undefined) for (const map of maps) followKeys(map, copies)
-  return whole
+  // The cast is safe because a copy has the same shape as its original.
+  const result = copy(value) as A
+  if (maps !== undefined) for (const map of maps) remapKeys(map, copies)
+  return result
 }
 
 /**
- * Replaces each key that is also a part of the value by its copy, as in `{ lines: [lamp], discounts: new Map([[lamp, 5]]) }`. The
- * original still finds the entry, because it may be a constant of the program.
+ * Replaces an object key with its copy if that object also occurs elsewhere in the value, as `lamp` does in
+ * `{ lines: [lamp], discounts: new Map([[lamp, 5]]) }`. Lookups by the original key keep working, because user code may
+ * hold it in a constant.
  */
-const followKeys = (map: Map<unknown, unknown>, copies: ReadonlyMap<unknown, object>): void => {
+const remapKeys = (map: Map<unknown, unknown>, copies: ReadonlyMap<unknown, object>): void => {
   if (![...map.keys()].some((key) => copies.has(key))) return
   const entries = [...map]
-  const keys = new Map(entries.map(([key]) => [key, copies.get(key)]))
+  const keyCopies = new Map(entries.map(([key]) => [key, copies.get(key)]))
   map.clear()
   for (const name of ["get", "has", "set", "delete"] as const) {
-    const value = (key: unknown, inner: unknown) =>
-      Reflect.apply(Map.prototype[name], map, [keys.get(key) ?? key, inner])
+    const value = (key: unknown, member: unknown) =>
+      Reflect.apply(Map.prototype[name], map, [keyCopies.get(key) ?? key, member])
     Object.defineProperty(map, name, { value, configurable: true, writable: true })
   }
-  for (const [key, inner] of entries) map.set(key, inner)
+  for (const [key, member] of entries) map.set(key, member)
 }
 
-/** Returns a deep copy of a value if all of it is data, and otherwise what `otherwise` makes. */
-export const copyOrElse = (value: unknown, otherwise: () => unknown, reuse?: Reuse): unknown => {
+/** Returns a deep copy, or the result of `fallback` if the value contains anything other than plain data. */
+export const deepCopyOrElse = (value: unknown, fallback: () => unknown, reuse?: CopyReuse): unknown => {
   let isData = true
-  const other = () => {
+  const copyInstance = () => {
     isData = false
   }
-  const copy = copyOf(value, other, undefined, reuse)
-  return isData ? copy : otherwise()
+  const copy = deepCopy(value, copyInstance, undefined, reuse)
+  return isData ? copy : fallback()
 }
 
-const copyIfFlat = (value: object, prototype: unknown): object | undefined => {
+const copyDateOrBytes = (value: object, prototype: unknown): object | undefined => {
   if (prototype === Date.prototype && isDate(value)) return new Date(value)
   return prototype === Uint8Array.prototype && isUint8Array(value) ? value.slice() : undefined
 }
 
-/** Returns the object that becomes the copy; `undefined` if the value is no data. Its parts are those of the value so far, or missing. */
-const emptyLike = (value: object, prototype: unknown): object | undefined => {
+/**
+ * Returns a shallow copy, or an empty Map or Set, for `copyMembers` to complete. Returns `undefined` if the value is
+ * not plain data.
+ */
+const startCopy = (value: object, prototype: unknown): object | undefined => {
   if (prototype === Object.prototype) return hasMethod(value) ? undefined : { ...value }
   if (prototype === Array.prototype && Array.isArray(value)) return value.slice()
   if (prototype === null) return Object.assign(Object.create(null), value)
@@ -96,19 +108,25 @@ const emptyLike = (value: object, prototype: unknown): object | undefined => {
   return prototype === Set.prototype ? new Set() : undefined
 }
 
-/** An object with a method, such as a client or a counter, is no data. */
+/** An object with its own methods, such as an API client, is not plain data and must not be copied. */
 const hasMethod = <A extends object>(value: A): boolean => {
   for (const key in value) if (typeof value[key] === "function" && Object.hasOwn(value, key)) return true
   return false
 }
 
-const fill = (made: object, value: object, copyPart: (inner: unknown, isMember?: boolean) => unknown): void => {
-  if (made instanceof Map && isMap(value)) for (const [key, inner] of value) made.set(key, copyPart(inner, true))
-  else if (made instanceof Set && isSet(value)) for (const inner of value) made.add(copyPart(inner, true))
-  else if (Array.isArray(made)) for (let at = 0; at < made.length; at++) made[at] = copyPart(made[at], true)
+const copyMembers = (
+  target: object,
+  value: object,
+  copyMember: (member: unknown, isMember?: boolean) => unknown
+): void => {
+  if (target instanceof Map && isMap(value))
+    for (const [key, member] of value) target.set(key, copyMember(member, true))
+  else if (target instanceof Set && isSet(value)) for (const member of value) target.add(copyMember(member, true))
+  else if (Array.isArray(target))
+    for (let index = 0; index < target.length; index++) target[index] = copyMember(target[index], true)
   else {
-    // Any other copy is a plain object.
-    const record = made as Record<string, unknown>
-    for (const key of Object.keys(record)) if (typeof record[key] === "object") record[key] = copyPart(record[key])
+    // Maps, Sets and arrays are handled above, so `target` is a plain object.
+    const record = target as Record<string, unknown>
+    for (const key of Object.keys(record)) if (typeof record[key] === "object") record[key] = copyMember(record[key])
   }
 }

@@ -1,11 +1,12 @@
-/** Errors of join strategies that have been replaced. */
+/** Errors raised by deprecated join strategies. */
 import { Duration, Schema } from "effect"
 import { printAsText } from "./formatError.ts"
 
 /**
- * Failure of `Join.partialTimeout`. At the end of the time, no branch had succeeded or failed, or there was no branch at all.
+ * `Join.partialTimeout` fails with this error if no branch has succeeded or failed when the time runs out, or if there
+ * are no branches.
  *
- * @deprecated Write `Join.allSettled({ within })`, which does not fail: its `results` say that no branch has ended.
+ * @deprecated Use `Join.allSettled({ within })`, which reports this case in its `results` instead of failing.
  */
 export class NoBranchCompleted extends Schema.TaggedError<NoBranchCompleted>()("NoBranchCompleted", {
   state: Schema.String,

@@ -1,9 +1,9 @@
-/** Words and signs for pictures and for the command. */
+/** Text helpers for diagrams and CLI output. */
 
-/** Mark for a step that is undone when the run fails. */
+/** Marks a step that has a compensation, and so is undone if the run fails. */
 export const undoMark = "↺"
 
-/** Returns a text without characters that an output format cannot contain: control characters and invalid characters. */
-export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, " ")
+/** Replaces control characters and invalid Unicode with spaces, because some output formats cannot contain them. */
+export const toPrintable = (text: string): string => text.replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, " ")
 
 export const count = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? "" : "s"}`

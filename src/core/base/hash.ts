@@ -1,28 +1,27 @@
 /**
- * A 64-bit hash of a text, from two hashes with different factors. The hashes are part of stored keys and may never change. Effect does not
- * promise that for its `Hash`.
+ * An incremental 64-bit string hash, made of two 32-bit hashes. The results end up in stored keys, so the algorithm
+ * must never change. Effect's `Hash` makes no such promise.
  */
-export class TextHash {
-  private one = 0x811c9dc5 | 0
-  private other = 0x9e3779b9 | 0
+export class StringHasher {
+  private high = 0x811c9dc5 | 0
+  private low = 0x9e3779b9 | 0
 
-  /** Appends to the text. */
   add(text: string): this {
-    let { one, other } = this
-    for (let at = 0; at < text.length; at++) {
-      const code = text.charCodeAt(at)
-      one = Math.imul(one ^ code, 0x01000193)
-      other = Math.imul(other ^ code, 0x85ebca6b)
-      other ^= other >>> 13
+    let { high, low } = this
+    for (let index = 0; index < text.length; index++) {
+      const code = text.charCodeAt(index)
+      high = Math.imul(high ^ code, 0x01000193)
+      low = Math.imul(low ^ code, 0x85ebca6b)
+      low ^= low >>> 13
     }
-    this.one = one
-    this.other = other
+    this.high = high
+    this.low = low
     return this
   }
 
   get digest(): string {
-    return [this.one, this.other].map((part) => (part >>> 0).toString(36).padStart(7, "0")).join("")
+    return [this.high, this.low].map((half) => (half >>> 0).toString(36).padStart(7, "0")).join("")
   }
 }
 
-export const hash = (text: string): string => new TextHash().add(text).digest
+export const hash = (text: string): string => new StringHasher().add(text).digest

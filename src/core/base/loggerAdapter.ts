@@ -1,4 +1,4 @@
-/** Passes the logs of Effect to a logger of the program. */
+/** Forwards Effect's logs to the application's own logger. */
 import { Array, Cause, Context, Formatter, Logger, type LogLevel, Predicate, References } from "effect"
 import { InvalidOptions } from "./Errors.ts"
 
@@ -6,35 +6,44 @@ type Level = "info" | "warn" | "error"
 
 type Fields = Record<string, unknown>
 
-/** pino takes fields before the message, and winston after it. Both take them by `child`. */
-type ProgramLogger =
+/**
+ * pino expects the fields before the message and winston after it, so we prefer `child(fields)`, which both support.
+ */
+type ApplicationLogger =
   | { readonly child: (fields: Fields) => Readonly<Record<Level, (message: string) => unknown>> }
   | Readonly<Record<Level, (message: string, fields: Fields) => unknown>>
 
-/** Option for the logs. */
+/** Chooses where Sluice writes its logs. */
 export interface LoggerOption {
   /**
-   * Logger such as pino, winston or `console`, or `false` for no logs. Sluice calls `info`, `warn` or `error` with the message and its
-   * fields. If the logger has `child`, the fields go there. Default: text on the standard output.
+   * A logger such as pino, winston or `console`, or `false` to disable logging. Sluice calls `info`, `warn` or `error`
+   * with the message and its fields, or passes the fields to `child` if the logger has that method. Default: plain text
+   * on standard output.
    */
-  readonly logger?: ProgramLogger | false | undefined
+  readonly logger?: ApplicationLogger | false | undefined
 }
 
-/** Returns the services for the option `logger` of the function `of`. Throws if the option is invalid. */
-export const loggingTo = (of: string, logger: LoggerOption["logger"]): Context.Context<never> => {
+/**
+ * Returns the Effect services that implement the `logger` option. If the option is invalid, throws an error that names
+ * `functionName`.
+ */
+export const makeLoggerServices = (functionName: string, logger: LoggerOption["logger"]): Context.Context<never> => {
   if (logger === undefined) return Context.empty()
   if (logger !== false && !hasMethods(logger, "child") && !hasMethods(logger, "info", "warn", "error"))
     throw new InvalidOptions({
-      of,
+      of: functionName,
       problems: ["`logger` must have the methods `info`, `warn` and `error`, as `console` has, or be `false`"]
     })
-  return Context.make(Logger.CurrentLoggers, new Set([Logger.tracerLogger, ...(logger ? [adapt(logger)] : [])]))
+  return Context.make(
+    Logger.CurrentLoggers,
+    new Set([Logger.tracerLogger, ...(logger ? [toEffectLogger(logger)] : [])])
+  )
 }
 
 const hasMethods = (value: unknown, ...names: ReadonlyArray<string>): boolean =>
   names.every((name) => Predicate.hasProperty(value, name) && Predicate.isFunction(value[name]))
 
-const adapt = (logger: ProgramLogger): Logger.Logger<unknown, void> =>
+const toEffectLogger = (logger: ApplicationLogger): Logger.Logger<unknown, void> =>
   Logger.make(({ cause, fiber, logLevel, message }) => {
     const level = levelOf(logLevel)
     const text = Array.ensure(message)
@@ -44,7 +53,7 @@ const adapt = (logger: ProgramLogger): Logger.Logger<unknown, void> =>
     if (cause.reasons.length > 0) fields.cause = Cause.pretty(cause)
     const write = async (): Promise<unknown> =>
       "child" in logger ? logger.child(fields)[level](text) : logger[level](text, fields)
-    // A broken logger must not end the run or the worker that logs.
+    // A broken logger must not crash the run or worker that is logging.
     write().catch((error) => console.error(`\`logger\` has failed to write: ${text}`, fields, error))
   })
 

@@ -2,40 +2,40 @@
 
 /** The statuses of runs that have not ended. */
 export const openStatuses = [
-  /** The run executes, or will as soon as a process takes it. */
+  /** The run is executing, or will be as soon as a process claims it. */
   "running",
-  /** The run is parked: it waits for a time, a signal or another run. */
+  /** The run is parked until a timer fires, a signal arrives or another run ends. */
   "waiting",
-  /** The run waits for its turn in its queue. */
+  /** The run is waiting for its turn in a queue. */
   "queued",
-  /** The steps of the run are being undone. */
+  /** The run is being rolled back. */
   "undoing",
-  /** An operator has stopped the run, and can continue it later. */
+  /** An operator has paused the run, and can resume it later. */
   "paused",
-  /** The present code cannot continue the run, or the run may be what kills its process. */
+  /** The deployed code cannot continue the run, or the run is suspected of crashing its process. */
   "blocked"
 ] as const
 
-/** The statuses of runs that have ended. They stay the same unless an operator continues the run. */
+/** The statuses of runs that have ended. They only change if an operator continues the run. */
 export const endedStatuses = ["done", "undone", "failed", "cancelled"] as const
 
-/** Statuses of runs. */
+/** Every status that a run can have. */
 export const runStatuses = [...openStatuses, ...endedStatuses] as const
 
-/** Status of a run. */
+/** The status of a run. */
 export type RunStatus = (typeof runStatuses)[number]
 
-/** Status of an ended run. */
+/** The status of a run that has ended. */
 export type EndedStatus = (typeof endedStatuses)[number]
 
 /** Whether a run with this status has ended. */
 export const isEnded = (status: RunStatus): status is EndedStatus => endedStatuses.some((ended) => ended === status)
 
-/** Priorities of due runs. Processes take runs of priority 1 first. */
+/** The valid priorities. When several runs are ready to execute, those with priority 1 are claimed first. */
 export const priorities = [1, 2, 3, 4, 5] as const
 
-/** Priority among due runs, from 1, the first, to 5. */
+/** Decides which runs execute first when several are ready: from 1 (highest) to 5 (lowest). */
 export type Priority = (typeof priorities)[number]
 
-/** Default priority of a run. */
+/** The priority of a run that does not specify one. */
 export const defaultPriority: Priority = 3

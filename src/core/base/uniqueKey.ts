@@ -1,14 +1,14 @@
 /**
- * Unique keys for objects that a program makes while it runs. Names are for people, and two objects may have the same name. A count in the
- * key distinguishes them.
+ * Generates unique keys for objects created at run time. A name is not enough, because two objects may have the same
+ * one.
  */
 
-const made: unique symbol = Symbol.for("sluice/made")
+const counterKey: unique symbol = Symbol.for("sluice/made")
 
-/** Returns a key that begins with a label. The key is unique in this process, even if it contains several copies of this package. */
+/** Returns `label#n`. The key is unique within the process, even if several copies of this package are loaded. */
 export const uniqueKey = (label: string): string => {
-  // All copies of this package share this counter.
-  const counter = globalThis as { [made]?: number }
-  counter[made] = (counter[made] ?? 0) + 1
-  return `${label}#${counter[made]}`
+  // The counter is on `globalThis` so that all copies share it. Only this function writes it, so it is a number.
+  const counter = globalThis as { [counterKey]?: number }
+  counter[counterKey] = (counter[counterKey] ?? 0) + 1
+  return `${label}#${counter[counterKey]}`
 }

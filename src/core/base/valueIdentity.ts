@@ -1,76 +1,90 @@
 /**
- * The one rule for whether two values are the same. It decides whether an item, a call, a visit or a start repeats an earlier one.
+ * Defines when two values count as the same. The engine uses this to decide whether a `forEach` item, a child call, a
+ * visit to a state or a start request repeats an earlier one.
  *
- * Values are the same if they have the same content. The order of properties, and of the members of a Map or a Set, does not count. An
- * object with `toJSON` has that as its content.
+ * Values are compared by content, ignoring the order of properties and of Map and Set members. An object with `toJSON`
+ * is compared by what that method returns.
  */
 import { Predicate, Redacted, Result } from "effect"
 import { isError } from "./formatErrorLine.ts"
-import { hash, TextHash } from "./hash.ts"
+import { hash, StringHasher } from "./hash.ts"
 import { isMap, isSet, isUint8Array, localPrototypeOf } from "./realms.ts"
 
-/** Texts of objects, with an empty one for those that contain the present value. */
-type Seen = WeakMap<object, string>
+/** Caches each object's identity string. An object that is still being traversed maps to `""`, which ends cycles. */
+type IdentityCache = WeakMap<object, string>
 
-/** Largest depth of a value, and largest number of its parts and characters. */
+/** Traversal throws beyond these limits. `size` counts nested values and string characters. */
 interface Limits {
   readonly depth: number
   readonly size: number
 }
 
-/** Getters may make new objects without end. */
-const anyValue: Limits = { depth: 250_000, size: Number.POSITIVE_INFINITY }
+/** The depth is limited because getters can keep producing new objects forever. */
+const defaultLimits: Limits = { depth: 250_000, size: Number.POSITIVE_INFINITY }
 
-/** Release e4a4cf55 has overflowed the stack for deeper values, and has stored the visits of children in memory without their fingerprint. */
-const ofCallee: Limits = { ...anyValue, depth: 5000 }
+/**
+ * Release 0.1.0c overflowed the stack on deeper values, and stored the steps of in-memory children without a
+ * fingerprint. This limit keeps us compatible with those records.
+ */
+const inMemoryChildLimits: Limits = { ...defaultLimits, depth: 5000 }
 
-const small: Limits = { ...anyValue, size: 8192 }
+const smallValueLimits: Limits = { ...defaultLimits, size: 8192 }
 
-/** Returns a text that is equal for the same values, in every process. It is stored, and may never change. */
-export const identityOf = (value: unknown): string => identityWithin(anyValue, value)
+/**
+ * Returns a string that is the same for equal values, in any process. It is stored in journals, so its format must
+ * never change.
+ */
+export const identityOf = (value: unknown): string => computeIdentity(defaultLimits, value)
 
-/** Returns the identity of a value as a number. The children in memory of one visit share `seen`. */
-export const fingerprintOf = (value: unknown, seen?: Seen): number =>
-  fingerprintOfIdentity(identityWithin(seen === undefined ? anyValue : ofCallee, value, seen))
+/**
+ * Hashes a value's content to a number. `cache` is passed for in-memory child workflows, and is shared by all those
+ * that one step calls.
+ */
+export const fingerprintOf = (value: unknown, cache?: IdentityCache): number =>
+  fingerprintOfIdentity(computeIdentity(cache === undefined ? defaultLimits : inMemoryChildLimits, value, cache))
 
-/** Returns the fingerprint of a value; `undefined` if the value is large, or reading it throws. */
+/** Returns `undefined` if the value is too large to hash cheaply, or if reading it throws. */
 export const fingerprintIfSmall = (value: unknown): number | undefined =>
-  Result.getOrUndefined(Result.try(() => fingerprintOfIdentity(identityWithin(small, value))))
+  Result.getOrUndefined(Result.try(() => fingerprintOfIdentity(computeIdentity(smallValueLimits, value))))
 
 export const fingerprintOfIdentity = (identity: string): number => Number.parseInt(hash(identity).slice(-10), 36)
 
-/** The parts of an object, and the order of their texts: as they are, sorted, or sorted in pairs of a key and a value. */
+/** An object's children, and how to order their identities: as they are, sorted, or sorted as key-value pairs. */
 interface Content {
-  readonly parts: ReadonlyArray<unknown>
+  readonly children: ReadonlyArray<unknown>
   readonly order: "given" | "sorted" | "pairs"
 }
 
-/** Has a stack of its own, because linked rows are deeper than that of the engine. */
-const identityWithin = (limits: Limits, whole: unknown, seen: Seen = new WeakMap()): string => {
-  const open: Array<Content & { readonly value: object; readonly texts: Array<string> }> = []
+/** Uses an explicit stack rather than recursion, because a long linked list would overflow the call stack. */
+const computeIdentity = (limits: Limits, root: unknown, cache: IdentityCache = new WeakMap()): string => {
+  const stack: Array<Content & { readonly value: object; readonly identities: Array<string> }> = []
   let size = 0
-  /** Returns the text of a value, or opens an object whose parts come first. */
-  const begin = (value: unknown): string | undefined => {
+  /**
+   * Returns the identity if it is available immediately. Otherwise pushes the object on the stack, to process its
+   * children first.
+   */
+  const enter = (value: unknown): string | undefined => {
     size += 1 + lengthOf(value)
-    if (size > limits.size || open.length > limits.depth) throw new RangeError("A value is too large to be compared")
-    if (typeof value !== "object" || value === null) return textOfPrimitive(value)
-    const known = seen.get(value) ?? textOfBytes(value)
-    seen.set(value, known ?? "")
-    if (known === undefined) open.push({ ...contentOf(value), value, texts: [] })
-    return known
+    if (size > limits.size || stack.length > limits.depth) throw new RangeError("A value is too large to be compared")
+    if (typeof value !== "object" || value === null) return primitiveIdentity(value)
+    const cached = cache.get(value) ?? bytesIdentity(value)
+    cache.set(value, cached ?? "")
+    if (cached === undefined) stack.push({ ...contentOf(value), value, identities: [] })
+    return cached
   }
-  let text = begin(whole)
-  for (let last = open.at(-1); last !== undefined; last = open.at(-1)) {
-    const { order, parts, texts, value } = last
-    if (text !== undefined) texts.push(text)
-    if (texts.length < parts.length) text = texts.length in parts ? begin(parts[texts.length]) : ""
+  let identity = enter(root)
+  for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
+    const { order, children, identities, value } = top
+    if (identity !== undefined) identities.push(identity)
+    if (identities.length < children.length)
+      identity = identities.length in children ? enter(children[identities.length]) : ""
     else {
-      text = hash(`${inOrder(texts, order)}`)
-      seen.set(value, text)
-      open.pop()
+      identity = hash(`${inOrder(identities, order)}`)
+      cache.set(value, identity)
+      stack.pop()
     }
   }
-  return text!
+  return identity!
 }
 
 const lengthOf = (value: unknown): number => {
@@ -79,61 +93,68 @@ const lengthOf = (value: unknown): number => {
   return ArrayBuffer.isView(value) ? value.byteLength : 0
 }
 
-const textOfPrimitive = (value: unknown): string =>
+const primitiveIdentity = (value: unknown): string =>
   typeof value === "function" ? "function" : `${typeof value} ${JSON.stringify(String(value))}`
 
 const contentOf = (value: object): Content => {
-  if (Redacted.isRedacted(value)) return { parts: [Redacted.value(value)], order: "given" }
-  if (Array.isArray(value)) return { parts: value, order: "given" }
-  if (isMap(value) || isSet(value)) return { parts: Array.from<unknown>(value), order: "sorted" }
-  // The stack of an error differs between processes.
-  if (isError(value)) return { parts: [value.name, value.message, { ...value, stack: undefined }], order: "given" }
+  if (Redacted.isRedacted(value)) return { children: [Redacted.value(value)], order: "given" }
+  if (Array.isArray(value)) return { children: value, order: "given" }
+  if (isMap(value) || isSet(value)) return { children: Array.from<unknown>(value), order: "sorted" }
+  // Ignore an error's stack trace, because it differs between processes.
+  if (isError(value)) return { children: [value.name, value.message, { ...value, stack: undefined }], order: "given" }
   if (Predicate.hasProperty(value, "toJSON") && Predicate.isFunction(value.toJSON))
-    return { parts: [value.toJSON()], order: "given" }
-  const parts: Array<unknown> = []
-  for (const [key, inner] of Object.entries(value)) parts.push(key, inner)
-  return { parts, order: "pairs" }
+    return { children: [value.toJSON()], order: "given" }
+  const children: Array<unknown> = []
+  for (const [key, child] of Object.entries(value)) children.push(key, child)
+  return { children, order: "pairs" }
 }
 
-const inOrder = (texts: Array<string>, order: Content["order"]): ReadonlyArray<string> => {
-  if (order !== "pairs") return order === "sorted" ? texts.sort() : texts
+const inOrder = (identities: Array<string>, order: Content["order"]): ReadonlyArray<string> => {
+  if (order !== "pairs") return order === "sorted" ? identities.sort() : identities
   const pairs: Array<string> = []
-  for (let at = 0; at < texts.length; at += 2) pairs.push(`${texts[at]}:${texts[at + 1]}`)
+  for (let index = 0; index < identities.length; index += 2) pairs.push(`${identities[index]}:${identities[index + 1]}`)
   return pairs.sort()
 }
 
-// Only some platforms have this class.
+// `Buffer` does not exist in every runtime, so it is declared optional.
 const { Buffer } = globalThis as { readonly Buffer?: { readonly prototype: object } }
 
-/** Returns what `contentOf` leads to for bytes, without making a text for each of them; `undefined` for any other object. */
-const textOfBytes = (value: object): string | undefined => {
+/**
+ * A fast path for byte arrays, which gives the same result as the general traversal without allocating a string per
+ * byte. Returns `undefined` for other objects.
+ */
+const bytesIdentity = (value: object): string | undefined => {
   if (!isUint8Array(value)) return undefined
   const prototype = localPrototypeOf(value)
-  if (prototype === Buffer?.prototype) return textOfBuffer(value)
-  return prototype === Uint8Array.prototype ? textOfIndexed(value) : undefined
+  if (prototype === Buffer?.prototype) return bufferIdentity(value)
+  return prototype === Uint8Array.prototype ? uint8ArrayIdentity(value) : undefined
 }
 
-const byteTexts = /* @__PURE__ */ Array.from({ length: 256 }, (_, byte) => textOfPrimitive(byte))
+const byteIdentities = /* @__PURE__ */ Array.from({ length: 256 }, (_, byte) => primitiveIdentity(byte))
 
-/** The `toJSON` of a Buffer returns `{ type: "Buffer", data }`. */
-const textOfBuffer = (bytes: Uint8Array): string => {
-  const data = new TextHash()
-  for (let at = 0; at < bytes.length; at++) data.add(at === 0 ? "" : ",").add(byteTexts[bytes[at]!]!)
+/** Must match the hash of what a Buffer's `toJSON` returns, which is `{ type: "Buffer", data }`. */
+const bufferIdentity = (bytes: Uint8Array): string => {
+  const data = new StringHasher()
+  for (let index = 0; index < bytes.length; index++)
+    data.add(index === 0 ? "" : ",").add(byteIdentities[bytes[index]!]!)
   return hash(hash(`string "data":${data.digest},string "type":string "Buffer"`))
 }
 
-/** The indexes are keys, and so are sorted as texts: 0, 1, 10, 11, 2. */
-const textOfIndexed = (bytes: Uint8Array): string => {
-  const all = new TextHash()
-  const add = (at: number, key: string): void => {
-    all
-      .add(at === 0 ? 'string "' : ',string "')
+/**
+ * A Uint8Array is hashed like an object whose keys are its indexes, so they are visited in string order: 0, 1, 10, 11,
+ * 2.
+ */
+const uint8ArrayIdentity = (bytes: Uint8Array): string => {
+  const hasher = new StringHasher()
+  const add = (index: number, key: string): void => {
+    hasher
+      .add(index === 0 ? 'string "' : ',string "')
       .add(key)
       .add('":')
-      .add(byteTexts[bytes[at]!]!)
-    for (let digit = 0; at > 0 && digit < 10 && at * 10 + digit < bytes.length; digit++)
-      add(at * 10 + digit, key + digit)
+      .add(byteIdentities[bytes[index]!]!)
+    for (let digit = 0; index > 0 && digit < 10 && index * 10 + digit < bytes.length; digit++)
+      add(index * 10 + digit, key + digit)
   }
-  for (let at = 0; at < Math.min(10, bytes.length); at++) add(at, String(at))
-  return all.digest
+  for (let index = 0; index < Math.min(10, bytes.length); index++) add(index, String(index))
+  return hasher.digest
 }

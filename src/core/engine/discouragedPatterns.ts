@@ -1,13 +1,17 @@
 /** Three forms that keep working, but get no further features. Each state that has one logs a warning, which names the better form. */
 import { type Context, Effect, Predicate } from "effect"
-import { betterForms } from "../graph/discouragedPatternAdvice.ts"
+import { discouragedPatternAdvice } from "../graph/discouragedPatternAdvice.ts"
 import type { Named } from "./idempotency/idempotencyKeys.ts"
 import type { Label, Run, Visit } from "./model.ts"
 import { logWith, warnOnce } from "./warnOnce.ts"
 
 /** Returns the warning of a form in the present state of a run; `undefined` if that state has logged it. */
-const warningOf = (form: keyof typeof betterForms, run: Run, what: string): Effect.Effect<void> | undefined =>
-  warnOnce(run.machine.specs, `${form} ${run.state}`, `${what}. ${betterForms[form]}`)
+const warningOf = (
+  form: keyof typeof discouragedPatternAdvice,
+  run: Run,
+  what: string
+): Effect.Effect<void> | undefined =>
+  warnOnce(run.machine.specs, `${form} ${run.state}`, `${what}. ${discouragedPatternAdvice[form]}`)
 
 /** Warns if an item of a durable run is an object without a name, or with the name of an earlier item. */
 export const checkItem = (run: Run, { item, name }: Label, named: Named, services: Context.Context<never>): void => {

@@ -1,19 +1,25 @@
-/** Operation of a store, or an emitted event: an Effect that needs no service and never waits, and that `await` can run, too. */
+/**
+ * The result of a store method or of `emit`: a synchronous Effect that is also a thenable, so that both `yield*` and
+ * `await` can run it.
+ */
 import { Cause, Effectable, Exit, Function } from "effect"
 
 type AnyExit = Exit.Exit<unknown, unknown>
 
-/** Call of a function that has made an operation before its result was known. */
-export interface Maker {
-  /** Called before `then` runs the operation. */
-  awaits(): void
+/**
+ * The call to user code that created an operation, while it is still unknown whether that code returns an Effect or a
+ * Promise.
+ */
+export interface OperationOwner {
+  /** Tells the owner that user code is awaiting the operation, and so is async. Called before the operation runs. */
+  markAsync(): void
 }
 
-export class Operation extends Effectable.Class<unknown, unknown> {
-  /** Executes the operation. It throws what a function of the user has thrown. */
+export class SyncOperation extends Effectable.Class<unknown, unknown> {
+  /** Rethrows any exception from user code, such as an `update` callback. */
   execute: () => AnyExit
-  maker: Maker | undefined = undefined
-  /** Whether a fiber or `then` has asked for the result. */
+  owner: OperationOwner | undefined = undefined
+  /** Whether the operation has been yielded or awaited. */
   isUsed = false
 
   constructor(execute: () => AnyExit) {
@@ -26,15 +32,16 @@ export class Operation extends Effectable.Class<unknown, unknown> {
     return this.execute()
   }
 
-  /** Executes the operation now. Whatever asks for its result later receives this one. */
+  /** Executes the operation now and caches the result, so that yielding or awaiting it later does not run it again. */
   settle(): AnyExit {
-    const exit = this.attempt()
-    // V8 takes a function that is assigned as a literal for long-lived, and would keep its result until a full collection.
+    const exit = this.tryExecute()
+    // Avoid a function literal here: V8 would treat it as long-lived, and keep `exit` in memory until a full garbage
+    // collection.
     this.execute = Function.constant(exit)
     return exit
   }
 
-  private attempt(): AnyExit {
+  private tryExecute(): AnyExit {
     try {
       return this.execute()
     } catch (defect) {
@@ -44,9 +51,9 @@ export class Operation extends Effectable.Class<unknown, unknown> {
 
   // biome-ignore lint/suspicious/noThenProperty: async functions await operations
   then(onValue?: (value: unknown) => unknown, onError?: (error: unknown) => unknown): Promise<unknown> {
-    this.maker?.awaits()
+    this.owner?.markAsync()
     this.isUsed = true
-    const exit = this.attempt()
+    const exit = this.tryExecute()
     return (Exit.isSuccess(exit) ? Promise.resolve(exit.value) : Promise.reject(Cause.squash(exit.cause))).then(
       onValue,
       onError
@@ -54,5 +61,5 @@ export class Operation extends Effectable.Class<unknown, unknown> {
   }
 }
 
-/** Makes an operation. The types of the store and of `emit` describe each one. */
-export const operation = (execute: () => AnyExit): never => new Operation(execute) as never
+/** Returns `never` so that the result fits any store method or `emit`, whose signatures supply the real type. */
+export const makeOperation = (execute: () => AnyExit): never => new SyncOperation(execute) as never

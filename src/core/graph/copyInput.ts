@@ -1,10 +1,10 @@
 import { Schema } from "effect"
-import { copyOf } from "../base/deepCopy.ts"
+import { deepCopy } from "../base/deepCopy.ts"
 import type { PayloadSchema } from "../types/Place.ts"
 
 /**
- * Returns the value that a run in memory keeps of one from outside, so that no two runs share an object. A value without a schema may be
- * anything, such as a connection, and stays the same object.
+ * Copies a value that is passed into an in-memory run, so that runs never share mutable objects. A value without a
+ * schema could be anything, such as a connection, so it is passed by reference.
  */
-export const ownValue = (schema: PayloadSchema | undefined, value: unknown): unknown =>
-  typeof value === "object" && Schema.isSchema(schema) ? copyOf(value) : value
+export const copyInput = (schema: PayloadSchema | undefined, value: unknown): unknown =>
+  typeof value === "object" && Schema.isSchema(schema) ? deepCopy(value) : value

@@ -1,11 +1,11 @@
-/** The guards that limit a rate. Of any other guard, Sluice knows only that it is a function. */
+/** Identifies the built-in rate-limiting guards. Any other guard is an opaque function to Sluice. */
 import type { Graph } from "./Graph.ts"
 
-/** Key of the description of such a guard. */
+/** The property under which a rate-limiting guard carries its `RateInfo`. */
 export const Rate: unique symbol = Symbol.for("sluice/Rate")
 
 interface RateInfo {
-  /** Name of the service, if the rate is shared. */
+  /** The rate-limited service. Only set by `Guard.sharedRate`. */
   readonly service?: string
 }
 

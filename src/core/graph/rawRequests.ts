@@ -1,25 +1,30 @@
-/** The requests from which inputs were decoded. A default may be computed, so only the request shows that a start is repeated. */
+/**
+ * Remembers the raw request that each input was decoded from, in order to detect duplicate starts. The decoded inputs
+ * cannot be compared, because a schema may fill in computed defaults, such as the current time.
+ */
 import { Predicate, Result } from "effect"
 
-/** JSON of a request, and of its input. A program may change either one later. */
+/** Keyed by the decoded input. Both values are saved as JSON, because user code may mutate the originals later. */
 const requests = new WeakMap<object, { readonly request: string; readonly input: string }>()
 
-/** Remembers the request from which an input was decoded, and returns the input. */
-export const fromRequest = <A>(request: unknown, input: A): A => {
+export const rememberRawRequest = <A>(request: unknown, input: A): A => {
   if (!Predicate.isObjectKeyword(input)) return input
-  const [asked, decoded] = [jsonOf(request), jsonOf(input)]
-  if (asked !== undefined && decoded !== undefined && asked !== decoded)
-    requests.set(input, { request: asked, input: decoded })
+  const [requestJson, inputJson] = [tryStringify(request), tryStringify(input)]
+  if (requestJson !== undefined && inputJson !== undefined && requestJson !== inputJson)
+    requests.set(input, { request: requestJson, input: inputJson })
   return input
 }
 
-/** Returns the request of an input as JSON, if decoding has changed it, and the input has not changed since. */
-export const requestOf = (input: unknown): unknown => {
-  const known = Predicate.isObjectKeyword(input) ? requests.get(input) : undefined
-  return known !== undefined && known.input === jsonOf(input) ? JSON.parse(known.request) : undefined
+/**
+ * Returns the request that `input` was decoded from, or `undefined` if decoding changed nothing or `input` has been
+ * mutated since.
+ */
+export const getRawRequest = (input: unknown): unknown => {
+  const entry = Predicate.isObjectKeyword(input) ? requests.get(input) : undefined
+  return entry !== undefined && entry.input === tryStringify(input) ? JSON.parse(entry.request) : undefined
 }
 
-const jsonOf = (value: unknown): string | undefined =>
+const tryStringify = (value: unknown): string | undefined =>
   Result.getOrUndefined(
     Result.try(() => JSON.stringify(value ?? null, (_, part) => (typeof part === "bigint" ? String(part) : part)))
   )

@@ -1,21 +1,24 @@
 import { Effect, Schedule } from "effect"
 import type { RetryOptions } from "./HandlerSpec.ts"
 
-/** Combines the schedule of a retry with its conditions. The result makes a step only if an attempt follows. */
-export const withConditions = ({
+/**
+ * Folds a retry's `times`, `while` and `until` into its schedule, so that the schedule only advances if another attempt
+ * will follow.
+ */
+export const scheduleWithConditions = ({
   schedule = Schedule.forever,
   times,
   until,
-  while: isWanted
+  while: shouldRetry
 }: RetryOptions): Schedule.Schedule<unknown, unknown, unknown, unknown> =>
   Schedule.while(schedule, ({ attempt, input }) =>
     Effect.gen(function* () {
       if (times !== undefined && attempt > times) return false
-      if (isWanted !== undefined && !(yield* answerOf(isWanted(input)))) return false
-      return until === undefined || !(yield* answerOf(until(input)))
+      if (shouldRetry !== undefined && !(yield* toBooleanEffect(shouldRetry(input)))) return false
+      return until === undefined || !(yield* toBooleanEffect(until(input)))
     })
   )
 
-const answerOf = (
+const toBooleanEffect = (
   answer: boolean | Effect.Effect<boolean, unknown, unknown>
 ): Effect.Effect<boolean, unknown, unknown> => (Effect.isEffect(answer) ? answer : Effect.succeed(answer))

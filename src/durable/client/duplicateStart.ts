@@ -6,7 +6,7 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { tryOr } from "../../core/base/tryOr.ts"
 import { identityOf } from "../../core/base/valueIdentity.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import { requestOf } from "../../core/graph/rawRequests.ts"
+import { getRawRequest } from "../../core/graph/rawRequests.ts"
 import type { Codecs, TextCodec } from "../encoding/codecs.ts"
 import { storedIdentityOf } from "../encoding/storedIdentity.ts"
 import type { Journal, LoadedRun, NewRun } from "../journal/Journal.ts"
@@ -26,7 +26,7 @@ export interface Starter {
  * then differ at each start. `text` is the stored form of the input.
  */
 export const requestEntry = (input: unknown, text: string): NewRun["cells"] => {
-  const request = requestOf(input)
+  const request = getRawRequest(input)
   if (request === undefined) return undefined
   const stored: unknown = JSON.parse(text)
   const given = withoutDefaults(stored, request)

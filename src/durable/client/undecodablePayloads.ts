@@ -3,7 +3,7 @@ import { Effect, Predicate, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { codecsOf } from "../encoding/codecs.ts"
-import { hasRedacted, hidden, payloadWriter } from "../encoding/redaction.ts"
+import { hasRedacted, payloadWriter, redactedPlaceholder } from "../encoding/redaction.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, Visit } from "../journal/Journal.ts"
 import { type Fingerprint, readFingerprint } from "../versions/fingerprint.ts"
@@ -21,12 +21,12 @@ export const unreadPayloads = (
   const versions = new Map<number, Fingerprint | undefined>()
   return Effect.fnUntraced(function* (visit) {
     const { payload, place, version } = visit
-    if (isEncoded(payload)) return hidden
+    if (isEncoded(payload)) return redactedPlaceholder
     const old = migrations.definitionOf(version)
     if (old !== undefined) return byMigration(visit, old, graph, migrations)
     if (!versions.has(version)) versions.set(version, yield* readFingerprint(journal, graph.name, version))
     const isOpen = versions.get(version)?.places[place]?.redacted === false && !hasSecrets(graph, place)
-    return isOpen ? JSON.parse(payload) : hidden
+    return isOpen ? JSON.parse(payload) : redactedPlaceholder
   })
 }
 
@@ -41,9 +41,9 @@ const byMigration = (visit: Visit, old: Graph, graph: Graph, migrations: Migrati
     const secrets = secretsOf(JSON.parse(present.payload), shownBy(graph, present))
     const stored = new Set(leavesOf(JSON.parse(visit.payload)))
     // A secret that the migration has computed may come from any part of the payload.
-    return secrets.every((secret) => stored.has(secret)) ? without(new Set(secrets), shown) : hidden
+    return secrets.every((secret) => stored.has(secret)) ? without(new Set(secrets), shown) : redactedPlaceholder
   } catch {
-    return hidden
+    return redactedPlaceholder
   }
 }
 
@@ -64,5 +64,5 @@ const secretsOf = (stored: unknown, shown: unknown): ReadonlyArray<unknown> => {
 const without = (secrets: ReadonlySet<unknown>, json: unknown): unknown => {
   if (Array.isArray(json)) return json.map((part) => without(secrets, part))
   if (Predicate.isObject(json)) return Record.map(json, (part) => without(secrets, part))
-  return secrets.has(json) ? hidden : json
+  return secrets.has(json) ? redactedPlaceholder : json
 }

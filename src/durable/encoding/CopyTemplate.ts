@@ -1,5 +1,5 @@
 /** Many copies of a value that never changes, such as the input of a loop. Its objects are searched once, which is most of the work of `copyOf`. */
-import { copyOf } from "../../core/base/deepCopy.ts"
+import { deepCopy } from "../../core/base/deepCopy.ts"
 import { isMap, isSet, localPrototypeOf } from "../../core/base/realms.ts"
 import { isAlike } from "./objectTraversal.ts"
 
@@ -74,7 +74,7 @@ const prepare = (value: object): Template | undefined => {
     seen.add(part)
     const prototype = localPrototypeOf(part)
     if (prototype === Object.prototype) return ofObject(part, inRow)
-    if (prototype === Date.prototype || prototype === Uint8Array.prototype) return () => copyOf(part)
+    if (prototype === Date.prototype || prototype === Uint8Array.prototype) return () => deepCopy(part)
     if (prototype === Array.prototype && Array.isArray(part)) return from(part, true, (copies) => copies.slice())
     if (prototype === Set.prototype && isSet(part)) return from([...part], true, (copies) => new Set(copies))
     if (!(prototype === Map.prototype && isMap(part))) return refuse()

@@ -2,9 +2,9 @@
 import { Cause, Record, Schema } from "effect"
 import { AnyError } from "../../core/base/causeJson.ts"
 import { CompensationFailed, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
-import { errorToJson, isJsonObject, limits, listingTags } from "../../core/base/errorJson.ts"
-import { causeLine, errorLine, isInstance } from "../../core/base/formatErrorLine.ts"
-import { orWithoutRules } from "../../core/graph/refinements/refinements.ts"
+import { aggregateErrorTags, errorJsonLimits, errorToJson, isJsonObject } from "../../core/base/errorJson.ts"
+import { formatCauseLine, formatErrorLine, isInstance } from "../../core/base/formatErrorLine.ts"
+import { withOptionalRefinements } from "../../core/graph/refinements/refinements.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { withStoredErrors } from "./nestedErrors.ts"
 
@@ -23,7 +23,9 @@ const largest = 256 * 1024
 /** Returns the codec for the failures of a definition. Declared failures use their schema, and anything else is written by `AnyError`. */
 export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
   // The Layer has checked that the schema needs no services.
-  const declared = (failure && orWithoutRules(failure as Schema.Top)) as Schema.Codec<unknown, unknown> | undefined
+  const declared = (failure && withOptionalRefinements(failure as Schema.Top)) as
+    | Schema.Codec<unknown, unknown>
+    | undefined
   const known = jsonOfCauses(declared === undefined ? [] : [declared])
   const encodeKnown = Schema.encodeUnknownSync(known)
   const decode = Schema.decodeUnknownSync(known)
@@ -46,7 +48,9 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
         // The next writer tries.
       }
     }
-    return JSON.stringify(encodeKnown(Cause.die(causeLine(cause, (error) => errorLine(errorToJson(error))))))
+    return JSON.stringify(
+      encodeKnown(Cause.die(formatCauseLine(cause, (error) => formatErrorLine(errorToJson(error)))))
+    )
   }
   return {
     encode: (cause) => encode(cause, fitting),
@@ -87,9 +91,10 @@ const fits = (text: string): boolean =>
 
 /** Cuts long texts. Within an error that lists branches or steps, it also cuts each list to a number of `entries`. */
 const shortened = (json: Schema.Json, entries: number, isListed: boolean): Schema.Json => {
-  if (typeof json === "string") return json.length > limits.message ? `${json.slice(0, limits.message - 1)}…` : json
+  if (typeof json === "string")
+    return json.length > errorJsonLimits.message ? `${json.slice(0, errorJsonLimits.message - 1)}…` : json
   if (Array.isArray(json))
     return (isListed ? json.slice(0, entries) : json).map((one) => shortened(one, entries, isListed))
   if (!isJsonObject(json)) return json
-  return Record.map(json, (field) => shortened(field, entries, isListed || listingTags.includes(json._tag)))
+  return Record.map(json, (field) => shortened(field, entries, isListed || aggregateErrorTags.includes(json._tag)))
 }

@@ -6,17 +6,17 @@ import { Effect, Function, Predicate, Result, Schema, SchemaAST, SchemaParser } 
 import { localPrototypeOf } from "../../core/base/realms.ts"
 import { withChanges } from "../../core/base/withChanges.ts"
 import {
-  dataOf,
-  dropped,
-  isBare,
-  isOrdinary,
-  type Loss,
-  lossAsJson,
-  lossOf,
-  lostClass
+  classLoss,
+  type DataLoss,
+  droppedPropertyLoss,
+  extractData,
+  findDataLoss,
+  findJsonLoss,
+  isOrdinaryObject,
+  isPlainObject
 } from "../../core/graph/jsonDataLoss.ts"
-import { sourceOf } from "../../core/graph/standardSchema/convert.ts"
-import { refusal } from "../../core/graph/standardSchema/safeCalls.ts"
+import { getSourceSchema } from "../../core/graph/standardSchema/convert.ts"
+import { makeIssue } from "../../core/graph/standardSchema/safeCalls.ts"
 
 type AST = SchemaAST.AST
 type Codec = Schema.Codec<unknown, unknown>
@@ -41,7 +41,7 @@ const checked: Readonly<Record<Role, (ast: AST) => AST>> = {
 
 const withChecks = (ast: AST, role: Role): AST => {
   // A Standard Schema checks its own values.
-  if (sourceOf(Schema.make(ast)) !== undefined) return ast
+  if (getSourceSchema(Schema.make(ast)) !== undefined) return ast
   const { context, encoding } = ast
   if (encoding === undefined) return withBody(ast, role)
   if (isUnknownAsJson(ast)) return withBody(withChanges(ast, { encoding: undefined }), role)
@@ -82,7 +82,7 @@ const withBody = (ast: AST, role: Role): AST => {
     if (role === "converted") return ast
     const takesDates = SchemaAST.isAny(ast) && ast.checks === undefined && role !== "exact"
     return after(ast, (value) =>
-      value === undefined && role === "optional" ? omitted : unless(lossAsJson(value, takesDates), value)
+      value === undefined && role === "optional" ? omitted : unless(findJsonLoss(value, takesDates), value)
     )
   }
   switch (ast._tag) {
@@ -135,12 +135,12 @@ const has = (ast: AST, isMember: (ast: AST) => boolean): boolean =>
 const isNullish = (ast: AST): boolean => has(ast, SchemaAST.isUndefined) && has(ast, SchemaAST.isNull)
 
 /** Returns the value that a part writes in place of the given one, or what it would lose. */
-type Check = (value: unknown) => Result.Result<unknown, Loss>
+type Check = (value: unknown) => Result.Result<unknown, DataLoss>
 
 /** Result of a check for a property that is left out. */
-const omitted: Result.Result<unknown, Loss> = Result.succeed(undefined)
+const omitted: Result.Result<unknown, DataLoss> = Result.succeed(undefined)
 
-const unless = (loss: Loss | undefined, value: unknown): Result.Result<unknown, Loss> =>
+const unless = (loss: DataLoss | undefined, value: unknown): Result.Result<unknown, DataLoss> =>
   loss === undefined ? Result.succeed(value) : Result.fail(loss)
 
 /** Returns a part that writes its values after a check. */
@@ -154,7 +154,7 @@ const after = (ast: AST, check: Check): AST => {
       if (result === omitted) return Effect.undefined
       return Result.isSuccess(result)
         ? write(result.success, options)
-        : Effect.fail(refusal(result.failure.message, result.failure.path))
+        : Effect.fail(makeIssue(result.failure.message, result.failure.path))
     }
   })
   return withChanges(declared.ast, { context: ast.context })
@@ -169,18 +169,18 @@ const recordCheck = ({ indexSignatures, propertySignatures }: SchemaAST.Objects)
     : undefined
   return (value) => {
     if (!Predicate.isObject(value)) return Result.succeed(value)
-    const data = isOrdinary(value) ? (dataOf(value) ?? (names.length > 0 ? value : undefined)) : undefined
-    if (data === undefined) return Result.fail(lostClass(value))
+    const data = isOrdinaryObject(value) ? (extractData(value) ?? (names.length > 0 ? value : undefined)) : undefined
+    if (data === undefined) return Result.fail(classLoss(value))
     const skipped = isKey && Object.keys(data).find((key) => !isKey(key) && !names.includes(key))
-    if (skipped !== undefined) return Result.fail(dropped([skipped]))
-    if (isBare(value)) return Result.succeed(value)
+    if (skipped !== undefined) return Result.fail(droppedPropertyLoss([skipped]))
+    if (isPlainObject(value)) return Result.succeed(value)
     const declared = names.filter((name) => name in value).map((name) => [name, value[name]])
     return Result.succeed({ ...data, ...Object.fromEntries(declared) })
   }
 }
 
 /** The first member of a union that fits writes a value, and the first that fits its JSON reads it. Either may be the wrong one. */
-const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown) => Loss | undefined) => {
+const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown) => DataLoss | undefined) => {
   const members = types
     .map((type) => Schema.make<Codec>(type))
     .map((member) => ({
@@ -191,12 +191,12 @@ const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown
     const [first, ...later] = members.flatMap((member) => {
       const json = member.write(value)
       // The check of `Any` refuses what is not JSON, so a later member writes it.
-      const isWritten = Result.isSuccess(json) && !(isJson && lossAsJson(json.success))
+      const isWritten = Result.isSuccess(json) && !(isJson && findJsonLoss(json.success))
       return isWritten ? [{ member, json: json.success }] : []
     })
     if (first === undefined) return undefined
     const path = later.map(({ json }) => missingIn(first.json, json, value)).find(Predicate.isNotUndefined)
-    if (path !== undefined) return dropped(path)
+    if (path !== undefined) return droppedPropertyLoss(path)
     const earlier = members.slice(0, members.indexOf(first.member))
     const misread = earlier.map(({ read }) => read(first.json)).find(Result.isSuccess)
     const meant = misread && first.member.read(first.json)
@@ -206,18 +206,18 @@ const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown
 }
 
 const isSame = (meant: unknown, read: unknown): boolean =>
-  lossOf(meant, read, new Set()) === undefined && classOf(meant) === classOf(read)
+  findDataLoss(meant, read, new Set()) === undefined && classOf(meant) === classOf(read)
 
 const classOf = (value: unknown): unknown => (Predicate.isObject(value) ? localPrototypeOf(value) : undefined)
 
-const misreadLoss: Loss = {
+const misreadLoss: DataLoss = {
   message:
     "The stored value would be read by an earlier member of the union: give the members tags, or pass `null` for `undefined`",
   path: []
 }
 
 /** Returns the path of a property of a value that one member of a union writes, and the first one does not. */
-const missingIn = (first: unknown, other: unknown, value: unknown): Loss["path"] | undefined => {
+const missingIn = (first: unknown, other: unknown, value: unknown): DataLoss["path"] | undefined => {
   if (first === other || ![first, other, value].every(Predicate.isObjectKeyword)) return undefined
   for (const [key, part] of Object.entries(Object(other))) {
     const given = Reflect.get(Object(value), key)

@@ -1,9 +1,9 @@
 /** Errors that a declared failure carries without declaring them, such as its `cause: Schema.Defect()`. */
 import { Function, Predicate, Schema, type SchemaAST } from "effect"
-import { errorFromJson, errorToJson, limits } from "../../core/base/errorJson.ts"
+import { errorFromJson, errorJsonLimits, errorToJson } from "../../core/base/errorJson.ts"
 import { isError } from "../../core/base/formatErrorLine.ts"
-import { isHiddenName, withoutSecrets } from "../../core/base/secrets.ts"
-import { isBare, isOrdinary } from "../../core/graph/jsonDataLoss.ts"
+import { isSensitiveFieldName, redactSecrets } from "../../core/base/secrets.ts"
+import { isOrdinaryObject, isPlainObject } from "../../core/graph/jsonDataLoss.ts"
 
 /**
  * Returns a failure whose carried errors have only what is stored of an undeclared error. Without such errors, it returns the failure
@@ -68,7 +68,7 @@ export const withStoredErrors = (
       return errorToJson(value)
     }
     if (!Predicate.isObjectKeyword(value) || within.includes(value)) return value
-    if (!Array.isArray(value) && !isBare(value)) return value
+    if (!Array.isArray(value) && !isPlainObject(value)) return value
     const before = Object.entries(value)
     const after = before.map(([name, part]) => [name, inData(part, [...within, value])] as const)
     if (after.every(([, part], at) => Object.is(part, before[at]![1]))) return value
@@ -88,7 +88,7 @@ export const withStoredErrors = (
     return Object.create(Object.getPrototypeOf(value), {
       ...own,
       ...(typeof message === "string" && {
-        message: { ...own.message, value: withoutSecrets(message, limits.message) }
+        message: { ...own.message, value: redactSecrets(message, errorJsonLimits.message) }
       }),
       ...Object.fromEntries(changes)
     })
@@ -105,17 +105,18 @@ const isPlainJson = (value: unknown, within: ReadonlyArray<unknown> = []): boole
   if (within.includes(value)) return false
   const path = [...within, value]
   if (Array.isArray(value)) return Array.from(value).every((entry) => isPlainJson(entry, path))
-  if (!isOrdinary(value) || !isBare(value)) return false
+  if (!isOrdinaryObject(value) || !isPlainObject(value)) return false
   return Object.values(value).every((part) => part === undefined || isPlainJson(part, path))
 }
 
 /** Whether plain JSON is small, and has neither a secret nor a part of a request, such as `{ decline: { code: 65 } }`. */
-const isHarmless = (json: unknown): boolean => JSON.stringify(json).length <= limits.message && !hasHidden(json)
+const isHarmless = (json: unknown): boolean =>
+  JSON.stringify(json).length <= errorJsonLimits.message && !hasHidden(json)
 
 const hasHidden = (json: unknown): boolean =>
   Predicate.isObjectKeyword(json)
-    ? Object.entries(json).some(([name, part]) => isHiddenName(name) || hasHidden(part))
-    : Predicate.isString(json) && withoutSecrets(json, limits.field) !== json
+    ? Object.entries(json).some(([name, part]) => isSensitiveFieldName(name) || hasHidden(part))
+    : Predicate.isString(json) && redactSecrets(json, errorJsonLimits.field) !== json
 
 const guardOf = Function.memoize((ast: SchemaAST.AST) => Schema.is(Schema.make<Schema.Top>(ast)))
 

@@ -1,6 +1,6 @@
 /** Walks the objects within a value, alone or beside those of its copy. */
 import { Predicate } from "effect"
-import { itemDepth, type Reuse } from "../../core/base/deepCopy.ts"
+import { type CopyReuse, maxItemDepth } from "../../core/base/deepCopy.ts"
 import { isDate, isMap, isSet, localPrototypeOf } from "../../core/base/realms.ts"
 import { tryOr } from "../../core/base/tryOr.ts"
 import { identityOf } from "../../core/base/valueIdentity.ts"
@@ -26,8 +26,8 @@ export const partsIn = (value: unknown, depth: number): ReadonlyArray<object> =>
 export const pair = (
   value: unknown,
   copy: unknown,
-  copies: Reuse["copies"],
-  known?: Reuse["known"],
+  copies: CopyReuse["copies"],
+  known?: CopyReuse["findReusable"],
   isMember = false
 ): unknown => {
   if (!isObject(value) || !isObject(copy) || value === copy || copies.has(value)) return copy
@@ -62,7 +62,7 @@ type Test = (copy: object, value: object) => boolean
 /** Whether a copy has the contents of a value in their order, and each of its objects passes a test. */
 export const isAlike = (copy: unknown, value: unknown, passes: Test, depth = 0): boolean => {
   if (!isObject(copy) || !isObject(value) || copy === value) return Object.is(copy, value)
-  if (depth > itemDepth || !passes(copy, value)) return false
+  if (depth > maxItemDepth || !passes(copy, value)) return false
   if (localPrototypeOf(value) === Object.prototype) return haveAlikeProperties(copy, value, passes, depth)
   if (isDate(copy) && isDate(value)) return copy.getTime() === value.getTime()
   // A DateTime of Effect, say, changes its properties when it is read.

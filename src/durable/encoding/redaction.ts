@@ -3,13 +3,13 @@
  */
 
 import { Function, Predicate, Redacted, Schema, SchemaAST, SchemaGetter } from "effect"
-import { hidden } from "../../core/base/secrets.ts"
+import { redactedPlaceholder } from "../../core/base/secrets.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import { withoutRules } from "../../core/graph/refinements/refinements.ts"
+import { withoutRefinements } from "../../core/graph/refinements/refinements.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 
-export { hidden }
+export { redactedPlaceholder }
 
 /**
  * Returns a schema of the same values that encodes each `Redacted` value as `<redacted>`. Otherwise, the JSON would have these values in
@@ -45,7 +45,7 @@ const writerOf = (named: ReadonlyArray<{ readonly name: string; readonly payload
 export const maskedWriter = Function.memoize((schema: PayloadSchema) => {
   // The Layer has checked that the schema exists, and needs no services.
   const encode = Schema.encodeUnknownSync(
-    Schema.toCodecJson(masked(withoutRules(schema as Schema.Top) as Schema.Codec<unknown, unknown>))
+    Schema.toCodecJson(masked(withoutRefinements(schema as Schema.Top) as Schema.Codec<unknown, unknown>))
   )
   return (value: unknown): string => JSON.stringify(encode(value))
 })
@@ -53,13 +53,13 @@ export const maskedWriter = Function.memoize((schema: PayloadSchema) => {
 const Hidden = Schema.declare(Redacted.isRedacted, {
   expected: "Redacted",
   toCodecJson: () =>
-    Schema.link<Redacted.Redacted<unknown>>()(Schema.Literal(hidden), {
+    Schema.link<Redacted.Redacted<unknown>>()(Schema.Literal(redactedPlaceholder), {
       decode: SchemaGetter.transform(() => {
         const value = Redacted.make(undefined)
         Redacted.wipeUnsafe(value)
         return value
       }),
-      encode: SchemaGetter.transform((): typeof hidden => hidden)
+      encode: SchemaGetter.transform((): typeof redactedPlaceholder => redactedPlaceholder)
     })
 })
 

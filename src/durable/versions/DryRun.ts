@@ -3,7 +3,7 @@
 import { Effect } from "effect"
 import { formatOf } from "../../core/engine/idempotency/RunFormat.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import type { Spec } from "../../core/graph/HandlerSpec.ts"
+import type { HandlerSpec } from "../../core/graph/HandlerSpec.ts"
 import { readSignal } from "../encoding/acceptedSignals.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
 import type { LoadedRun, Part, Step, Visit } from "../journal/Journal.ts"
@@ -17,7 +17,7 @@ export interface Served {
   readonly graph: Graph
   readonly migrations: ReadonlyArray<AnyMigration>
   /** Handlers as data, by state; absent for a definition alone. */
-  readonly specs?: ReadonlyMap<string, Spec> | undefined
+  readonly specs?: ReadonlyMap<string, HandlerSpec> | undefined
 }
 
 /** Step that a rollback would undo, with the visit that it belongs to. */

@@ -1,6 +1,6 @@
 /** Timeline as SVG. */
 import { Array, DateTime, Option } from "effect"
-import { printable } from "../../core/base/displayText.ts"
+import { toPrintable } from "../../core/base/displayText.ts"
 import { formatMillis } from "../history/labels.ts"
 import { type Lane, type Row, rowsOf, type SpanKind, spanKinds, type Timeline, wordsOfMarks } from "./Lane.ts"
 import { cut, emsOf, roomOf } from "./textWidth.ts"
@@ -245,4 +245,4 @@ const round = (pixels: number): number => Math.round(pixels * 10) / 10
 
 /** Escapes a text for XML. */
 const escape = (text: string): string =>
-  printable(text).replace(/[<>&"]/g, (character) => `&#${character.codePointAt(0)};`)
+  toPrintable(text).replace(/[<>&"]/g, (character) => `&#${character.codePointAt(0)};`)

@@ -1,6 +1,6 @@
 /** Timeline as text for a terminal. */
 
-import { printable } from "../../core/base/displayText.ts"
+import { toPrintable } from "../../core/base/displayText.ts"
 import { formatMillis } from "../history/labels.ts"
 import { type Lane, type Row, rowsOf, type SpanKind, spanKinds, type Timeline, wordsOfMarks } from "./Lane.ts"
 import { columnsOf, cut, roomOf } from "./textWidth.ts"
@@ -48,7 +48,7 @@ const makeRow = ({ depth, lane }: Row, deepest: number): Line => ({
 })
 
 /** Returns a text without direction characters, so that it stays in its column. */
-const plain = (text: string): string => printable(text).replace(/\p{Bidi_Control}/gu, " ")
+const plain = (text: string): string => toPrintable(text).replace(/\p{Bidi_Control}/gu, " ")
 
 /** Fits a text into a cell: cuts it off, or adds spaces. */
 const inCell = (text: string, columns: number): string => {

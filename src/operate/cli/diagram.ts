@@ -1,7 +1,7 @@
 /** `sluice diagram`: draws a definition or a workflow, or writes it as data. */
 import { Console, Effect, FileSystem, Option, Path } from "effect"
 import { CliError, Command, Flag } from "effect/cli"
-import { visible } from "../../core/base/escapeControlChars.ts"
+import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import * as Diagram from "../../observe/diagram/index.ts"
 import { mermaidNotes } from "../../observe/diagram/mermaid.ts"
@@ -76,6 +76,6 @@ const formatOf = (path: Path.Path, file: string): Effect.Effect<Format, CliError
   const format = formats.find((format) => extensions[format].some((known) => known === ending))
   if (format !== undefined) return Effect.succeed(format)
   const expected = `a file that ends in ${formats.flatMap((format) => extensions[format]).join(", ")}, or --format`
-  const error = new CliError.InvalidValue({ option: "out", value: visible(file), expected, kind: "flag" })
+  const error = new CliError.InvalidValue({ option: "out", value: escapeControlChars(file), expected, kind: "flag" })
   return Effect.fail(new CliError.ShowHelp({ commandPath: ["sluice", "diagram"], errors: [error] }))
 }

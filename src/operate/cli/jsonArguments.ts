@@ -1,9 +1,9 @@
 /** Reads flags and arguments that contain JSON. */
 import { Option } from "effect"
-import { visible } from "../../core/base/escapeControlChars.ts"
-import { errorLine, messageOf } from "../../core/base/formatErrorLine.ts"
+import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
+import { formatErrorLine, getErrorMessage } from "../../core/base/formatErrorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import { fromRequest } from "../../core/graph/rawRequests.ts"
+import { rememberRawRequest } from "../../core/graph/rawRequests.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
 import { describeFormats } from "./stringFormats.ts"
 
@@ -11,14 +11,15 @@ import { describeFormats } from "./stringFormats.ts"
 export const jsonText = (text: string): Option.Option<string> =>
   Option.as(Option.liftThrowable((text: string): unknown => JSON.parse(text))(text), text)
 
-export const noJson = (text: string): string => `Expected JSON, such as '"a text"' or '{"sum":3}', not ${visible(text)}`
+export const noJson = (text: string): string =>
+  `Expected JSON, such as '"a text"' or '{"sum":3}', not ${escapeControlChars(text)}`
 
 /** Decodes the payload of a place, which must exist. Throws an error that describes the mismatch. */
 export const readPayload = ({ places }: Graph, place: string, json: string): unknown =>
-  fromRequest(JSON.parse(json), textCodec(places.find(({ name }) => name === place)!.payload).admit(json))
+  rememberRawRequest(JSON.parse(json), textCodec(places.find(({ name }) => name === place)!.payload).admit(json))
 
 /** Describes what a schema has thrown, in one line. */
 export const issueOf = (error: unknown): string => {
-  const message = messageOf(error)
-  return errorLine(message === undefined ? error : describeFormats(message))
+  const message = getErrorMessage(error)
+  return formatErrorLine(message === undefined ? error : describeFormats(message))
 }

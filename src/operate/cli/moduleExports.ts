@@ -1,8 +1,8 @@
 /** Definitions and workflows that a module exports. */
 import { Array, Effect, Option, Predicate, Schema } from "effect"
-import { visible } from "../../core/base/escapeControlChars.ts"
+import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import type { Policy, Spec } from "../../core/graph/HandlerSpec.ts"
+import type { HandlerSpec, Policy } from "../../core/graph/HandlerSpec.ts"
 import { definitionProblems } from "../../core/graph/validate.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
 import { load, type Source } from "./loadModule.ts"
@@ -18,7 +18,7 @@ export interface Found {
   readonly kind: "definition" | "workflow"
   readonly graph: Graph
   /** Handlers of a workflow as data, by state. */
-  readonly specs: ReadonlyMap<string, Spec> | undefined
+  readonly specs: ReadonlyMap<string, HandlerSpec> | undefined
   /** Policies that the handlers share. */
   readonly shared: ReadonlyArray<Policy> | undefined
   /** Problems of the definition, and exported handlers that no workflow uses. */
@@ -86,7 +86,7 @@ export const workflowsOf = ({ graph, kind }: Found, found: ReadonlyArray<Found>)
 
 /** Name of an export in the output of the command. */
 export const describeFound = ({ graph, kind, name }: Found): string =>
-  `${visible(name)} (${kind} '${visible(graph.name)}')`
+  `${escapeControlChars(name)} (${kind} '${escapeControlChars(graph.name)}')`
 
 /**
  * Returns the graph of a definition or a workflow. The value may come from another copy of this package, so only its structure is checked.

@@ -2,8 +2,8 @@
 import { Console, Effect } from "effect"
 import { Command, Flag } from "effect/cli"
 import { count } from "../../core/base/displayText.ts"
-import { visible } from "../../core/base/escapeControlChars.ts"
-import { firstOf } from "../../core/base/formatErrorLine.ts"
+import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
+import { formatFirstEntries } from "../../core/base/formatErrorLine.ts"
 import { compareDecisions, type Decisions, type Difference, waysOf } from "../deploy/compareDecisions.ts"
 import { notCalledIn, wayOf } from "../deploy/report.ts"
 import { place } from "./journal.ts"
@@ -41,7 +41,7 @@ export const compare = Command.make(
       const { name } = deployed.graph
       const decisions = yield* refusing(compareDecisions(journal, deployed, last))
       yield* Console.log(report(name, decisions, showsPayloads))
-      if (!hasCompared(decisions)) leftOut.push(`the decisions of '${visible(name)}': ${whyNot(decisions)}`)
+      if (!hasCompared(decisions)) leftOut.push(`the decisions of '${escapeControlChars(name)}': ${whyNot(decisions)}`)
     }
     if (leftOut.length === deciding.length) return yield* refusal.notLookedAt(leftOut)
   }, userErrors)
@@ -68,22 +68,26 @@ export const report = (workflow: string, decisions: Decisions, showsPayloads: bo
   const but = notCalled.size === 0 ? "" : `, but ${count(notCalled.size, "state")} not looked at`
   const verdict = hasCompared(decisions) ? `${different} would now take a different transition${but}` : "not looked at"
   return [
-    `${visible(workflow)}: ${count(runs, "run")}, ${verdict}`,
+    `${escapeControlChars(workflow)}: ${count(runs, "run")}, ${verdict}`,
     ...waysOf(differences).flatMap((alike) => [
       `  ${wayOf(alike[0])}: ${alike.length}`,
-      `    ${firstOf(alike, ({ runId }) => visible(runId)).join(", ")}`,
+      `    ${formatFirstEntries(alike, ({ runId }) => escapeControlChars(runId)).join(", ")}`,
       ...(showsPayloads ? alike.slice(0, 3).map(payloadsOf) : [])
     ]),
     `  ${count(sum, "decision")} repeated`,
     ...notCalledIn(notCalled).map((line) => `  ${line}`),
     ...(random.size === 0
       ? []
-      : [`  not comparable, since the result is random: ${[...random].map(visible).join(", ")}`]),
+      : [`  not comparable, since the result is random: ${[...random].map(escapeControlChars).join(", ")}`]),
     ...(open.length === 0
       ? []
-      : [`  not comparable, since they need an Effect or fail: ${open.map(visible).join(", ")}`])
+      : [`  not comparable, since they need an Effect or fail: ${open.map(escapeControlChars).join(", ")}`])
   ].join("\n")
 }
 
 const payloadsOf = ({ before, now, payload }: Difference): string =>
-  [`    with ${visible(payload)}`, `      was ${visible(before)}`, `      is  ${visible(now)}`].join("\n")
+  [
+    `    with ${escapeControlChars(payload)}`,
+    `      was ${escapeControlChars(before)}`,
+    `      is  ${escapeControlChars(now)}`
+  ].join("\n")

@@ -3,7 +3,7 @@
  */
 import { Console, Effect, Option, Result, Schema } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
-import { visible } from "../../core/base/escapeControlChars.ts"
+import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { hasRedacted } from "../../durable/encoding/redaction.ts"
 import { smallestFailure } from "../deploy/shrinkPayload.ts"
@@ -48,10 +48,10 @@ export const testRun = Command.make(
     })
     yield* Console.log(
       [
-        `// Run ${visible(id)} failed in state ${visible(state)}: ${visible(error)}`,
+        `// Run ${escapeControlChars(id)} failed in state ${escapeControlChars(state)}: ${escapeControlChars(error)}`,
         texts.length === 0
           ? "// Its payload has only what the failure needs."
-          : `// It has texts of the run, which may be personal data: ${visible(texts.join(", "))}`,
+          : `// It has texts of the run, which may be personal data: ${escapeControlChars(texts.join(", "))}`,
         `it.effect(${JSON.stringify(`${state}, as in ${id}`)}, () =>`,
         `  ${name}.step(${JSON.stringify(state)}, ${JSON.stringify(payload)}${options}))`
       ].join("\n")

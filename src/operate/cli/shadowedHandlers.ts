@@ -6,7 +6,7 @@ import { Array, Option, Predicate } from "effect"
 import { HandlerTypes, isHandler } from "../../core/builder/Handler.ts"
 import { PartsKey, type WorkflowParts } from "../../core/builder/Implementation.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import type { HandlerValue, Spec } from "../../core/graph/HandlerSpec.ts"
+import type { HandlerSpec, HandlerValue } from "../../core/graph/HandlerSpec.ts"
 
 /** Returns the parts of a workflow; none for any other value. */
 export const partsOf = (value: unknown): Option.Option<WorkflowParts> =>
@@ -74,7 +74,7 @@ const recordEntries = (value: unknown, { places }: Graph): ReadonlyArray<[string
 const entriesOf = Option.liftThrowable((value: unknown) => (Predicate.isObject(value) ? Object.entries(value) : []))
 
 /** Returns a value that identifies the work of a handler, regardless of its policies. */
-const workOf = ({ work }: Spec): unknown => {
+const workOf = ({ work }: HandlerSpec): unknown => {
   if (work._tag === "task") return work.run
   return work._tag === "wait" ? work.cases : work
 }

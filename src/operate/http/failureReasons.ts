@@ -3,10 +3,16 @@
  */
 import { Cause, Function, Predicate, Schema } from "effect"
 import { CompensationFailed, PollExhausted, Rejected, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
-import { errorToJson, isJsonObject, listingTags } from "../../core/base/errorJson.ts"
-import { causeLine, errorLine, messageOf, nameOf, readProperty } from "../../core/base/formatErrorLine.ts"
+import { aggregateErrorTags, errorToJson, isJsonObject } from "../../core/base/errorJson.ts"
+import {
+  formatCauseLine,
+  formatErrorLine,
+  getErrorMessage,
+  getErrorName,
+  readProperty
+} from "../../core/base/formatErrorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import { orWithoutRules } from "../../core/graph/refinements/refinements.ts"
+import { withOptionalRefinements } from "../../core/graph/refinements/refinements.ts"
 import { withStoredErrors } from "../../durable/encoding/nestedErrors.ts"
 
 const unexpected = "unexpected error"
@@ -20,26 +26,26 @@ export const reasonOf = Function.memoize(({ failure }: Graph): ((cause: Cause.Ca
   const declared = Schema.Union([
     RunTimeout,
     RunCancelled,
-    ...(failure === undefined ? [] : [orWithoutRules(failure as Schema.Top)])
+    ...(failure === undefined ? [] : [withOptionalRefinements(failure as Schema.Top)])
   ])
   const isDeclared = Schema.is(declared)
   return (cause) =>
-    causeLine(cause, (error) => {
+    formatCauseLine(cause, (error) => {
       if (error instanceof CompensationFailed || error instanceof PollExhausted) return firstLine(error)
       if (!Cause.hasFails(cause) || error instanceof Rejected || !isDeclared(error)) return unexpected
-      if (listingTags.includes(readProperty(error, "_tag"))) return firstLine(error)
+      if (aggregateErrorTags.includes(readProperty(error, "_tag"))) return firstLine(error)
       const inner = carriedBy(declared, error)
-      if (inner.length === 0) return errorLine(error)
+      if (inner.length === 0) return formatErrorLine(error)
       if (inner.includes(error)) return unexpected
-      const message = messageOf(error)
+      const message = getErrorMessage(error)
       const isOwn = message !== undefined && !inner.some((one) => quotes(message, errorToJson(one)))
-      return isOwn ? errorLine(error) : (nameOf(error) ?? unexpected)
+      return isOwn ? formatErrorLine(error) : (getErrorName(error) ?? unexpected)
     })
 })
 
 /** The further lines of these messages contain the underlying errors. */
 const firstLine = (error: unknown): string =>
-  errorLine({ _tag: nameOf(error), message: messageOf(error)?.split("\n", 1)[0] })
+  formatErrorLine({ _tag: getErrorName(error), message: getErrorMessage(error)?.split("\n", 1)[0] })
 
 const carriedBy = (schema: Schema.Top, error: unknown): ReadonlyArray<unknown> => {
   // The schema of another library does not show what its `cause` accepts.

@@ -2,7 +2,7 @@
 
 import { Effect, Function, Schema, SchemaAST } from "effect"
 import type { Graph, GraphEvent } from "../../core/graph/Graph.ts"
-import { withoutRules } from "../../core/graph/refinements/refinements.ts"
+import { withoutRefinements } from "../../core/graph/refinements/refinements.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { masked } from "../../durable/encoding/redaction.ts"
@@ -16,7 +16,7 @@ const renamed = (name: string, schema: Schema.Top): Schema.Top =>
 
 /** Names the schema of a payload, and leaves its rules to `atDoor`. The type of the group ensures that the payload has one. */
 export const declared = (name: string, payload: PayloadSchema): Schema.Top =>
-  named(name, withoutRules(payload as Schema.Top))
+  named(name, withoutRefinements(payload as Schema.Top))
 
 /** Returns the payload schemas of all states and exits: the declared one, and one for display. */
 const payloadsOf = Function.memoize(({ name: workflow, places }: Graph) => {
@@ -45,7 +45,7 @@ export const dataFields = ({ cells, events, name }: Graph) => {
 const valuesOf = (name: string, schemas: ReadonlyArray<readonly [name: string, schema: PayloadSchema]>) => {
   // The type of the group ensures that these are schemas.
   const fields = schemas.map(
-    ([name, schema]) => [name, Schema.optionalKey(shownOf(withoutRules(schema as Schema.Top)))] as const
+    ([name, schema]) => [name, Schema.optionalKey(shownOf(withoutRefinements(schema as Schema.Top)))] as const
   )
   return named(name, Schema.Struct(Object.fromEntries(fields))).pipe(Schema.withDecodingDefaultKey(Effect.succeed({})))
 }
@@ -63,5 +63,5 @@ export const shownPayloadOf = (graph: Graph, place: string): Schema.Top => paylo
 /** Returns the schemas of the tags by name. Each tag of a run may be missing. */
 export const tagFields = ({ tags }: Graph) =>
   Object.fromEntries(
-    tags.map(({ name, schema }) => [name, Schema.optionalKey(withoutRules(Schema.make<Schema.Top>(schema.ast)))])
+    tags.map(({ name, schema }) => [name, Schema.optionalKey(withoutRefinements(Schema.make<Schema.Top>(schema.ast)))])
   )

@@ -6,8 +6,8 @@
 import { Effect, Function, Predicate, Result, Schema, SchemaIssue } from "effect"
 import type { HttpServerRequest } from "effect/http"
 import { HttpApiError } from "effect/http-api"
-import { fromRequest } from "../../core/graph/rawRequests.ts"
-import { hasRules } from "../../core/graph/refinements/refinements.ts"
+import { rememberRawRequest } from "../../core/graph/rawRequests.ts"
+import { hasRefinements } from "../../core/graph/refinements/refinements.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { readWhole } from "../../durable/encoding/refinementErrors.ts"
 
@@ -32,17 +32,17 @@ export const atDoor = <A, E, R>(
   // The endpoint has read this body before. It is no JSON only if it is empty.
   Effect.flatMap(Effect.orElseSucceed(request.json, Function.constNull), (body) => {
     const json = key === undefined ? body : Predicate.hasProperty(body, key) ? body[key] : null
-    if (!Schema.isSchema(schema) || !hasRules(schema)) return use(fromRequest(json, value))
+    if (!Schema.isSchema(schema) || !hasRefinements(schema)) return use(rememberRawRequest(json, value))
     const read = readWhole(schema, json)
     // A rule may have chosen another member of a union than the endpoint has.
-    if (Result.isSuccess(read)) return use(fromRequest(json, read.success))
+    if (Result.isSuccess(read)) return use(rememberRawRequest(json, read.success))
     const { issue } = read.failure
     const cause = new Schema.SchemaError(key === undefined ? issue : new SchemaIssue.Pointer([key], issue))
     const refusal = new HttpApiError.HttpApiSchemaError({ kind: "Payload", cause })
     // The server responds to this error, so no endpoint declares it.
     const refuse = Effect.fail(refusal) as Effect.Effect<never>
     return Effect.catchDefect(
-      Effect.suspend(() => use(fromRequest(json, value))),
+      Effect.suspend(() => use(rememberRawRequest(json, value))),
       (defect) => (Schema.isSchemaError(defect) ? refuse : Effect.die(defect))
     )
   })

@@ -3,7 +3,7 @@ import { Effect, Result, Schema, SchemaAST } from "effect"
 import { HttpApiError } from "effect/http-api"
 import { priorities } from "../../core/base/status.ts"
 import type { Graph, GraphSignal } from "../../core/graph/Graph.ts"
-import { asDocumented } from "../../core/graph/standardSchema/strictRequests.ts"
+import { strictCoercion } from "../../core/graph/standardSchema/strictRequests.ts"
 import { type SignalStart, whyNoStart } from "../../durable/client/signalWithStart.ts"
 import { type Exposure, exposedEndpoints } from "./exposure.ts"
 import { hasLatest, NewRunId } from "./requestSchemas.ts"
@@ -31,7 +31,7 @@ export const startReader = (
   const text = Schema.String.check(Schema.makeFilter(() => why))
   const start = text.pipe(Schema.decodeTo(Schema.fromJsonString(Schema.toCodecJson(options))))
   const read = Schema.decodeUnknownResult(Schema.Struct({ id: NewRunId, start }), {
-    ...asDocumented,
+    ...strictCoercion,
     errors: "all",
     onExcessProperty: "error"
   })

@@ -1,5 +1,5 @@
 /** HTML in which inserted texts never become markup, and invisible control characters become visible. */
-import { visibleLines } from "../../core/base/escapeControlChars.ts"
+import { escapeEachLine } from "../../core/base/escapeControlChars.ts"
 
 /** Markup from this program, in which inserted texts are escaped. */
 export class Html {
@@ -19,7 +19,7 @@ export const html = (parts: TemplateStringsArray, ...contents: ReadonlyArray<Con
 const write = (content: Content): string => {
   if (content instanceof Html) return content.markup
   if (typeof content === "object") return content.map(write).join("")
-  return content === undefined || content === false ? "" : escape(visibleLines(String(content)))
+  return content === undefined || content === false ? "" : escape(escapeEachLine(String(content)))
 }
 
 /** Returns the value of a field exactly as the user has typed it. */

@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
-import { Contents } from "../../../src/core/base/MutationSnapshot.ts"
+import { MutationSnapshot } from "../../../src/core/base/MutationSnapshot.ts"
 
 const empty = () => ({ lines: [{ count: 0 }], totals: new Map([["sum", 0]]), seen: new Set<number>(), at: new Date(0) })
 
@@ -85,9 +85,9 @@ it("a loop of updates does not copy a row for each one, and takes all their chan
       return Reflect.ownKeys(row)
     }
     const rows = [new Proxy<{ n: number }>({ n: 0 }, { ownKeys })]
-    const contents = new Contents()
+    const contents = new MutationSnapshot()
     while (rows.length <= updates) {
-      contents.note([...rows])
+      contents.record([...rows])
       for (const row of rows) row.n++
       rows.push({ n: 0 })
     }

@@ -7,7 +7,7 @@ import * as Diagram from "sluice/diagram"
 import * as Durable from "sluice/durable"
 import * as Scheduler from "sluice/scheduler"
 import { describe, expect, it } from "vitest"
-import { withoutSecrets } from "../../../src/core/base/secrets.ts"
+import { redactSecrets } from "../../../src/core/base/secrets.ts"
 import { causeCodec } from "../../../src/durable/encoding/causeCodec.ts"
 import { failureDetails } from "../../../src/durable/encoding/failureDetails.ts"
 
@@ -221,8 +221,8 @@ it.each([
     "at file:///app/node_modules/@scope/a.js:1:2 and http://a.test:80/@b"
   ].map((text) => [text, text])
 ])("the text %j is stored as %j", (text, expected) => {
-  expect(withoutSecrets(text, 200)).toBe(expected)
-  expect(withoutSecrets(expected, 200)).toBe(expected)
+  expect(redactSecrets(text, 200)).toBe(expected)
+  expect(redactSecrets(expected, 200)).toBe(expected)
 })
 
 describe("console.error", () => {

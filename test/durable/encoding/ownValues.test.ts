@@ -5,7 +5,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { z } from "zod"
-import { copyOf } from "../../../src/core/base/deepCopy.ts"
+import { deepCopy } from "../../../src/core/base/deepCopy.ts"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../support/processes.ts"
 
@@ -231,7 +231,7 @@ describe("a copy", () => {
       self: {}
     }
     data.self = data
-    const copy = copyOf(data)
+    const copy = deepCopy(data)
     expect(copy).toEqual(data)
     expect(copy.self).toBe(copy)
     for (const key of ["at", "ids", "by", "bytes"] as const) expect(copy[key]).not.toBe(data[key])
@@ -240,14 +240,14 @@ describe("a copy", () => {
 
   it("has one object for one that occurs twice", () => {
     const row = { id: 1 }
-    const [one, other] = copyOf([row, row])
+    const [one, other] = deepCopy([row, row])
     expect(one).toBe(other)
   })
 
   it.each([{ sku: "lamp" }, new Date(1), [1]])("of a Map finds a key by its copy and by the original: %o", (line) => {
     const other = { sku: "desk" }
     const discounts = new Map<object, number>().set(line, 5).set(other, 7)
-    const copy = copyOf({ discounts, lines: [line] })
+    const copy = deepCopy({ discounts, lines: [line] })
     expect(copy.lines[0]).not.toBe(line)
     expect([copy.lines[0]!, line, other].map((key) => copy.discounts.get(key))).toEqual([5, 5, 7])
     expect([...copy.discounts.keys()].indexOf(copy.lines[0]!)).toBe(0)
@@ -256,6 +256,6 @@ describe("a copy", () => {
 
   it("keeps what is no data", () => {
     const parts = [Option.some(1), new URL("https://example.com"), { query: () => 1 }]
-    for (const [n, part] of copyOf(parts).entries()) expect(part).toBe(parts[n])
+    for (const [n, part] of deepCopy(parts).entries()) expect(part).toBe(parts[n])
   })
 })

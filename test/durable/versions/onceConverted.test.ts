@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { z } from "zod"
-import { convert } from "../../../src/core/graph/standardSchema/convert.ts"
+import { toEffectSchema } from "../../../src/core/graph/standardSchema/convert.ts"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
 import { checkRuns } from "../../../src/durable/versions/checkRuns.ts"
 import { refit } from "../../../src/durable/versions/convertStoredValue.ts"
@@ -196,7 +196,7 @@ it.each<[string, unknown, unknown]>([
   ],
   ["a union", z.union([z.strictObject({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]), { a: 1, b: 2 }]
 ])("a migration from a published definition leaves %s as it is", (_, given, value) => {
-  const schema = untyped<Schema.Top>(convert(given))
+  const schema = untyped<Schema.Top>(toEffectSchema(given))
   const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
   expect(codec.decode(refit(published, codec, codec.encode(value)))).toEqual(value)
 })
@@ -223,7 +223,7 @@ it.each<[string, unknown]>([
   ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
   ["Zod without a rule", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
 ])("a published value that a codec of %s may have encoded is not encoded again", (_, given) => {
-  const schema = untyped<Schema.Top>(convert(given))
+  const schema = untyped<Schema.Top>(toEffectSchema(given))
   const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
   const text = codec.encode({ sum: 1200, at })
   const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })

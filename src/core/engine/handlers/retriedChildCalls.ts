@@ -7,7 +7,7 @@ import {
   RunCancelled,
   ToleranceExceeded
 } from "../../base/Errors.ts"
-import type { AnyEffect, Callee, RetryOptions } from "../../graph/HandlerSpec.ts"
+import type { AnyEffect, ChildWorkflow, RetryOptions } from "../../graph/HandlerSpec.ts"
 import { cancellationOf } from "../idempotency/CancelledCalls.ts"
 import { generationOfCallee, type WorkId } from "../idempotency/idempotencyKeys.ts"
 import type { Run, Visit } from "../model.ts"
@@ -16,7 +16,7 @@ import type { Run, Visit } from "../model.ts"
  * Returns what happens in place of a call whose new callee would repeat a cancelled one, or final steps; `undefined` for any other call.
  * Final steps are left for a guard, and for a visit that restarts. After a restart, a callee that has failed gives its failure once more.
  */
-export const refusedCall = (run: Run, callee: Callee, generation: WorkId | undefined): AnyEffect | undefined => {
+export const refusedCall = (run: Run, callee: ChildWorkflow, generation: WorkId | undefined): AnyEffect | undefined => {
   const cancelled = run.keys.cancelledCall(generation?.branch)
   if (cancelled !== undefined && cancelled.id !== run.keys.calleeIdOf(generation)) {
     const { fate, id } = cancelled

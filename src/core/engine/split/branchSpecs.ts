@@ -1,5 +1,13 @@
 /** The branches of a split and the items of a forEach in one form, so that other code need not tell the two apart. */
-import type { BranchCall, BranchSignal, BranchWork, Callee, Cases, ForEachWork, Work } from "../../graph/HandlerSpec.ts"
+import type {
+  BranchCall,
+  BranchSignal,
+  BranchWork,
+  Cases,
+  ChildWorkflow,
+  ForEachWork,
+  Work
+} from "../../graph/HandlerSpec.ts"
 
 export type BranchSpec = Pick<ForEachWork, "compensation" | "each" | "journal" | "policies">
 
@@ -24,7 +32,7 @@ export const signalOf = ({ each }: BranchSpec): BranchSignal | undefined =>
   typeof each !== "function" && each._tag === "signal" ? each : undefined
 
 /** Workflows that a state or its branches call. With the name of a branch of a split, only the workflow of that branch. */
-export const calleesOf = (work: Work, name?: string): ReadonlyArray<Callee> =>
+export const calleesOf = (work: Work, name?: string): ReadonlyArray<ChildWorkflow> =>
   work._tag === "call"
     ? [work.callee]
     : branchSpecs(work, name).flatMap(({ each }) => (isCall(each) ? [each.callee] : []))

@@ -4,7 +4,7 @@
  */
 import { Cause, Effect } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
-import { isInstance, nameOf } from "../../base/formatErrorLine.ts"
+import { getErrorName, isInstance } from "../../base/formatErrorLine.ts"
 
 export const attribute = {
   workflow: "workflow.name",
@@ -24,7 +24,7 @@ export const errorTypeOf = ({ reasons }: Cause.Cause<unknown>): string | undefin
   const reason = reasons.find(isFailure) ?? reasons.find(Cause.isDieReason)
   if (reason === undefined) return undefined
   const error = Cause.isFailReason(reason) ? reason.error : reason.defect
-  return nameOf(error) ?? typeof error
+  return getErrorName(error) ?? typeof error
 }
 
 /** Whether a reason is a failure. `CompensationFailed` always is, even if an interrupted run has it as a defect. */

@@ -1,35 +1,39 @@
-/** Types of ArkType without their rules. */
+/** Removes refinements (custom predicates and date bounds) from ArkType schemas. */
 import { Predicate } from "effect"
-import type { Foreign } from "../standardSchema/safeCalls.ts"
+import type { ForeignSchema } from "../standardSchema/safeCalls.ts"
 
 interface Inner {
   readonly morphs?: ReadonlyArray<unknown>
   readonly meta?: { readonly keyword?: string }
 }
 
-type Node = Foreign & { transform(mapper: (kind: string, inner: Inner) => Inner | null): Node | null }
+type Node = ForeignSchema & { transform(mapper: (kind: string, inner: Inner) => Inner | null): Node | null }
 
 const isNode = (value: unknown): value is Node =>
   Predicate.hasProperty(value, "transform") && Predicate.isFunction(value.transform)
 
-/** Returns a type without its rules; `undefined` if it has none. Only the node of a type can be rewritten. */
-export const relaxedArkType = (schema: Foreign): Foreign | undefined => {
+/**
+ * Returns `undefined` if the schema has no refinements. We work on its `internal` node, because only that can be
+ * transformed.
+ */
+export const relaxArkType = (schema: ForeignSchema): ForeignSchema | undefined => {
   const root = Predicate.hasProperty(schema, "internal") ? schema.internal : undefined
   if (!isNode(root)) return undefined
-  let hasRules = false
-  const relaxed = (node: Node): Node | null =>
+  let hasRefinements = false
+  const relax = (node: Node): Node | null =>
     node.transform((kind, inner) => {
-      if (isRule(kind, inner)) {
-        hasRules = true
+      if (isRefinement(kind, inner)) {
+        hasRefinements = true
         return null
       }
-      // `transform` does not enter the types of a pipe. Nothing remains of one that is only a rule.
-      const morphs = inner.morphs?.flatMap((morph) => (isNode(morph) ? (relaxed(morph) ?? []) : [morph]))
+      // `transform` does not descend into piped types, so we recurse ourselves. A piped type that was only a refinement
+      // is removed.
+      const morphs = inner.morphs?.flatMap((morph) => (isNode(morph) ? (relax(morph) ?? []) : [morph]))
       return morphs === undefined ? inner : { ...inner, morphs }
     })
-  const result = relaxed(root)
-  return hasRules && result !== null ? result : undefined
+  const result = relax(root)
+  return hasRefinements && result !== null ? result : undefined
 }
 
-const isRule = (kind: string, { meta }: Inner): boolean =>
+const isRefinement = (kind: string, { meta }: Inner): boolean =>
   kind === "before" || kind === "after" || (kind === "predicate" && meta?.keyword === undefined)

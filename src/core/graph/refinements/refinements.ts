@@ -1,47 +1,63 @@
 /**
- * Rules of schemas. A rule is a check by a function of the program, or a bound of a date. Its answer may depend on the time or on the
- * world, and no fingerprint shows it. All other checks are part of the structure.
+ * Detects and removes a schema's refinements, by which we mean checks that call user code, and date bounds. Their
+ * result can depend on the time or on external state, so a value that was valid when it was stored might be rejected
+ * when it is read back. They are also invisible to schema fingerprints. All other checks count as structure.
  */
 import { Function, Predicate, Schema, SchemaAST } from "effect"
-import { reaches } from "../../base/graphSearch.ts"
+import { someReachable } from "../../base/graphSearch.ts"
 import { withChanges } from "../../base/withChanges.ts"
-import { relaxedStandardOf } from "../standardSchema/convert.ts"
+import { getRelaxedVariant } from "../standardSchema/convert.ts"
 
 type AST = SchemaAST.AST
 type Check = SchemaAST.Check<unknown>
 
-const descriptions = new WeakSet<AST>()
+const descriptiveSchemas = new WeakSet<AST>()
 
-/** Marks a schema that only describes the schema of another program. Its checks are not the rules of that program. */
-export const asDescription = (schema: Schema.Top): Schema.Top => {
-  descriptions.add(schema.ast)
+/**
+ * Marks a schema that was rebuilt from another application's published definition. Its checks only describe that
+ * definition, so they do not count as refinements.
+ */
+export const markAsDescriptive = (schema: Schema.Top): Schema.Top => {
+  descriptiveSchemas.add(schema.ast)
   return schema
 }
 
-/** Whether a schema may have a rule. */
-export const hasRules = (schema: Schema.Top): boolean => isRuled(schema.ast)
+export const hasRefinements = (schema: Schema.Top): boolean => containsRefinement(schema.ast)
 
-/** Whether a rule selects the keys of a record. It refuses nothing then: the record drops the other keys. */
-export const selectsKeys = (schema: Schema.Top): boolean =>
-  reaches(
+/**
+ * Whether a record's key schema has a refinement. In that case, keys that fail it are silently dropped rather than
+ * rejected.
+ */
+export const hasRefinedRecordKeys = (schema: Schema.Top): boolean =>
+  someReachable(
     schema.ast,
-    partsOf,
-    (ast) => ast._tag === "Objects" && ast.indexSignatures.some(({ parameter }) => isRuled(parameter))
+    nestedSchemas,
+    (ast) => ast._tag === "Objects" && ast.indexSignatures.some(({ parameter }) => containsRefinement(parameter))
   )
 
-/** Returns a schema that checks the structure and converts, and asks no rule. It has the same JSON Schema. */
-export const withoutRules: (schema: Schema.Top) => Schema.Top = Function.memoize((schema: Schema.Top) =>
-  hasRules(schema) ? Schema.make<Schema.Top>(relaxed(schema.ast)) : schema
+/**
+ * Returns a schema that still checks structure and applies transforms, but skips all refinements. Its JSON Schema is
+ * unchanged.
+ */
+export const withoutRefinements: (schema: Schema.Top) => Schema.Top = Function.memoize((schema: Schema.Top) =>
+  hasRefinements(schema) ? Schema.make<Schema.Top>(relax(schema.ast)) : schema
 )
 
-/** Returns a schema that also takes what only its rules refuse. The whole schema comes first, as a rule may choose a member of a union. */
-export const orWithoutRules = (schema: Schema.Top): Schema.Top =>
-  hasRules(schema) ? Schema.Union([schema, withoutRules(schema)]) : schema
+/**
+ * Returns a schema that also accepts values which only fail a refinement. The original is tried first, because a
+ * refinement may decide which member of a union matches.
+ */
+export const withOptionalRefinements = (schema: Schema.Top): Schema.Top =>
+  hasRefinements(schema) ? Schema.Union([schema, withoutRefinements(schema)]) : schema
 
-const isRuled: (ast: AST) => boolean = Function.memoize(
+const containsRefinement: (ast: AST) => boolean = Function.memoize(
   (root: AST) =>
-    !descriptions.has(root) &&
-    reaches(root, partsOf, (ast) => relaxedStandardOf(ast)?.() !== undefined || checksOf(ast).some(isRule))
+    !descriptiveSchemas.has(root) &&
+    someReachable(
+      root,
+      nestedSchemas,
+      (ast) => getRelaxedVariant(ast)?.() !== undefined || checksOf(ast).some(isRefinement)
+    )
 )
 
 const checksOf = (ast: AST): ReadonlyArray<Check> => [
@@ -49,15 +65,15 @@ const checksOf = (ast: AST): ReadonlyArray<Check> => [
   ...(("encodingChecks" in ast && ast.encodingChecks) || [])
 ]
 
-const isRule = (check: Check): boolean => {
+const isRefinement = (check: Check): boolean => {
   const representation = check.annotations?.representation
   if (Predicate.hasProperty(representation, "id"))
     return !/^effect\/schema\/(?!.*Date$)/.test(String(representation.id))
-  return check._tag === "Filter" || check.checks.some(isRule)
+  return check._tag === "Filter" || check.checks.some(isRefinement)
 }
 
-const partsOf = (ast: AST): ReadonlyArray<AST> =>
-  relaxedStandardOf(ast) === undefined ? [...(ast.encoding ?? []).map(({ to }) => to), ...childrenOf(ast)] : []
+const nestedSchemas = (ast: AST): ReadonlyArray<AST> =>
+  getRelaxedVariant(ast) === undefined ? [...(ast.encoding ?? []).map(({ to }) => to), ...childrenOf(ast)] : []
 
 const childrenOf = (ast: AST): ReadonlyArray<AST> => {
   switch (ast._tag) {
@@ -79,50 +95,55 @@ const childrenOf = (ast: AST): ReadonlyArray<AST> => {
   }
 }
 
-const relaxed: (ast: AST) => AST = Function.memoize((ast: AST): AST => {
-  if (!isRuled(ast)) return ast
-  const standard = relaxedStandardOf(ast)?.()
+const relax: (ast: AST) => AST = Function.memoize((ast: AST): AST => {
+  if (!containsRefinement(ast)) return ast
+  const standard = getRelaxedVariant(ast)?.()
   const { checks, context, encoding } = ast
   if (standard !== undefined)
-    return withChanges(standard, { annotations: ast.annotations, checks: passing(checks), context })
-  const links = encoding?.map(({ to, transformation }) => new SchemaAST.Link(relaxed(to), transformation))
+    return withChanges(standard, { annotations: ast.annotations, checks: disableRefinements(checks), context })
+  const links = encoding?.map(({ to, transformation }) => new SchemaAST.Link(relax(to), transformation))
   return withChanges(withRelaxedChildren(ast), {
-    checks: passing(checks),
-    // The list is as long as before.
+    checks: disableRefinements(checks),
+    // The cast is safe because `map` keeps the list non-empty.
     encoding: links as SchemaAST.Encoding | undefined,
-    ...("encodingChecks" in ast && { encodingChecks: passing(ast.encodingChecks) })
+    ...("encodingChecks" in ast && { encodingChecks: disableRefinements(ast.encodingChecks) })
   })
 })
 
 const withRelaxedChildren = (ast: AST): AST => {
   switch (ast._tag) {
     case "Declaration":
-      return withChanges(ast, { typeParameters: ast.typeParameters.map(relaxed) })
+      return withChanges(ast, { typeParameters: ast.typeParameters.map(relax) })
     case "Arrays":
-      return withChanges(ast, { elements: ast.elements.map(relaxed), rest: ast.rest.map(relaxed) })
+      return withChanges(ast, { elements: ast.elements.map(relax), rest: ast.rest.map(relax) })
     case "Objects":
       return withChanges(ast, {
-        propertySignatures: ast.propertySignatures.map((one) => withChanges(one, { type: relaxed(one.type) })),
+        propertySignatures: ast.propertySignatures.map((property) =>
+          withChanges(property, { type: relax(property.type) })
+        ),
         indexSignatures: ast.indexSignatures.map(
-          ({ parameter, type }) => new SchemaAST.IndexSignature(relaxed(parameter), relaxed(type))
+          ({ parameter, type }) => new SchemaAST.IndexSignature(relax(parameter), relax(type))
         )
       })
     case "Union":
-      return withChanges(ast, { types: ast.types.map(relaxed) })
+      return withChanges(ast, { types: ast.types.map(relax) })
     case "Suspend":
-      return withChanges(ast, { thunk: () => relaxed(ast.thunk()) })
+      return withChanges(ast, { thunk: () => relax(ast.thunk()) })
     default:
       return ast
   }
 }
 
-/** Lets every value pass the rules of a list. They stay in it, because the last check has the annotations of its schema. */
-const passing = (checks: SchemaAST.Checks | undefined): SchemaAST.Checks | undefined =>
-  checks && [pass(checks[0]), ...checks.slice(1).map(pass)]
+/**
+ * Replaces each refinement with a check that always passes. We cannot remove them, because the last check carries the
+ * schema's annotations.
+ */
+const disableRefinements = (checks: SchemaAST.Checks | undefined): SchemaAST.Checks | undefined =>
+  checks && [disableIfRefinement(checks[0]), ...checks.slice(1).map(disableIfRefinement)]
 
-const pass = (check: Check): Check => {
-  if (!isRule(check)) return check
+const disableIfRefinement = (check: Check): Check => {
+  if (!isRefinement(check)) return check
   return check._tag === "Filter"
     ? new SchemaAST.Filter(Function.constUndefined, check.annotations)
-    : new SchemaAST.FilterGroup(passing(check.checks)!, check.annotations)
+    : new SchemaAST.FilterGroup(disableRefinements(check.checks)!, check.annotations)
 }

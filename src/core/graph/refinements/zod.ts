@@ -1,18 +1,21 @@
-/** Schemas of Zod 4 and `zod/mini` without their rules. */
+/** Removes refinements (custom checks and date bounds) from Zod 4 and `zod/mini` schemas. */
 import { Function } from "effect"
-import type { Foreign } from "../standardSchema/safeCalls.ts"
+import type { ForeignSchema } from "../standardSchema/safeCalls.ts"
 import { type ZodCheck, type ZodDefinition, zodRewriter } from "../standardSchema/zodRewriter.ts"
 
-const isRule = ({ type }: ZodDefinition, { _zod: { def } }: ZodCheck): boolean =>
+const isRefinement = ({ type }: ZodDefinition, { _zod: { def } }: ZodCheck): boolean =>
   def.check === "custom" || (type === "date" && /^(greater|less)_than$/.test(def.check))
 
-/** Whether a `z.stringFormat` was given a function. One that was given a regular expression has a `pattern`, and is structure. */
+/**
+ * Whether this is a `z.stringFormat` with a custom function. One made from a regular expression has a `pattern`, and is
+ * not a refinement.
+ */
 const isCustomFormat = ({ check, fn, pattern }: ZodDefinition): boolean =>
   check === "string_format" && fn !== undefined && pattern === undefined
 
-/** Returns a schema without its rules; `undefined` if it has none. */
-export const relaxedZod: (schema: Foreign) => Foreign | undefined = zodRewriter((def) => {
-  const checks = def.checks?.filter((check) => !isRule(def, check)) ?? []
+/** Returns `undefined` if the schema has no refinements to remove. */
+export const relaxZod: (schema: ForeignSchema) => ForeignSchema | undefined = zodRewriter((def) => {
+  const checks = def.checks?.filter((check) => !isRefinement(def, check)) ?? []
   if (isCustomFormat(def)) return { checks, fn: Function.constTrue }
   return checks.length < (def.checks?.length ?? 0) ? { checks } : undefined
 })

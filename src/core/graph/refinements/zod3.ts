@@ -1,24 +1,28 @@
-/** Schemas of Zod 3 without their rules. */
+/** Removes refinements (custom checks and date bounds) from Zod 3 schemas. */
 import { Function } from "effect"
-import { reaches } from "../../base/graphSearch.ts"
-import type { Foreign } from "../standardSchema/safeCalls.ts"
-import { copyOf, type Definition, isNode, type Node, partsOf } from "../standardSchema/zod3Nodes.ts"
+import { someReachable } from "../../base/graphSearch.ts"
+import type { ForeignSchema } from "../standardSchema/safeCalls.ts"
+import { childrenOf, copyNode, type Definition, isNode, type Node } from "../standardSchema/zod3Nodes.ts"
 
-/** Returns a schema without its rules; `undefined` if it has none. */
-export const relaxedZod3 = (schema: Foreign): Foreign | undefined =>
-  isNode(schema) && isRuled(schema) ? relaxed(schema) : undefined
+/** Returns `undefined` if the schema has no refinements to remove. */
+export const relaxZod3 = (schema: ForeignSchema): ForeignSchema | undefined =>
+  isNode(schema) && containsRefinement(schema) ? relax(schema) : undefined
 
-/** A refinement of `z.any()` is `z.custom`, which is all the structure that its values have. */
+/**
+ * Excludes `z.custom`, which Zod 3 implements as a refinement of `z.any()`. Removing that would leave no validation at
+ * all.
+ */
 const isRefinement = ({ effect, schema }: Definition): boolean =>
   effect?.type === "refinement" && schema?._def.typeName !== "ZodAny"
 
 const isBoundedDate = ({ checks = [], typeName }: Definition): boolean => typeName === "ZodDate" && checks.length > 0
 
-const isRuled = (root: Node): boolean => reaches(root, partsOf, ({ _def }) => isRefinement(_def) || isBoundedDate(_def))
+const containsRefinement = (root: Node): boolean =>
+  someReachable(root, childrenOf, ({ _def }) => isRefinement(_def) || isBoundedDate(_def))
 
-const relaxed: (node: Node) => Node = Function.memoize((node: Node): Node => {
-  if (!isRuled(node)) return node
+const relax: (node: Node) => Node = Function.memoize((node: Node): Node => {
+  if (!containsRefinement(node)) return node
   const { _def: def } = node
-  if (def.schema !== undefined && isRefinement(def)) return relaxed(def.schema)
-  return copyOf(node, relaxed, isBoundedDate(def) ? { checks: [] } : {})
+  if (def.schema !== undefined && isRefinement(def)) return relax(def.schema)
+  return copyNode(node, relax, isBoundedDate(def) ? { checks: [] } : {})
 })

@@ -1,96 +1,112 @@
-/** Converts Standard Schemas to schemas of Effect, so that the rest of the package knows one kind of schema. */
+/**
+ * Wraps Standard Schemas (Zod, Valibot, ArkType and others) as Effect schemas, so that the rest of Sluice only deals
+ * with one kind.
+ */
 
 import { Effect, Function, Predicate, Result, Schema, type SchemaAST, SchemaTransformation } from "effect"
-import { relaxedArkType } from "../refinements/arktype.ts"
-import { relaxedValibot } from "../refinements/valibot.ts"
-import { relaxedZod } from "../refinements/zod.ts"
-import { relaxedZod3 } from "../refinements/zod3.ts"
-import type { Checked, Foreign } from "./safeCalls.ts"
-import { check, read, write } from "./storedJson.ts"
-import { undocumented } from "./strictRequests.ts"
-import { descriptionOf } from "./toJsonSchema.ts"
+import { relaxArkType } from "../refinements/arktype.ts"
+import { relaxValibot } from "../refinements/valibot.ts"
+import { relaxZod } from "../refinements/zod.ts"
+import { relaxZod3 } from "../refinements/zod3.ts"
+import type { ForeignSchema, ValidationResult } from "./safeCalls.ts"
+import { checkDecoded, decodeJson, encodeJson } from "./storedJson.ts"
+import { findCoercionIssue } from "./strictRequests.ts"
+import { toJsonSchema } from "./toJsonSchema.ts"
 
 const sourceKey = "sluice/standard"
 const relaxedKey = "sluice/relaxed"
 
-const isForeign = (schema: unknown): schema is Foreign =>
+const isStandardSchema = (schema: unknown): schema is ForeignSchema =>
   !Schema.isSchema(schema) && Predicate.hasProperty(schema, "~standard")
 
-/** Converts a Standard Schema, once. Any other value stays as it is. */
-export const convert = <S>(schema: S): S =>
-  // The parameters of the builder have the type of the result already.
-  isForeign(schema) ? (converted(schema) as S) : schema
+/** Converts a Standard Schema and caches the result. Any other value is returned unchanged. */
+export const toEffectSchema = <S>(schema: S): S =>
+  // The cast is safe because the builder's signatures already give its parameters the converted type.
+  isStandardSchema(schema) ? (convertCached(schema) as S) : schema
 
-/** Converts the schema of a tag. In a URL, a number or a boolean arrives as a text. */
-export const convertTag = <S>(schema: S): S => {
-  if (!isForeign(schema)) return schema
-  const readText = (schema: Foreign, json: unknown): Checked =>
-    Result.orElse(read(schema, json), (issue) =>
+/**
+ * Converts a tag's schema. It also tries parsing the input as JSON, because numbers and booleans arrive as strings in a
+ * URL.
+ */
+export const convertTagSchema = <S>(schema: S): S => {
+  if (!isStandardSchema(schema)) return schema
+  const readOrParse = (schema: ForeignSchema, json: unknown): ValidationResult =>
+    Result.orElse(decodeJson(schema, json), (issue) =>
       Result.mapError(
         Result.flatMap(
           Result.try(() => JSON.parse(String(json))),
-          (parsed) => read(schema, parsed)
+          (parsed) => decodeJson(schema, parsed)
         ),
         () => issue
       )
     )
-  // As in `convert`.
-  return codecOf(schema, readText) as S
+  // The cast is safe because the builder's signatures already give the tag's schema the converted type.
+  return makeCodec(schema, readOrParse) as S
 }
 
-/** Returns the Standard Schema from which a schema was converted, if it was. */
-export const sourceOf = (schema: unknown): Foreign | undefined => {
+/** Returns the Standard Schema that an Effect schema was converted from, if any. */
+export const getSourceSchema = (schema: unknown): ForeignSchema | undefined => {
   const source = Schema.isSchema(schema) ? schema.ast.annotations?.[sourceKey] : undefined
-  // Only `codecOf` writes this annotation.
-  return (source as (() => Foreign) | undefined)?.()
+  // The cast is safe because only `makeCodec` writes this annotation.
+  return (source as (() => ForeignSchema) | undefined)?.()
 }
 
-/** For a converted schema, returns a function that makes its form without rules. That form is `undefined` if there are no rules. */
-export const relaxedStandardOf = ({ annotations }: SchemaAST.AST): (() => SchemaAST.AST | undefined) | undefined =>
-  // Only `codecOf` writes this annotation.
+/**
+ * If the AST was converted from a Standard Schema, returns a getter for its variant without refinements. The getter
+ * returns `undefined` if there are none to remove.
+ */
+export const getRelaxedVariant = ({ annotations }: SchemaAST.AST): (() => SchemaAST.AST | undefined) | undefined =>
+  // The cast is safe because only `makeCodec` writes this annotation.
   annotations?.[relaxedKey] as (() => SchemaAST.AST | undefined) | undefined
 
-const converted = Function.memoize((schema: Foreign): Schema.Top => codecOf(schema, read))
+const convertCached = Function.memoize((schema: ForeignSchema): Schema.Top => makeCodec(schema, decodeJson))
 
-/** Returns a schema without its rules; `undefined` if it has none, or if its library offers no way to remove them. */
-const relaxedOf = (schema: Foreign): Foreign | undefined => {
-  const relax = { zod: "_zod" in schema ? relaxedZod : relaxedZod3, valibot: relaxedValibot, arktype: relaxedArkType }[
+/**
+ * Returns the schema without its refinements, or `undefined` if it has none or its library offers no way to remove
+ * them.
+ */
+const stripRefinements = (schema: ForeignSchema): ForeignSchema | undefined => {
+  const relax = { zod: "_zod" in schema ? relaxZod : relaxZod3, valibot: relaxValibot, arktype: relaxArkType }[
     schema["~standard"].vendor
   ]
   return Result.getOrUndefined(Result.try(() => relax?.(schema)))
 }
 
-/** If `relaxed` is given, it gets the values that the schema refuses. The schema comes first, as a rule may choose a member of a union. */
-const codecOf = (schema: Foreign, readBy: typeof read, relaxed?: Foreign): Schema.Top => {
-  const by = (use: typeof read): ((value: unknown) => Checked) =>
+/**
+ * `relaxed` is a fallback for values that `schema` rejects. `schema` is tried first, because a refinement may decide
+ * which member of a union matches.
+ */
+const makeCodec = (schema: ForeignSchema, readJson: typeof decodeJson, relaxed?: ForeignSchema): Schema.Top => {
+  const withFallback = (operation: typeof decodeJson): ((value: unknown) => ValidationResult) =>
     relaxed === undefined
-      ? (value) => use(schema, value)
-      : (value) => Result.orElse(use(schema, value), () => use(relaxed, value))
-  const [decode, encode, checkAnew] = [by(readBy), by(write), by(check)]
-  const withoutRules = Function.memoize((schema: Foreign) => {
-    const relaxed = relaxedOf(schema)
-    return { ast: relaxed && codecOf(schema, readBy, relaxed).ast }
+      ? (value) => operation(schema, value)
+      : (value) => Result.orElse(operation(schema, value), () => operation(relaxed, value))
+  const [decode, encode, checkAgain] = [withFallback(readJson), withFallback(encodeJson), withFallback(checkDecoded)]
+  const getRelaxedCodec = Function.memoize((schema: ForeignSchema) => {
+    const relaxed = stripRefinements(schema)
+    return { ast: relaxed && makeCodec(schema, readJson, relaxed).ast }
   })
-  // Effect checks each value that it has decoded. After a one-way transform, the schema would refuse its own output.
-  let decoded: Checked | undefined
-  const checkValue = (value: unknown): Checked => {
-    const last = decoded
-    decoded = undefined
-    return last !== undefined && Result.isSuccess(last) && Object.is(last.success, value) ? last : checkAnew(value)
+  // Effect validates each value again after decoding it, but a schema with a one-way transform would reject its own
+  // output. So we remember the last decoded value and let it pass.
+  let lastDecoded: ValidationResult | undefined
+  const checkValue = (value: unknown): ValidationResult => {
+    const last = lastDecoded
+    lastDecoded = undefined
+    return last !== undefined && Result.isSuccess(last) && Object.is(last.success, value) ? last : checkAgain(value)
   }
   const values = Schema.declareConstructor<unknown>()([], () => (value) => Effect.fromResult(checkValue(value)), {
     [sourceKey]: () => schema,
-    [relaxedKey]: () => withoutRules(schema).ast
+    [relaxedKey]: () => getRelaxedCodec(schema).ast
   })
   const transformation = SchemaTransformation.transformEffect<unknown, unknown>({
     decode: (json) => {
-      decoded = decode(json)
-      return Effect.fromResult(decoded)
+      lastDecoded = decode(json)
+      return Effect.fromResult(lastDecoded)
     },
     encode: (value) => Effect.fromResult(encode(value))
   })
-  const described = Schema.makeFilter((json, _, options) => undocumented(schema, json, options), {
-    toJsonSchema: () => descriptionOf(schema)
+  const documentedFilter = Schema.makeFilter((json, _, options) => findCoercionIssue(schema, json, options), {
+    toJsonSchema: () => toJsonSchema(schema)
   })
-  return Schema.Any.check(described).pipe(Schema.decodeTo(values, transformation))
+  return Schema.Any.check(documentedFilter).pipe(Schema.decodeTo(values, transformation))
 }

@@ -1,201 +1,221 @@
-/** Structure of the output type of a Standard Schema, from the definitions of Zod and Valibot, or else from its JSON Schema. */
+/**
+ * Works out the structure of a Standard Schema's output type, so that undeclared properties can be stripped before a
+ * value is stored. It reads the internals of Zod and Valibot, and the JSON Schema of other libraries.
+ */
 import { Function, type JsonSchema, Predicate, Record, Result } from "effect"
-import type { Foreign } from "./safeCalls.ts"
-import { targetOf } from "./toJsonSchema.ts"
+import type { ForeignSchema } from "./safeCalls.ts"
+import { resolveReference } from "./toJsonSchema.ts"
 
-export type OutputType = Member | { readonly _tag: "Union"; readonly members: () => ReadonlyArray<OutputType> }
+export type OutputType = UnionMember | { readonly _tag: "Union"; readonly members: () => ReadonlyArray<OutputType> }
 
-/** A type that is not a union. A value of `Own` comes from a function of the program, so its structure is not known. */
-export type Member =
+/**
+ * A type that is not a union. `Own` means that the value comes from a user function, such as a transform, so its
+ * structure is unknown.
+ */
+export type UnionMember =
   | { readonly _tag: "Unknown" | "Own" }
   | { readonly _tag: "Primitive"; readonly literals?: ReadonlyArray<unknown> }
   | { readonly _tag: "List"; readonly items: ReadonlyArray<OutputType>; readonly rest: OutputType }
-  | Fields
+  | ObjectType
 
-/** An object. The schema drops its other properties, keeps them beside its type, refuses them, or has a type for them. */
-export interface Fields {
+/**
+ * An object type. `others` says what the schema does with undeclared properties: drop them, keep them untyped, reject
+ * them, or validate them against a type.
+ */
+export interface ObjectType {
   readonly _tag: "Fields"
   readonly fields: Readonly<Record<string, OutputType>>
   readonly others: "dropped" | "kept" | "refused" | OutputType
 }
 
-const unknown: Member = { _tag: "Unknown" }
-const own: Member = { _tag: "Own" }
-const primitive: Member = { _tag: "Primitive" }
+const unknown: UnionMember = { _tag: "Unknown" }
+const opaque: UnionMember = { _tag: "Own" }
+const primitive: UnionMember = { _tag: "Primitive" }
 
 export const union = (members: () => ReadonlyArray<OutputType>): OutputType => ({ _tag: "Union", members })
 
-/** Returns the members of a type, also of one that contains itself. */
-export const membersOf = Function.memoize((type: OutputType): ReadonlyArray<Member> => {
+/** Flattens nested unions, including recursive ones. */
+export const flattenUnion = Function.memoize((type: OutputType): ReadonlyArray<UnionMember> => {
   const types = new Set([type])
-  for (const one of types) if (one._tag === "Union") for (const member of one.members()) types.add(member)
-  return [...types].filter((one) => one._tag !== "Union")
+  for (const candidate of types)
+    if (candidate._tag === "Union") for (const member of candidate.members()) types.add(member)
+  return [...types].filter((candidate) => candidate._tag !== "Union")
 })
 
-export const outputTypeOf = Function.memoize((schema: Foreign): OutputType => {
+export const outputTypeOf = Function.memoize((schema: ForeignSchema): OutputType => {
   const { vendor } = schema["~standard"]
-  if (vendor === "zod") return "_zod" in schema ? ofZod(schema) : ofZod3(schema)
-  return vendor === "valibot" && "kind" in schema ? ofValibot(schema) : ofDocument(schema)
+  if (vendor === "zod") return "_zod" in schema ? readZodType(schema) : readZod3Type(schema)
+  return vendor === "valibot" && "kind" in schema ? readValibotType(schema) : readJsonSchemaType(schema)
 })
 
-const at = (whole: unknown, key: string): unknown => (Predicate.hasProperty(whole, key) ? whole[key] : undefined)
+const getProperty = (value: unknown, key: string): unknown =>
+  Predicate.hasProperty(value, key) ? value[key] : undefined
 
-const listOf = (value: unknown): ReadonlyArray<unknown> => Object.values(value ?? [])
+const valuesOf = (value: unknown): ReadonlyArray<unknown> => Object.values(value ?? [])
 
-type Read = (part: unknown) => OutputType
+type Read = (node: unknown) => OutputType
 
-/** Makes a reader that reads each part of a schema once, at its first use. */
-const reader = (read: (part: object) => OutputType): Read => {
-  const lazily = Function.memoize((part: object) => union(() => [read(part)]))
-  return (part) => (Predicate.isObjectKeyword(part) ? lazily(part) : own)
+/** Makes `read` lazy and memoized, so that recursive schemas do not cause infinite recursion. */
+const lazyReader = (read: (node: object) => OutputType): Read => {
+  const lazily = Function.memoize((node: object) => union(() => [read(node)]))
+  return (node) => (Predicate.isObjectKeyword(node) ? lazily(node) : opaque)
 }
 
-const either = (read: Read, parts: unknown): OutputType => union(() => listOf(parts).map(read))
+const unionType = (read: Read, nodes: unknown): OutputType => union(() => valuesOf(nodes).map(read))
 
-const list = (read: Read, items: unknown, rest: unknown): Member => ({
+const listType = (read: Read, items: unknown, rest: unknown): UnionMember => ({
   _tag: "List",
-  items: listOf(items).map(read),
+  items: valuesOf(items).map(read),
   rest: read(rest)
 })
 
-const object = (read: Read, fields: unknown, others: Fields["others"]): Member => ({
+const objectType = (read: Read, fields: unknown, others: ObjectType["others"]): UnionMember => ({
   _tag: "Fields",
   fields: Record.map({ ...Object(fields) }, read),
   others
 })
 
-const literals = (values: unknown): Member => ({ _tag: "Primitive", literals: listOf(values) })
+const literals = (values: unknown): UnionMember => ({ _tag: "Primitive", literals: valuesOf(values) })
 
-const called = (getter: unknown): unknown => (Predicate.isFunction(getter) ? getter() : undefined)
+const callIfFunction = (getter: unknown): unknown => (Predicate.isFunction(getter) ? getter() : undefined)
 
-/** Types whose values are never ordinary objects or lists. */
+/** Matches the names of schema types whose values are never plain objects or arrays. */
 const primitives = /^(Zod)?(string|number|boolean|bigint|null|undefined|void|never|nan|date|template_literal)$/i
 
-const ofZod: Read = reader((schema) => {
-  const part = (name: string): unknown => at(at(at(schema, "_zod"), "def"), name)
-  switch (part("type")) {
+const readZodType: Read = lazyReader((schema) => {
+  const field = (name: string): unknown => getProperty(getProperty(getProperty(schema, "_zod"), "def"), name)
+  switch (field("type")) {
     case "object": {
-      const rest = part("catchall")
-      const isStrict = at(at(at(rest, "_zod"), "def"), "type") === "never"
-      return object(ofZod, part("shape"), rest === undefined ? "dropped" : isStrict ? "refused" : ofZod(rest))
+      const rest = field("catchall")
+      const isStrict = getProperty(getProperty(getProperty(rest, "_zod"), "def"), "type") === "never"
+      return objectType(
+        readZodType,
+        field("shape"),
+        rest === undefined ? "dropped" : isStrict ? "refused" : readZodType(rest)
+      )
     }
     case "record":
-      return object(ofZod, {}, ofZod(part("valueType")))
+      return objectType(readZodType, {}, readZodType(field("valueType")))
     case "array":
-      return list(ofZod, [], part("element"))
+      return listType(readZodType, [], field("element"))
     case "tuple":
-      return list(ofZod, part("items"), part("rest"))
+      return listType(readZodType, field("items"), field("rest"))
     case "union":
-      return either(ofZod, part("options"))
+      return unionType(readZodType, field("options"))
     case "intersection":
-      return either(ofZod, [part("left"), part("right")])
+      return unionType(readZodType, [field("left"), field("right")])
     case "lazy":
-      return ofZod(called(part("getter")))
+      return readZodType(callIfFunction(field("getter")))
     case "literal":
     case "enum":
-      return literals(part("values") ?? part("entries"))
+      return literals(field("values") ?? field("entries"))
     case "any":
     case "unknown":
       return unknown
     default:
-      return primitives.test(String(part("type"))) ? primitive : ofZod(part("out") ?? part("innerType"))
+      return primitives.test(String(field("type"))) ? primitive : readZodType(field("out") ?? field("innerType"))
   }
 })
 
-const ofZod3: Read = reader((schema) => {
-  const part = (name: string): unknown => at(at(schema, "_def"), name)
-  const nameOf = (inner: unknown): unknown => at(at(inner, "_def"), "typeName")
+const readZod3Type: Read = lazyReader((schema) => {
+  const field = (name: string): unknown => getProperty(getProperty(schema, "_def"), name)
+  const nameOf = (inner: unknown): unknown => getProperty(getProperty(inner, "_def"), "typeName")
   switch (nameOf(schema)) {
     case "ZodObject": {
-      const [keys, rest] = [part("unknownKeys"), part("catchall")]
+      const [keys, rest] = [field("unknownKeys"), field("catchall")]
       const others = keys === "strip" ? "dropped" : keys === "strict" ? "refused" : unknown
-      return object(ofZod3, called(part("shape")), nameOf(rest) === "ZodNever" ? others : ofZod3(rest))
+      return objectType(
+        readZod3Type,
+        callIfFunction(field("shape")),
+        nameOf(rest) === "ZodNever" ? others : readZod3Type(rest)
+      )
     }
     case "ZodRecord":
-      return object(ofZod3, {}, ofZod3(part("valueType")))
+      return objectType(readZod3Type, {}, readZod3Type(field("valueType")))
     case "ZodArray":
-      return list(ofZod3, [], part("type"))
+      return listType(readZod3Type, [], field("type"))
     case "ZodTuple":
-      return list(ofZod3, part("items"), part("rest"))
+      return listType(readZod3Type, field("items"), field("rest"))
     case "ZodUnion":
     case "ZodDiscriminatedUnion":
-      return either(ofZod3, part("options"))
+      return unionType(readZod3Type, field("options"))
     case "ZodIntersection":
-      return either(ofZod3, [part("left"), part("right")])
+      return unionType(readZod3Type, [field("left"), field("right")])
     case "ZodLazy":
-      return ofZod3(called(part("getter")))
+      return readZod3Type(callIfFunction(field("getter")))
     case "ZodBranded":
-      return ofZod3(part("type"))
+      return readZod3Type(field("type"))
     case "ZodEffects":
-      // `z.custom` is a refinement of `z.any()`.
-      return at(part("effect"), "type") === "transform" || nameOf(part("schema")) === "ZodAny"
-        ? own
-        : ofZod3(part("schema"))
+      // Zod 3 implements `z.custom` as a refinement of `z.any()`, so its structure is unknown, like a transform's.
+      return getProperty(field("effect"), "type") === "transform" || nameOf(field("schema")) === "ZodAny"
+        ? opaque
+        : readZod3Type(field("schema"))
     case "ZodLiteral":
     case "ZodEnum":
     case "ZodNativeEnum":
-      return literals(part("values") ?? [part("value")])
+      return literals(field("values") ?? [field("value")])
     case "ZodAny":
     case "ZodUnknown":
       return unknown
     default:
-      return primitives.test(String(nameOf(schema))) ? primitive : ofZod3(part("out") ?? part("innerType"))
+      return primitives.test(String(nameOf(schema))) ? primitive : readZod3Type(field("out") ?? field("innerType"))
   }
 })
 
-/** Whether an action of Valibot returns a value of another type. */
-const transforms = (action: unknown): boolean =>
-  at(action, "kind") === "transformation" && !/^(brand|flavor|readonly)$/.test(String(at(action, "type")))
+/** Whether a Valibot action may change the type of the value. */
+const isTransform = (action: unknown): boolean =>
+  getProperty(action, "kind") === "transformation" &&
+  !/^(brand|flavor|readonly)$/.test(String(getProperty(action, "type")))
 
-const ofValibot: Read = reader((schema) => {
-  const part = (name: string): unknown => at(schema, name)
-  const last = listOf(part("pipe")).findLast((item) => at(item, "kind") === "schema" || transforms(item))
-  if (last !== undefined) return transforms(last) ? own : ofValibot(last)
-  switch (part("type")) {
+const readValibotType: Read = lazyReader((schema) => {
+  const field = (name: string): unknown => getProperty(schema, name)
+  const last = valuesOf(field("pipe")).findLast((item) => getProperty(item, "kind") === "schema" || isTransform(item))
+  if (last !== undefined) return isTransform(last) ? opaque : readValibotType(last)
+  switch (field("type")) {
     case "object":
-      return object(ofValibot, part("entries"), "dropped")
+      return objectType(readValibotType, field("entries"), "dropped")
     case "strict_object":
-      return object(ofValibot, part("entries"), "refused")
+      return objectType(readValibotType, field("entries"), "refused")
     case "loose_object":
-      return object(ofValibot, part("entries"), unknown)
+      return objectType(readValibotType, field("entries"), unknown)
     case "object_with_rest":
     case "record":
-      return object(ofValibot, part("entries"), ofValibot(part("rest") ?? part("value")))
+      return objectType(readValibotType, field("entries"), readValibotType(field("rest") ?? field("value")))
     case "array":
     case "tuple":
     case "strict_tuple":
     case "loose_tuple":
     case "tuple_with_rest":
-      return list(ofValibot, part("items"), part("item") ?? part("rest"))
+      return listType(readValibotType, field("items"), field("item") ?? field("rest"))
     case "union":
     case "variant":
     case "intersect":
-      return either(ofValibot, part("options"))
+      return unionType(readValibotType, field("options"))
     case "lazy":
-      // A getter that takes the input has no schema of its own.
-      return at(part("getter"), "length") === 0 ? ofValibot(called(part("getter"))) : own
+      // A lazy getter that depends on the input cannot be resolved without a value.
+      return getProperty(field("getter"), "length") === 0 ? readValibotType(callIfFunction(field("getter"))) : opaque
     case "literal":
     case "picklist":
     case "enum":
-      return literals(part("options") ?? [part("literal")])
+      return literals(field("options") ?? [field("literal")])
     case "any":
     case "unknown":
       return unknown
     default:
-      return primitives.test(String(part("type"))) ? primitive : ofValibot(part("wrapped"))
+      return primitives.test(String(field("type"))) ? primitive : readValibotType(field("wrapped"))
   }
 })
 
 type Node = JsonSchema.JsonSchema
 
-const ownNode: Node = { isOwn: true }
+const opaqueNode: Node = { isOwn: true }
 
-/** Options by which a library marks what it cannot describe. Otherwise that would look like `unknown`. */
+/** Makes each library mark the types that JSON Schema cannot describe. Otherwise they would look like `unknown`. */
 const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
   valibot: {
     errorMode: "ignore",
     overrideAction: ({ valibotAction }: { valibotAction: unknown }) =>
-      transforms(valibotAction) ? ownNode : undefined,
+      isTransform(valibotAction) ? opaqueNode : undefined,
     overrideSchema: ({
       jsonSchema,
       valibotSchema: { type }
@@ -205,38 +225,40 @@ const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
     }) => {
       if (type === "loose_object") return { ...jsonSchema, additionalProperties: {} }
       if (/^(undefined|void|date|bigint)$/.test(type)) return { type: "null" }
-      return /^(custom|instance|map|set|blob|file)$/.test(type) ? ownNode : undefined
+      return /^(custom|instance|map|set|blob|file)$/.test(type) ? opaqueNode : undefined
     }
   },
-  arktype: { fallback: ({ base }: { base: Node }) => ("properties" in base || "items" in base ? base : ownNode) }
+  arktype: { fallback: ({ base }: { base: Node }) => ("properties" in base || "items" in base ? base : opaqueNode) }
 }
 
-const ofDocument = (schema: Foreign): OutputType => {
+const readJsonSchemaType = (schema: ForeignSchema): OutputType => {
   const { jsonSchema, vendor } = schema["~standard"]
   const root = Result.getOrUndefined(
     Result.try(() => jsonSchema?.output({ target: "draft-2020-12", libraryOptions: libraryOptions[vendor] }))
   )
-  // ArkType describes `"+": "delete"` as it does `"+": "reject"`.
-  const deletes = vendor === "arktype" && !JSON.stringify(at(schema, "json"))?.includes('"undeclared":"reject"')
-  const othersOf = (rest: unknown): Fields["others"] => {
+  // ArkType emits the same JSON Schema whether it deletes or rejects undeclared keys, so we check its own
+  // representation.
+  const deletesUndeclared =
+    vendor === "arktype" && !JSON.stringify(getProperty(schema, "json"))?.includes('"undeclared":"reject"')
+  const othersOf = (rest: unknown): ObjectType["others"] => {
     if (rest === undefined) return vendor === "valibot" ? "dropped" : "kept"
-    if (rest === false) return deletes ? "dropped" : "refused"
+    if (rest === false) return deletesUndeclared ? "dropped" : "refused"
     return rest === true ? unknown : read(rest)
   }
-  const read: Read = reader((node) => {
-    const part = (name: string): unknown => at(node, name)
-    const [reference, members] = [part("$ref"), part("anyOf") ?? part("oneOf") ?? part("allOf")]
-    if ("isOwn" in node) return own
-    if (Predicate.isString(reference)) return read(targetOf(root ?? {}, reference))
-    if (members !== undefined) return either(read, members)
-    if ("const" in node || "enum" in node) return literals(part("enum") ?? [part("const")])
-    const types = [part("type")].flat()
-    if (types.includes("array")) return list(read, part("prefixItems"), part("items"))
+  const read: Read = lazyReader((node) => {
+    const field = (name: string): unknown => getProperty(node, name)
+    const [reference, members] = [field("$ref"), field("anyOf") ?? field("oneOf") ?? field("allOf")]
+    if ("isOwn" in node) return opaque
+    if (Predicate.isString(reference)) return read(resolveReference(root ?? {}, reference))
+    if (members !== undefined) return unionType(read, members)
+    if ("const" in node || "enum" in node) return literals(field("enum") ?? [field("const")])
+    const types = [field("type")].flat()
+    if (types.includes("array")) return listType(read, field("prefixItems"), field("items"))
     if (!types.includes("object")) return "type" in node ? primitive : unknown
-    const others = othersOf("patternProperties" in node || part("additionalProperties"))
-    return others === "kept" && listOf(part("properties")).length === 0
+    const others = othersOf("patternProperties" in node || field("additionalProperties"))
+    return others === "kept" && valuesOf(field("properties")).length === 0
       ? unknown
-      : object(read, part("properties"), others)
+      : objectType(read, field("properties"), others)
   })
   return read(root)
 }

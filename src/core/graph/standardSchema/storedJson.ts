@@ -1,44 +1,55 @@
-/** Stored form of the values of a Standard Schema. Such a schema only reads, so a value is written as JSON that it reads as that value. */
+/**
+ * Serializes values of a Standard Schema for the journal. A Standard Schema can only decode, so we convert the value to
+ * JSON ourselves, and verify that decoding that JSON gives the same value back.
+ */
 import { Result, type SchemaIssue } from "effect"
-import { type Loss, lossOf, throughJson, unwritable } from "../jsonDataLoss.ts"
+import { type DataLoss, explainSerializationError, findDataLoss, jsonRoundTrip } from "../jsonDataLoss.ts"
 import { outputTypeOf } from "./outputType.ts"
-import { type Checked, type Foreign, refusal, reverse, validate } from "./safeCalls.ts"
-import { typedData } from "./stripUndeclared.ts"
+import { encodeWithZod, type ForeignSchema, makeIssue, type ValidationResult, validate } from "./safeCalls.ts"
+import { stripUndeclared } from "./stripUndeclared.ts"
 
-/** Reads input or stored JSON. As a whole value, `null` also stands for `undefined`. */
-export const read = (schema: Foreign, json: unknown): Checked => {
+/** Decodes a request or stored JSON. A top-level `null` is also tried as `undefined`, which JSON cannot represent. */
+export const decodeJson = (schema: ForeignSchema, json: unknown): ValidationResult => {
   const result = validate(schema, json)
   return json === null ? Result.orElse(result, () => Result.orElse(validate(schema, undefined), () => result)) : result
 }
 
-/** Checks a value of the output type. The schema has to accept it as it is, in reverse, or in its stored form. */
-export const check = (schema: Foreign, value: unknown): Checked => {
+/**
+ * Validates an already decoded value. It passes if the schema accepts it directly, can encode it, or can decode its
+ * JSON.
+ */
+export const checkDecoded = (schema: ForeignSchema, value: unknown): ValidationResult => {
   const checked = validate(schema, value)
-  if (Result.isSuccess(checked) || reverse(schema, value) !== undefined) return Result.succeed(value)
-  const stored = store(schema, value)
+  if (Result.isSuccess(checked) || encodeWithZod(schema, value) !== undefined) return Result.succeed(value)
+  const stored = encodeAndVerify(schema, value)
   if (Result.isSuccess(stored)) return Result.succeed(value)
-  // A schema that converts a text refuses each Date, so a loss elsewhere in the value says more.
+  // Prefer to report the data loss. A schema that parses strings into Dates rejects every decoded Date, so its own
+  // error would be misleading.
   return "_tag" in stored.failure ? checked : Result.fail(issueOf(stored.failure))
 }
 
-/** Returns the JSON for a value. It refuses a value that a run would not have again after a restart. */
-export const write = (schema: Foreign, value: unknown): Checked => Result.mapError(store(schema, value), issueOf)
+/** Encodes a value as JSON. Fails if the value would come back different after a restart. */
+export const encodeJson = (schema: ForeignSchema, value: unknown): ValidationResult =>
+  Result.mapError(encodeAndVerify(schema, value), issueOf)
 
-const issueOf = (failure: Loss | SchemaIssue.Issue): SchemaIssue.Issue =>
-  "_tag" in failure ? failure : refusal(failure.message, failure.path)
+const issueOf = (failure: DataLoss | SchemaIssue.Issue): SchemaIssue.Issue =>
+  "_tag" in failure ? failure : makeIssue(failure.message, failure.path)
 
-const store = (schema: Foreign, value: unknown): Result.Result<unknown, Loss | SchemaIssue.Issue> => {
+const encodeAndVerify = (
+  schema: ForeignSchema,
+  value: unknown
+): Result.Result<unknown, DataLoss | SchemaIssue.Issue> => {
   const untyped = new Set<unknown>()
   try {
-    const data = typedData(outputTypeOf(schema), value, untyped)
-    const { input } = reverse(schema, data) ?? { input: data }
-    return Result.flatMap(throughJson(input), (json) =>
-      Result.flatMap(read(schema, json), (again) => {
-        const loss = lossOf(data, again, untyped)
+    const data = stripUndeclared(outputTypeOf(schema), value, untyped)
+    const { input } = encodeWithZod(schema, data) ?? { input: data }
+    return Result.flatMap(jsonRoundTrip(input), (json) =>
+      Result.flatMap(decodeJson(schema, json), (decoded) => {
+        const loss = findDataLoss(data, decoded, untyped)
         return loss === undefined ? Result.succeed(json) : Result.fail(loss)
       })
     )
   } catch (error) {
-    return Result.fail(unwritable(value, error))
+    return Result.fail(explainSerializationError(value, error))
   }
 }

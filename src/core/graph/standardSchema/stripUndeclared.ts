@@ -1,17 +1,20 @@
-/** The part of a value that its type declares, as plain data. A row loses its other columns, and a model gives the values of its getters. */
+/**
+ * Reduces a value to the plain data that its schema declares, before it is stored. For example, a database row loses
+ * its extra columns, and an ORM model's getters become ordinary properties.
+ */
 import { Function, Predicate } from "effect"
-import { dataOf, gettersOf, isBare, isOrdinary, lossAsJson } from "../jsonDataLoss.ts"
-import { type Fields, type Member, membersOf, type OutputType, union } from "./outputType.ts"
+import { extractData, findJsonLoss, isOrdinaryObject, isPlainObject, readPrimitiveGetters } from "../jsonDataLoss.ts"
+import { flattenUnion, type ObjectType, type OutputType, type UnionMember, union } from "./outputType.ts"
 
 type Properties = Readonly<Record<string, unknown>>
 
 /**
- * Returns the data of a value. In a union, it has each property that a member which fits declares. A part whose structure the type does not
- * show stays as it is, and is added to `untyped` if its type is `unknown`.
+ * For a union, keeps every property that some matching member declares. Values whose type has no known structure are
+ * left as they are, and are added to `untyped` if that type is `unknown`.
  */
-export const typedData = (type: OutputType, value: unknown, untyped: Set<unknown>): unknown => {
+export const stripUndeclared = (type: OutputType, value: unknown, untyped: Set<unknown>): unknown => {
   if (typeof value !== "object" || value === null) return value
-  const members = membersOf(type)
+  const members = flattenUnion(type)
   if (members.some(({ _tag }) => _tag === "Own")) return value
   if (members.some(({ _tag }) => _tag === "Unknown")) {
     untyped.add(value)
@@ -20,21 +23,21 @@ export const typedData = (type: OutputType, value: unknown, untyped: Set<unknown
   if (Array.isArray(value)) {
     const lists = members.filter((member) => member._tag === "List")
     const typeAt = (index: number) => anyOf(lists.map(({ items, rest }) => items[index] ?? rest))
-    return Array.from(value, (item, index) => typedData(typeAt(index), item, untyped))
+    return Array.from(value, (item, index) => stripUndeclared(typeAt(index), item, untyped))
   }
-  if (!isOrdinary(value)) return value
+  if (!isOrdinaryObject(value)) return value
   const objects = members.filter((member) => member._tag === "Fields")
-  const fitting = objects.length === 1 ? objects : objects.filter((member) => !hasOtherTag(member, value))
-  const properties = fitting.length === 0 ? undefined : propertiesOf(fitting, value)
+  const candidates = objects.length === 1 ? objects : objects.filter((member) => !hasOtherTag(member, value))
+  const properties = candidates.length === 0 ? undefined : propertiesOf(candidates, value)
   if (properties === undefined) return value
   const entries: Array<readonly [string, unknown]> = []
-  for (const [key, part] of Object.entries(properties)) {
-    const types = typesAt(fitting, key)
-    if (types.length > 0) entries.push([key, typedData(anyOf(types), part, untyped)])
-    else if (fitting.some(({ others }) => others === "refused")) entries.push([key, part])
-    else if (fitting.some(({ others }) => others === "kept") && lossAsJson(part) === undefined) {
-      entries.push([key, part])
-      untyped.add(part)
+  for (const [key, child] of Object.entries(properties)) {
+    const types = typesAt(candidates, key)
+    if (types.length > 0) entries.push([key, stripUndeclared(anyOf(types), child, untyped)])
+    else if (candidates.some(({ others }) => others === "refused")) entries.push([key, child])
+    else if (candidates.some(({ others }) => others === "kept") && findJsonLoss(child) === undefined) {
+      entries.push([key, child])
+      untyped.add(child)
     }
   }
   return Object.fromEntries(entries)
@@ -42,7 +45,7 @@ export const typedData = (type: OutputType, value: unknown, untyped: Set<unknown
 
 const anyOf = (types: ReadonlyArray<OutputType>): OutputType => (types.length === 1 ? types[0]! : union(() => types))
 
-const typesAt = (objects: ReadonlyArray<Fields>, key: string): ReadonlyArray<OutputType> => {
+const typesAt = (objects: ReadonlyArray<ObjectType>, key: string): ReadonlyArray<OutputType> => {
   const types: Array<OutputType> = []
   for (const { fields, others } of objects) {
     const type = Object.hasOwn(fields, key) ? fields[key] : others
@@ -51,30 +54,33 @@ const typesAt = (objects: ReadonlyArray<Fields>, key: string): ReadonlyArray<Out
   return types
 }
 
-/** Returns the properties of an object, also those that its class has as getters; `undefined` if the type names none and the class hides them. */
-const propertiesOf = (objects: ReadonlyArray<Fields>, value: Properties): Properties | undefined => {
-  if (isBare(value)) return value
+/**
+ * Returns an object's properties, including declared ones that its class implements as getters. Returns `undefined` if
+ * the schema declares none and the class may be hiding its data.
+ */
+const propertiesOf = (objects: ReadonlyArray<ObjectType>, value: Properties): Properties | undefined => {
+  if (isPlainObject(value)) return value
   const names = objects.flatMap(({ fields }) => Object.keys(fields))
-  const present = names.filter((name) => name in value && !(name in Object.prototype))
-  const declared = Object.fromEntries(present.map((name) => [name, value[name]]))
+  const availableNames = names.filter((name) => name in value && !(name in Object.prototype))
+  const declared = Object.fromEntries(availableNames.map((name) => [name, value[name]]))
   if (objects.every(({ others }) => others === "dropped")) return { ...value, ...declared }
-  const data = dataOf(value)
+  const data = extractData(value)
   if (data !== undefined) return { ...data, ...declared }
   if (names.length === 0) return undefined
-  const isOpen = objects.some(({ others }) => Predicate.isObject(others))
-  return { ...value, ...(isOpen && gettersOf(value)), ...declared }
+  const allowsExtraProperties = objects.some(({ others }) => Predicate.isObject(others))
+  return { ...value, ...(allowsExtraProperties && readPrimitiveGetters(value)), ...declared }
 }
 
-/** Whether a literal property shows that a value is another member of a union. */
-const hasOtherTag = (member: Fields, value: Properties): boolean =>
+/** Whether a literal property, such as `type: "card"`, rules out this member of the union. */
+const hasOtherTag = (member: ObjectType, value: Properties): boolean =>
   tagsOf(member).some(([key, literals]) => Predicate.isNotNullish(value[key]) && !literals.includes(value[key]))
 
-const tagsOf = Function.memoize(({ fields }: Fields) =>
+const tagsOf = Function.memoize(({ fields }: ObjectType) =>
   Object.entries(fields).flatMap(([key, type]) => {
-    const literals = membersOf(type).map(literalsOf)
+    const literals = flattenUnion(type).map(literalsOf)
     return literals.includes(undefined) ? [] : [[key, literals.flat()] as const]
   })
 )
 
-const literalsOf = (member: Member): ReadonlyArray<unknown> | undefined =>
+const literalsOf = (member: UnionMember): ReadonlyArray<unknown> | undefined =>
   member._tag === "Primitive" ? member.literals : undefined

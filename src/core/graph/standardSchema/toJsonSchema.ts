@@ -1,28 +1,33 @@
-/** JSON Schema of the input of a Standard Schema. It only describes: it lacks refinements, and the flags of patterns. */
+/**
+ * Gets the JSON Schema for a Standard Schema's input. The result is only a description and not a full validator,
+ * because it lacks refinements and regex flags.
+ */
 import { type JsonSchema, Predicate, Record, Result } from "effect"
-import type { Foreign } from "./safeCalls.ts"
+import type { ForeignSchema } from "./safeCalls.ts"
 import type { ZodDefinition } from "./zodRewriter.ts"
 
 type Node = JsonSchema.JsonSchema
 
-/** Pattern of a stored bigint. */
-export const digits = "^-?\\d+$"
+export const bigintPattern = "^-?\\d+$"
 
-/** A part of a schema of Zod, with its description. */
-export interface ZodPart {
+/** What Zod passes to its `override` hook: one node of a schema, and the JSON Schema generated for it. */
+export interface ZodOverrideContext {
   readonly jsonSchema: Node
   readonly zodSchema: { readonly _zod: { readonly def: ZodDefinition } }
 }
 
-/** Describes the stored forms of the types that JSON lacks. */
-export const describeZod = ({ jsonSchema, zodSchema }: ZodPart): void => {
+/** Describes how Sluice serializes the types that JSON lacks: Date, bigint and undefined. */
+export const describeZod = ({ jsonSchema, zodSchema }: ZodOverrideContext): void => {
   const { type } = zodSchema._zod.def
   if (type === "date") Object.assign(jsonSchema, { type: "string", format: "date-time" })
-  if (type === "bigint") Object.assign(jsonSchema, { type: "string", pattern: digits })
+  if (type === "bigint") Object.assign(jsonSchema, { type: "string", pattern: bigintPattern })
   if (type === "void" || type === "undefined") Object.assign(jsonSchema, { type: "null" })
 }
 
-/** Options by which each library describes what it can, and does not throw for the rest. */
+/**
+ * Options that make each library describe as much as it can, instead of throwing on types that JSON Schema cannot
+ * express.
+ */
 const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
   zod: { unrepresentable: "any", override: describeZod },
   valibot: {
@@ -33,8 +38,8 @@ const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
   arktype: { fallback: ({ base }: { base: Node }) => base }
 }
 
-/** Returns the document of the library; `undefined` if it makes none. */
-export const documentOf = ({ "~standard": standard }: Foreign, options?: object): Node | undefined =>
+/** Returns the JSON Schema that the library generates, or `undefined` if it cannot generate one. */
+export const generateJsonSchema = ({ "~standard": standard }: ForeignSchema, options?: object): Node | undefined =>
   Result.getOrUndefined(
     Result.try(() =>
       standard.jsonSchema?.input({
@@ -44,46 +49,50 @@ export const documentOf = ({ "~standard": standard }: Foreign, options?: object)
     )
   )
 
-/** Applies a function to the schemas directly within a schema. */
+/** Applies `f` to each direct subschema of a JSON Schema node. */
 export const mapChildren = (node: Node, f: (child: Node) => Node): Node => {
-  const each = (child: unknown): unknown =>
-    Array.isArray(child) ? child.map(each) : Predicate.isObject(child) ? f(child) : child
-  return Record.map(node, (part, key) => {
-    if (/^(properties|patternProperties|\$defs)$/.test(key) && Predicate.isObject(part)) return Record.map(part, each)
-    return /^(items|prefixItems|additionalProperties|propertyNames|not|(all|any|one)Of)$/.test(key) ? each(part) : part
+  const mapChild = (child: unknown): unknown =>
+    Array.isArray(child) ? child.map(mapChild) : Predicate.isObject(child) ? f(child) : child
+  return Record.map(node, (value, key) => {
+    if (/^(properties|patternProperties|\$defs)$/.test(key) && Predicate.isObject(value))
+      return Record.map(value, mapChild)
+    return /^(items|prefixItems|additionalProperties|propertyNames|not|(all|any|one)Of)$/.test(key)
+      ? mapChild(value)
+      : value
   })
 }
 
-/** Returns the part of a document that a reference names. */
-export const targetOf = (root: Node, reference: string): unknown => {
+export const resolveReference = (root: Node, reference: string): unknown => {
   if (reference === "#") return root
   const name = reference.replace("#/$defs/", "").replaceAll("~1", "/").replaceAll("~0", "~")
   return Predicate.hasProperty(root.$defs, name) ? root.$defs[name] : undefined
 }
 
-/** Number of references that one description replaces. Schemas that contain each other could otherwise grow exponentially. */
-const mostReferences = 1000
+/** Without a limit, inlining mutually recursive schemas could grow exponentially. */
+const maxInlinedReferences = 1000
 
 /**
- * Returns a description that can be part of another document. It is also the fingerprint of the schema. So it has no defaults, which may be
- * computed, and no patterns for formats, which change with the library.
+ * Returns a self-contained JSON Schema that can be embedded in another document. It also serves as the schema's
+ * fingerprint, so it omits what may vary: defaults, which can be computed, and format patterns, which change between
+ * library versions.
  */
-export const descriptionOf = (schema: Foreign): Node => {
-  const steady = ({ default: _, ...node }: Node): Node =>
-    mapChildren("format" in node ? Record.remove(node, "pattern") : node, steady)
-  return steady(withoutReferences(schema))
+export const toJsonSchema = (schema: ForeignSchema): Node => {
+  const stripUnstable = ({ default: _, ...node }: Node): Node =>
+    mapChildren("format" in node ? Record.remove(node, "pattern") : node, stripUnstable)
+  return stripUnstable(withoutReferences(schema))
 }
 
-/** Returns the document of the library without references. Where a schema contains itself, it allows any value. */
-export const withoutReferences = (schema: Foreign, options?: object): Node => {
-  const root = documentOf(schema, options) ?? {}
-  let replaced = 0
-  const inline = (node: Node, within: ReadonlyArray<string>): Node => {
+/** Returns the library's JSON Schema with every `$ref` inlined. A recursive reference becomes "any value". */
+export const withoutReferences = (schema: ForeignSchema, options?: object): Node => {
+  const root = generateJsonSchema(schema, options) ?? {}
+  let inlinedCount = 0
+  const inline = (node: Node, enclosingRefs: ReadonlyArray<string>): Node => {
     const { $defs, $id, $ref, $schema, ...rest } = node
-    const own = mapChildren(rest, (child) => inline(child, within))
-    if (!Predicate.isString($ref) || within.includes($ref) || replaced++ >= mostReferences) return own
-    const target = targetOf(root, $ref)
-    return Predicate.isObject(target) ? { ...inline(target, [...within, $ref]), ...own } : own
+    const inlined = mapChildren(rest, (child) => inline(child, enclosingRefs))
+    if (!Predicate.isString($ref) || enclosingRefs.includes($ref) || inlinedCount++ >= maxInlinedReferences)
+      return inlined
+    const target = resolveReference(root, $ref)
+    return Predicate.isObject(target) ? { ...inline(target, [...enclosingRefs, $ref]), ...inlined } : inlined
   }
   return inline(root, ["#"])
 }

@@ -29,7 +29,7 @@ export const validateWithYup = (
 ): StandardSchema.StandardSchemaV1.Result<unknown> | undefined => {
   let result: StandardSchema.StandardSchemaV1.Result<unknown> | undefined
   schema.resolve({ value })._validate(value, { abortEarly: false }, Function.constVoid, (errors, output) => {
-    // Yup's messages already name the path.
+    // No `path` is needed, because Yup's messages already include it.
     result = errors.length === 0 ? { value: output } : { issues: errors.map(({ message }) => ({ message })) }
   })
   return result

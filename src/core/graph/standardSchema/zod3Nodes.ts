@@ -1,4 +1,4 @@
-/** Reads and copies the schemas of Zod 3. */
+/** Traverses and copies Zod 3 schemas through their internal `_def`. */
 import { Predicate, Record, type StandardSchema } from "effect"
 
 export interface Definition {
@@ -8,7 +8,7 @@ export interface Definition {
   readonly schema?: Node
   readonly shape?: () => Readonly<Record<string, Node>>
   readonly getter?: () => Node
-  /** Members of a discriminated union, by tag. */
+  /** The members of a discriminated union, by discriminator value. */
   readonly optionsMap?: ReadonlyMap<unknown, Node>
   readonly [member: string]: unknown
 }
@@ -26,24 +26,24 @@ export type Node = StandardSchema.StandardSchemaV1 & {
 export const isNode = (value: unknown): value is Node =>
   Predicate.hasProperty(value, "_def") && Predicate.hasProperty(value._def, "typeName")
 
-/** Members of a definition that are schemas, or lists of schemas. */
-const members = [
+/** The properties of `_def` that hold nested schemas, or arrays of them. */
+const childKeys = [
   ...["type", "items", "rest", "catchall", "keyType", "valueType", "schema"],
   ...["options", "left", "right", "innerType", "in", "out"]
 ]
 
-export const partsOf = ({ _def: def }: Node): ReadonlyArray<Node> =>
-  [...members.flatMap((name) => def[name]), ...Object.values(def.shape?.() ?? {}), def.getter?.()].filter(isNode)
+export const childrenOf = ({ _def: def }: Node): ReadonlyArray<Node> =>
+  [...childKeys.flatMap((name) => def[name]), ...Object.values(def.shape?.() ?? {}), def.getter?.()].filter(isNode)
 
-/** Returns a copy of a schema, with its parts rewritten, and with changes of its own definition. */
-export const copyOf = (node: Node, rewrite: (part: Node) => Node, changes: Partial<Definition>): Node => {
+/** Copies a schema, applying `rewrite` to its nested schemas and merging `changes` into its own definition. */
+export const copyNode = (node: Node, rewrite: (child: Node) => Node, changes: Partial<Definition>): Node => {
   const { _def: def } = node
   const { getter, optionsMap, shape } = def
-  const within = (part: unknown): unknown =>
-    Array.isArray(part) ? part.map(within) : isNode(part) ? rewrite(part) : part
+  const rewriteChild = (child: unknown): unknown =>
+    Array.isArray(child) ? child.map(rewriteChild) : isNode(child) ? rewrite(child) : child
   return new node.constructor({
     ...def,
-    ...Object.fromEntries(members.filter((name) => name in def).map((name) => [name, within(def[name])])),
+    ...Object.fromEntries(childKeys.filter((name) => name in def).map((name) => [name, rewriteChild(def[name])])),
     ...changes,
     ...(getter && { getter: () => rewrite(getter()) }),
     ...(shape && { shape: () => Record.map(shape(), rewrite) }),

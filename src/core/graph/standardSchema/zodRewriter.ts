@@ -1,6 +1,6 @@
-/** Copies of schemas of Zod 4 and `zod/mini` with some of their parts changed. */
+/** Creates modified copies of Zod 4 and `zod/mini` schemas, for example to remove their refinements. */
 import { Function, Predicate } from "effect"
-import { reaches } from "../../base/graphSearch.ts"
+import { someReachable } from "../../base/graphSearch.ts"
 
 export interface ZodCheck {
   readonly _zod: {
@@ -20,7 +20,7 @@ export interface ZodDefinition {
   readonly checks?: ReadonlyArray<ZodCheck>
   readonly shape?: Readonly<Record<string, Node>>
   readonly getter?: () => Node
-  readonly transform?: (...given: ReadonlyArray<unknown>) => unknown
+  readonly transform?: (...args: ReadonlyArray<unknown>) => unknown
   readonly [member: string]: unknown
 }
 
@@ -30,31 +30,32 @@ interface Node {
 }
 
 /**
- * Returns a function that rewrites a schema. `change` returns the new members for the definition of a part. If it changes no part, the
- * function returns `undefined`.
+ * Returns a function that copies a schema, merging the result of `change` into the definition of each nested node. That
+ * function returns `undefined` if `change` affects no node.
  */
 export const zodRewriter = (
   change: (definition: ZodDefinition) => Partial<ZodDefinition> | undefined
 ): (<S extends object>(schema: S) => S | undefined) => {
   const rewrite: (node: Node) => Node = Function.memoize((node: Node): Node => {
-    if (!reaches(node, partsOf, ({ _zod }) => change(_zod.def) !== undefined)) return node
+    if (!someReachable(node, childrenOf, ({ _zod }) => change(_zod.def) !== undefined)) return node
     const { def } = node._zod
     const { getter, shape } = def
-    const within = (part: unknown): unknown =>
-      Array.isArray(part) ? part.map(within) : isNode(part) ? rewrite(part) : part
+    const rewriteChild = (child: unknown): unknown =>
+      Array.isArray(child) ? child.map(rewriteChild) : isNode(child) ? rewrite(child) : child
     const changed = change(def)
     const checks = changed?.checks ?? def.checks
     const changes = {
-      ...Object.fromEntries(members.filter((name) => name in def).map((name) => [name, within(def[name])])),
+      ...Object.fromEntries(childKeys.filter((name) => name in def).map((name) => [name, rewriteChild(def[name])])),
       ...(getter && { getter: () => rewrite(getter()) }),
       ...(shape && { shape: mapLazily(shape, rewrite) }),
       ...changed,
       ...(checks && { checks: checks.map(rewriteCheck) })
     }
-    // A computed default is a getter, which has to stay one. Members with an underscore are caches of the original.
-    const kept = Object.entries(Object.getOwnPropertyDescriptors(def)).filter(([name]) => !name.startsWith("_"))
+    // Copy property descriptors, because a computed default is a getter and must stay one. Skip names that start with
+    // `_`, which are the original's caches.
+    const descriptors = Object.entries(Object.getOwnPropertyDescriptors(def)).filter(([name]) => !name.startsWith("_"))
     return node.clone(
-      Object.defineProperties({}, { ...Object.fromEntries(kept), ...Object.getOwnPropertyDescriptors(changes) })
+      Object.defineProperties({}, { ...Object.fromEntries(descriptors), ...Object.getOwnPropertyDescriptors(changes) })
     )
   })
   const rewriteCheck = (check: ZodCheck): ZodCheck | Node => {
@@ -65,27 +66,27 @@ export const zodRewriter = (
   }
   return <S extends object>(schema: S) => {
     const rewritten: object = isNode(schema) ? rewrite(schema) : schema
-    // A clone has the class of its original.
+    // The cast is safe because a clone has the same class as its original.
     return rewritten === schema ? undefined : (rewritten as S)
   }
 }
 
-/** Whether a schema may have a part that passes a test. */
+/** Whether any node of a Zod schema passes `test`. Assumes true if the schema cannot be inspected. */
 export const zodMayHave = (schema: object, test: (definition: ZodDefinition) => boolean): boolean =>
-  !isNode(schema) || reaches(schema, partsOf, ({ _zod }) => test(_zod.def))
+  !isNode(schema) || someReachable(schema, childrenOf, ({ _zod }) => test(_zod.def))
 
 const isNode = (value: unknown): value is Node =>
   Predicate.hasProperty(value, "_zod") && Predicate.hasProperty(value, "clone")
 
-/** Members of a definition that are schemas, or lists of schemas. */
-const members = [
+/** The properties of a Zod definition that hold nested schemas, or arrays of them. */
+const childKeys = [
   ...["element", "items", "rest", "catchall", "keyType", "valueType"],
   ...["options", "left", "right", "innerType", "in", "out"]
 ]
 
-const partsOf = ({ _zod: { def } }: Node): ReadonlyArray<Node> =>
+const childrenOf = ({ _zod: { def } }: Node): ReadonlyArray<Node> =>
   [
-    ...members.flatMap((name) => def[name]),
+    ...childKeys.flatMap((name) => def[name]),
     ...Object.values(def.shape ?? {}),
     def.getter?.(),
     ...(def.checks ?? []).flatMap(schemasInCheck)
@@ -98,7 +99,7 @@ const isFormat = (check: ZodCheck): check is ZodCheck & Node =>
 const schemasInCheck = (check: ZodCheck): ReadonlyArray<unknown> =>
   isFormat(check) ? [check] : [check._zod.def.schema, ...Object.values(check._zod.def.shape ?? {})]
 
-/** The properties are getters, because an object may contain itself. */
+/** Maps an object's shape through getters, because mapping a recursive schema eagerly would never end. */
 const mapLazily = (shape: Readonly<Record<string, Node>>, f: (node: Node) => Node): object => {
   const getterOf = (name: string) => ({ enumerable: true, configurable: true, get: () => f(shape[name]!) })
   return Object.defineProperties({}, Object.fromEntries(Object.keys(shape).map((name) => [name, getterOf(name)])))

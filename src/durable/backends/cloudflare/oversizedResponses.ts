@@ -1,13 +1,13 @@
 /** Answers above the 32 MiB of one call, such as a run with a full list. Their long texts travel as streams, which have no such limit. */
 import { Record } from "effect"
-import { isBare } from "../../../core/graph/jsonDataLoss.ts"
+import { isPlainObject } from "../../../core/graph/jsonDataLoss.ts"
 
 /** In characters. */
 const longText = 16 * 1024
 
 const mapLeaves = (data: unknown, change: (leaf: unknown) => unknown): unknown => {
   if (Array.isArray(data)) return data.map((item) => mapLeaves(item, change))
-  if (typeof data !== "object" || data === null || !isBare(data)) return change(data)
+  if (typeof data !== "object" || data === null || !isPlainObject(data)) return change(data)
   return Record.map({ ...data }, (part) => mapLeaves(part, change))
 }
 

@@ -3,8 +3,8 @@
  * others. Any form that is not known here gets the whole list, which is slower and always right.
  */
 import { Predicate, Result, type Schema, SchemaAST } from "effect"
-import { sourceOf } from "../../../core/graph/standardSchema/convert.ts"
-import type { Foreign } from "../../../core/graph/standardSchema/safeCalls.ts"
+import { getSourceSchema } from "../../../core/graph/standardSchema/convert.ts"
+import type { ForeignSchema } from "../../../core/graph/standardSchema/safeCalls.ts"
 
 /** Smallest and largest number of items. */
 export interface Bounds {
@@ -14,7 +14,7 @@ export interface Bounds {
 
 /** Returns the bounds of a list; `undefined` if the schema is no list, or has to see all items together. */
 export const boundsOf = (schema: Schema.Top): Bounds | undefined => {
-  const source = sourceOf(schema)
+  const source = getSourceSchema(schema)
   if (source === undefined) return ofEffect(schema.ast)
   const read = { zod: "_zod" in source ? ofZod : ofZod3, valibot: ofValibot, arktype: ofArkType }[
     source["~standard"].vendor
@@ -75,7 +75,8 @@ const ofZod3 = (schema: unknown): Bounds | undefined => {
   return between(at(def, "minLength", "value"), at(def, "maxLength", "value"))
 }
 
-const ofValibot = (schema: Foreign): Bounds | undefined => ofPipe("~run" in schema ? [schema] : hiddenPipe(schema))
+const ofValibot = (schema: ForeignSchema): Bounds | undefined =>
+  ofPipe("~run" in schema ? [schema] : hiddenPipe(schema))
 
 const ofPipe = (pipe: ReadonlyArray<unknown>): Bounds | undefined => {
   const [first, ...actions] = pipe
@@ -95,7 +96,7 @@ const ofAction = (action: unknown): Bounds | undefined => {
 }
 
 /** Returns the steps of the schema within `toStandardJsonSchema`. The converter shows each one with the part of the document that it fills. */
-const hiddenPipe = ({ "~standard": { jsonSchema } }: Foreign): ReadonlyArray<unknown> => {
+const hiddenPipe = ({ "~standard": { jsonSchema } }: ForeignSchema): ReadonlyArray<unknown> => {
   const shown: Array<unknown> = []
   const show = (step: unknown) => void shown.push(step)
   const libraryOptions = { errorMode: "ignore", typeMode: "ignore", overrideSchema: show, overrideAction: show }

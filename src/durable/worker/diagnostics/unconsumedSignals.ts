@@ -1,7 +1,7 @@
 /** Log lines for signals that a durable run has accepted and never takes. They outlast the retention of the run. */
 import { Effect } from "effect"
 import { count } from "../../../core/base/displayText.ts"
-import { visible } from "../../../core/base/escapeControlChars.ts"
+import { escapeControlChars } from "../../../core/base/escapeControlChars.ts"
 import type { Run } from "../../../core/engine/model.ts"
 import { isSettled, mayLoseSignals, warnOfUnjoined } from "../../../core/engine/signals/unconsumedBranchSignals.ts"
 import { warnOfLeftOver } from "../../../core/engine/signals/unconsumedSignals.ts"
@@ -40,5 +40,5 @@ const reportUnjoined = (host: Host, { id, key, workflow }: LoadedRun): Effect.Ef
 /** Logs that a run has dropped signals which its migration removes. */
 export const warnOfRemoved = ({ id, workflow }: LoadedRun, signals: number): Effect.Effect<void> =>
   Effect.logWarning(
-    `Run '${visible(id)}' of workflow '${workflow}' has dropped ${count(signals, "signal")} that it had accepted: a migration has removed their name. Check what their senders still expect`
+    `Run '${escapeControlChars(id)}' of workflow '${workflow}' has dropped ${count(signals, "signal")} that it had accepted: a migration has removed their name. Check what their senders still expect`
   )

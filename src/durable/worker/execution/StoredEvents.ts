@@ -1,6 +1,6 @@
 /** Events that a durable run keeps in its journal, while this process executes it. */
 import { Effect, Record } from "effect"
-import { errorLine } from "../../../core/base/formatErrorLine.ts"
+import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
 import { warnOnce } from "../../../core/engine/warnOnce.ts"
 import { writeEvents } from "../../encoding/runStore.ts"
 import { eventEntryName } from "../../journal/storedNames.ts"
@@ -22,7 +22,7 @@ export class KeptEvents extends ExecutionHelper {
     } catch (error) {
       const { id, workflow } = execution.run
       const problem = `Event '${event}' of run '${id}' (workflow '${workflow}') was not stored, and the run continues`
-      const warning = warnOnce(host.eventWriter, event, `${problem}: ${errorLine(error)}`)
+      const warning = warnOnce(host.eventWriter, event, `${problem}: ${formatErrorLine(error)}`)
       if (warning !== undefined) host.fork(warning)
       return undefined
     }

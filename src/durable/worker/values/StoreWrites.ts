@@ -3,7 +3,7 @@
  * continue. Each value contains the changes of the earlier writes, so these writes are made one at a time.
  */
 import { Effect, Option, Result, Semaphore } from "effect"
-import { errorLine } from "../../../core/base/formatErrorLine.ts"
+import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
 import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { ExecutionHelper, type Happened } from "../execution/ExecutionCore.ts"
@@ -44,7 +44,7 @@ export class StoreWrites extends ExecutionHelper<{ inbox: Inbox }> {
         // The join may still replace the value. If not, the transition fails.
         values.delete(name)
         problems.push(
-          `cannot store its change of store key '${name}', which a crash would lose: ${errorLine(text.failure)}`
+          `cannot store its change of store key '${name}', which a crash would lose: ${formatErrorLine(text.failure)}`
         )
       }
     }
