@@ -1,7 +1,8 @@
-/** `npm run pictures`: draws the diagrams and timelines of the README and the guide anew, and takes the screenshots of the dashboard. */
+/** `npm run pictures`: draws the diagrams and timelines of the README and the guide anew, and takes the screenshots. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { draw, paste, pictureIn, programs, root } from "../test/support/guide.ts"
+import { takePlaygroundScreenshot } from "./playgroundScreenshot.ts"
 import { takeScreenshots } from "./screenshots.ts"
 
 for (const program of programs) {
@@ -18,3 +19,4 @@ for (const program of programs) {
 }
 
 await takeScreenshots(join(root, "docs/pictures"))
+await takePlaygroundScreenshot(join(root, "docs/pictures/playground.png"))

@@ -39,6 +39,7 @@ jobs:
       - run: npm run ad-exchange
       - run: npm run durable-orders
       - run: npm run plain-orders
+      - run: npm run playground -- --build-only
       - run: npm run format
       - name: Run the CLI with a relative path
         if: matrix.node == 24

@@ -7,7 +7,7 @@ const root = join(import.meta.dirname, "../..")
 
 const read = (path: string) => readFileSync(join(root, path), "utf8")
 
-const pages = globSync(["README.md", "{docs,examples}/**/*.md"], { cwd: root })
+const pages = globSync(["README.md", "{docs,examples}/**/*.md"], { cwd: root, exclude: ["**/node_modules"] })
 
 /** The text of a page without its blocks of code. */
 const proseOf = (page: string) => read(page).replace(/^```.*?^```$/gms, "")

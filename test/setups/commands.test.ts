@@ -15,7 +15,7 @@ const commandsOf = (script: string): ReadonlyArray<string> =>
 
 const examples = readdirSync(join(root, "examples")).filter((name) => name in scripts)
 
-it.each(["prepare", "build", "setup", ...examples])(
+it.each(["prepare", "build", "setup", "playground", ...examples])(
   "`%s` has only commands that `cmd.exe` reads as a POSIX shell does",
   (script) => {
     for (const command of commandsOf(script)) expect(command).toMatch(/^(node|tsc)( [\w./-]+| "[^"$`%\\]*")+$/)

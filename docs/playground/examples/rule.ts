@@ -1,0 +1,31 @@
+// The compiler checks a `.never` rule against every path of the workflow.
+// Try it: change `["Charge"]` to `["Charge", "Ship"]`, to add a shortcut.
+import { Effect, Schema } from "effect"
+import { Workflow } from "sluice"
+
+class Order extends Workflow.define("Order")
+  .state("Pack", Schema.Int, ["Charge"])
+  .state("Charge", Schema.Int, ["Ship", "Declined"])
+  .state("Ship", Schema.Void, ["Delivered"])
+  .exit("Delivered")
+  .exit("Declined")
+  // No parcel is delivered unless its payment has succeeded.
+  .never({ reach: "Delivered", without: "Charge -> Ship" })
+  .start("Pack") {}
+
+export const workflow = Order.implement({
+  *Pack({ payload, to }) {
+    yield* Effect.sleep("300 millis")
+    return to.Charge(payload)
+  },
+  *Charge({ payload, to }) {
+    yield* Effect.sleep("200 millis")
+    return payload <= 10_000 ? to.Ship() : to.Declined()
+  },
+  *Ship({ to }) {
+    yield* Effect.sleep("400 millis")
+    return to.Delivered()
+  }
+})
+
+export const input: Workflow.Input<typeof Order> = 4000

@@ -1,0 +1,14 @@
+/** Installs the editor's packages if they are missing or older than the lock file. It needs no POSIX shell. */
+import { spawnSync } from "node:child_process"
+import { statSync } from "node:fs"
+import { fileURLToPath } from "node:url"
+
+process.chdir(fileURLToPath(new URL(".", import.meta.url)))
+
+const modifiedAt = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
+
+if (modifiedAt("node_modules/.package-lock.json") < modifiedAt("package-lock.json")) {
+  const command = "npm ci --include=dev --prefer-offline --no-audit --no-fund --ignore-scripts --loglevel=error"
+  // On Windows, only a shell can start npm.
+  process.exitCode = spawnSync(command, { shell: true, stdio: "inherit" }).status ?? 1
+}

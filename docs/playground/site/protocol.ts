@@ -1,0 +1,60 @@
+/** What the build, the page and its two workers need to agree on. */
+
+/** The packages that a program may import. */
+export const importableModules = ["effect", "sluice", "ts-pattern", "zod"] as const
+
+/** The large files, which the page downloads itself in order to show progress. */
+export const downloads = { compiler: "compiler.js", declarations: "declarations.json", runner: "runner.js" } as const
+
+export interface Example {
+  readonly title: string
+  readonly source: string
+}
+
+export interface BuildInfo {
+  readonly examples: ReadonlyArray<Example>
+  /** The uncompressed size of all `downloads`. `Content-Length` cannot be used, because it counts compressed bytes. */
+  readonly downloadBytes: number
+}
+
+/** A range of offsets in the program. */
+interface Span {
+  readonly from: number
+  readonly to: number
+}
+
+export interface Problem extends Span {
+  readonly message: string
+}
+
+export interface Hover extends Span {
+  readonly signature: string
+  readonly documentation: string
+}
+
+/** The compiler's methods, and what each returns. */
+export interface CompilerResults {
+  readonly check: ReadonlyArray<Problem>
+  readonly complete: ReadonlyArray<{ readonly label: string; readonly type: string; readonly sortText: string }>
+  readonly hover: Hover | undefined
+  readonly emit: string
+}
+
+/** The declarations are sent once, first. Each request comes with a port, which receives its `CompilerReply`. */
+export type ToCompiler =
+  | { readonly declarations: Blob }
+  | { readonly method: keyof CompilerResults; readonly source: string; readonly position: number }
+
+export type CompilerReply<Result> = { readonly result: Result } | { readonly error: string }
+
+export type ToRunner =
+  | { readonly _tag: "Run"; readonly code: string; readonly widthPixels: number }
+  | { readonly _tag: "Press"; readonly label: string }
+
+export type FromRunner =
+  | { readonly _tag: "Heartbeat" }
+  | { readonly _tag: "Output"; readonly line: string }
+  | { readonly _tag: "Buttons"; readonly labels: ReadonlyArray<string> }
+  | { readonly _tag: "Diagram" | "Timeline"; readonly svg: string }
+  | { readonly _tag: "Status"; readonly text: string }
+  | { readonly _tag: "Ended"; readonly text: string }

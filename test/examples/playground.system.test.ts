@@ -1,0 +1,280 @@
+/** The playground as a newcomer gets it: started with `npm run playground` in a fresh clone, and used in Chromium. */
+import { type ChildProcess, spawn } from "node:child_process"
+import { cpSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { basename, delimiter, dirname, join } from "node:path"
+import { createInterface } from "node:readline"
+import { AxeBuilder } from "@axe-core/playwright"
+import { type Browser, chromium, type Page, type Route } from "playwright-core"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { hasEnded, kill } from "../support/children.ts"
+import {
+  brokenSource,
+  click,
+  exampleSource,
+  gzippedBytes,
+  replaceProgram,
+  waitForCompiler,
+  waitForRun
+} from "../support/playground.ts"
+import { findProgram } from "../support/programs.ts"
+
+const root = join(import.meta.dirname, "../..")
+
+let clone: string
+let server: ChildProcess
+let url: string
+let browser: Browser
+/** Most tests share this page, because starting the compiler takes seconds. */
+let page: Page
+const requests: Array<string> = []
+const pageErrors: Array<Error> = []
+
+const startPlayground = async (): Promise<string> => {
+  clone = realpathSync(mkdtempSync(join(tmpdir(), "sluice-playground-")))
+  const filter = (path: string) => !["dist", "node_modules"].includes(basename(path))
+  for (const path of [".ci", "docs/playground", "package.json", "src", "tsconfig.json"])
+    cpSync(join(root, path), join(clone, path), { recursive: true, filter })
+  // The editor's packages are installed for real. Downloading the repository's tools again would take too long.
+  symlinkSync(join(root, "node_modules"), join(clone, "node_modules"), "dir")
+  const env = { ...process.env, PATH: [dirname(process.execPath), process.env.PATH].join(delimiter) }
+  server = spawn("npm", ["run", "playground"], {
+    cwd: clone,
+    env,
+    detached: true,
+    stdio: ["ignore", "pipe", "inherit"]
+  })
+  for await (const line of createInterface(server.stdout!)) {
+    const address = /^The playground is at (\S+)/.exec(line)?.[1]
+    if (address !== undefined) return address
+  }
+  throw new Error("`npm run playground` ended without printing an address")
+}
+
+const newPage = async () => {
+  const context = await browser.newContext({ viewport: { width: 1400, height: 900 } })
+  context.setDefaultTimeout(120_000)
+  return context.newPage()
+}
+
+beforeAll(async () => {
+  url = await startPlayground()
+  browser = await chromium.launch({ executablePath: findProgram("chromium") })
+  page = await newPage()
+  page.context().on("request", (request) => requests.push(request.url()))
+  page.on("pageerror", (error) => pageErrors.push(error))
+  await page.goto(url)
+})
+
+afterAll(async () => {
+  await browser?.close()
+  if (server !== undefined && !hasEnded(server)) {
+    // The server is a grandchild of npm, so the whole process group has to end.
+    process.kill(-server.pid!, "SIGKILL")
+    await kill(server)
+  }
+  rmSync(clone, { recursive: true })
+})
+
+const textOf = (selector: string) => page.locator(selector).textContent()
+
+const waitForOutput = (text: string) => page.locator("#output", { hasText: text }).waitFor()
+
+const openExample = async (title: string) => {
+  await click(page, title)
+  await click(page, "Reset")
+  await waitForCompiler(page, "No errors")
+}
+
+const accessibilityProblems = async () =>
+  (await new AxeBuilder({ page }).setLegacyMode().analyze()).violations.map(({ help, nodes }) => [help, nodes[0]?.html])
+
+describe("`npm run playground`", () => {
+  it("serves only the site's files, on loopback", async () => {
+    expect(new URL(url).hostname).toBe("127.0.0.1")
+    expect((await fetch(`${url}?from=readme`)).status).toBe(200)
+    expect((await fetch(`${url}package.json`)).status).toBe(404)
+  })
+
+  it("builds a site of less than 3 MB when gzipped", () => {
+    expect(gzippedBytes(join(clone, "docs/playground/dist"))).toBeLessThan(3_000_000)
+  })
+})
+
+describe("the page", () => {
+  it("shows the example and a progress bar while the compiler downloads, and says so if the download fails", async () => {
+    const loading = await newPage()
+    const heldRequests: Array<Route> = []
+    await loading.route("**/compiler.js", (route) => void heldRequests.push(route))
+    await loading.goto(url)
+    await loading.locator("#progress:not([value='0'])").waitFor()
+    expect(Number(await loading.getByRole("progressbar").getAttribute("value"))).toBeLessThan(100)
+    expect(await loading.locator("#compiler-status").textContent()).toBe("Downloading the compiler…")
+    expect(await loading.getByRole("textbox").textContent()).toContain("Workflow.define")
+    await expect.poll(() => heldRequests, { timeout: 120_000 }).toHaveLength(1)
+    await heldRequests[0]!.fulfill({ status: 503 })
+    await waitForCompiler(loading, /unavailable.*503/)
+    await loading.context().close()
+  })
+})
+
+describe("the examples", () => {
+  it("the race runs on its own, and shows its interrupted loser in the diagram and the timeline", async () => {
+    await waitForRun(page, "Ended at Shipped")
+    expect(await textOf("#diagram")).toContain("sea interrupted")
+    expect(await page.locator("#timeline .lane", { hasText: "sea" }).locator(".notes").textContent()).toBe(
+      "interrupted"
+    )
+    expect(await textOf("#output")).toBe('{"_tag":"Shipped","payload":700}\n')
+    await waitForCompiler(page, "No errors")
+    expect(await page.getByRole("progressbar").count()).toBe(0)
+  })
+
+  it("the workflow with a rule runs to its exit", async () => {
+    await openExample("Rule")
+    await waitForRun(page, "Ended at Delivered")
+  })
+
+  it("the saga undoes its steps in reverse order", async () => {
+    await openExample("Saga")
+    await waitForRun(page, "Ended at Cancelled")
+    expect(await textOf("#output")).toMatch(
+      /^Reserve the piano\nCharge 9900 cents\nRefund 9900 cents\nRelease the piano\n/
+    )
+    expect(await textOf("#timeline")).toContain("↺ Charge")
+  })
+
+  it("the approval waits, and each button sends its signal", async () => {
+    await click(page, "Approval")
+    await waitForRun(page, "Waiting in Review")
+    await page.locator("#diagram .current", { hasText: "Review" }).waitFor()
+    await click(page, "Approve")
+    await waitForRun(page, "Ended at Paid")
+    expect(await textOf("#output")).toContain("Approved by Ada")
+    expect(await page.getByRole("button", { name: "Reject" }).isDisabled()).toBe(true)
+
+    await click(page, "Run")
+    await click(page, "Reject")
+    await waitForRun(page, "Ended at Rejected")
+    expect(await textOf("#output")).toContain("no receipt")
+  })
+
+  it.each([
+    ["Race", "Property 'Shipped' does not exist on type 'OnlyTo<"],
+    ["Rule", "'Delivered' can be reached without 'Charge -> Ship': Pack → Ship → Delivered"],
+    ["Saga", "Argument of type 'string' is not assignable"],
+    ["Approval", "'name' does not exist in type"]
+  ])("the edit that the %s example suggests gives a compiler error", async (title, message) => {
+    await click(page, title)
+    await replaceProgram(page, brokenSource(title))
+    await waitForCompiler(page, /\d error/)
+    expect(await page.locator("#problems li").first().textContent()).toContain(message)
+    await page.locator(".cm-lintRange-error").first().waitFor()
+    expect(await page.getByRole("button", { name: "Run", exact: true }).isDisabled()).toBe(true)
+  })
+})
+
+describe("the editor", () => {
+  it("keeps the edits of an example while another is open, until Reset is pressed", async () => {
+    await click(page, "Race")
+    await replaceProgram(page, "// my draft")
+    await click(page, "Rule")
+    await click(page, "Race")
+    expect(await page.getByRole("textbox").textContent()).toBe("// my draft")
+    await click(page, "Reset")
+    expect(await page.getByRole("textbox").textContent()).toContain("Four carriers")
+  })
+
+  it("shows a name's type and documentation on hover", async () => {
+    await openExample("Race")
+    await page.getByRole("textbox").getByText("atLeast", { exact: true }).hover()
+    expect(await textOf(".hover pre")).toContain("atLeast")
+    expect(await textOf(".hover p")).toMatch(/\w+ \w+/)
+  })
+
+  it("completes only the permitted targets of a state", async () => {
+    const source = exampleSource("Race")
+    await replaceProgram(page, `${source.slice(0, source.indexOf("export const"))}Order.task("Quote", ({ to }) => to`)
+    await page.keyboard.type(".")
+    await page.getByRole("option").first().waitFor()
+    expect(await page.getByRole("option").allTextContents()).toEqual(["Dropped", "Pay"])
+  })
+
+  it("shows only syntax errors while there are any", async () => {
+    await replaceProgram(page, 'const count: number = "one"\nconst half = (')
+    await waitForCompiler(page, /\d error/)
+    expect(await textOf("#problems")).toBe("Line 2Expression expected.")
+  })
+
+  it("redraws the diagram after an edit that compiles", async () => {
+    await replaceProgram(page, exampleSource("Rule").replaceAll("Pack", "Wrap"))
+    await page.locator("#diagram", { hasText: "Wrap" }).waitFor()
+  })
+})
+
+describe("a program", () => {
+  it("has its output shown as text, even if that looks like HTML", async () => {
+    await replaceProgram(page, 'console.log("<b>bold</b>", await Promise.resolve({ cents: 1 }))')
+    await waitForRun(page, "Nothing to run")
+    expect(await textOf("#output")).toContain('<b>bold</b> {"cents":1}\nTo run a workflow, export it')
+    expect(await page.locator("#output *").count()).toBe(0)
+  })
+
+  it("that throws has its error shown", async () => {
+    await replaceProgram(page, 'throw new RangeError("too far")')
+    await waitForRun(page, "Failed")
+    expect(await textOf("#output")).toBe("RangeError: too far\n")
+  })
+
+  it("that logs in an endless loop is stopped, and the next program runs", async () => {
+    await replaceProgram(page, 'while (true) console.log("again")')
+    await waitForOutput("Does it have an endless loop?")
+    expect(await textOf("#run-status")).toBe("Stopped")
+    expect((await textOf("#output"))!.match(/again/g)).toHaveLength(500)
+    await replaceProgram(page, 'console.log("still here")')
+    await waitForOutput("still here")
+  })
+
+  it("whose workflow never ends is drawn while it runs, and can be stopped", async () => {
+    await replaceProgram(
+      page,
+      `import { Schema } from "effect"
+      import { Workflow } from "sluice"
+      class Loop extends Workflow.define("Loop").state("Spin", Schema.Void, ["Spin", "Done"]).exit("Done").start("Spin") {}
+      export const workflow = Loop.implement({ Spin: ({ to }) => (Math.random() < 1 ? to.Spin() : to.Done()) })`
+    )
+    await page.locator("#timeline svg", { hasText: "Spin" }).waitFor()
+    await click(page, "Stop")
+    await waitForRun(page, "Stopped")
+  })
+})
+
+describe("the layout", () => {
+  it.each([
+    ["light", "rgb(247, 248, 249)", "rgb(24, 28, 32)"],
+    ["dark", "rgb(14, 17, 20)", "rgb(231, 234, 237)"]
+  ] as const)("follows the %s colour scheme, and is accessible in it", async (colorScheme, background, text) => {
+    await page.emulateMedia({ colorScheme })
+    await openExample("Race")
+    await waitForRun(page, "Ended at Shipped")
+    expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe(background)
+    expect(await page.evaluate(() => getComputedStyle(document.querySelector("#timeline .label")!).fill)).toBe(text)
+    expect(await accessibilityProblems()).toEqual([])
+  })
+
+  it("puts the run below the editor on a narrow screen, and does not scroll sideways", async () => {
+    await page.setViewportSize({ width: 360, height: 740 })
+    await openExample("Approval")
+    await click(page, "Reject")
+    await waitForRun(page, "Ended at Rejected")
+    const editor = (await page.locator("#editor").boundingBox())!
+    expect((await page.locator("#diagram").boundingBox())!.y).toBeGreaterThan(editor.y + editor.height)
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360)
+  })
+})
+
+it("the page has requested only its own files, and has thrown no error", () => {
+  expect(requests).toContain(`${url}compiler.js`)
+  expect(requests.filter((request) => !request.replace(/^blob:/, "").startsWith(url))).toEqual([])
+  expect(pageErrors).toEqual([])
+})
