@@ -1,42 +1,53 @@
-/** Three forms that keep working, but get no further features. Each state that has one logs a warning, which names the better form. */
+/**
+ * Warnings for three patterns that still work but will get no new features. Each warning is logged once per state, and
+ * names the recommended alternative.
+ */
 import { type Context, Effect, Predicate } from "effect"
 import { discouragedPatternAdvice } from "../graph/discouragedPatternAdvice.ts"
 import type { Named } from "./idempotency/idempotencyKeys.ts"
 import type { Label, Run, Visit } from "./model.ts"
 import { logWith, warnOnce } from "./warnOnce.ts"
 
-/** Returns the warning of a form in the present state of a run; `undefined` if that state has logged it. */
-const warningOf = (
-  form: keyof typeof discouragedPatternAdvice,
+/** Returns the warning for a pattern in the run's current state, or `undefined` if that state has already logged it. */
+const warnOncePerState = (
+  pattern: keyof typeof discouragedPatternAdvice,
   run: Run,
-  what: string
+  description: string
 ): Effect.Effect<void> | undefined =>
-  warnOnce(run.machine.specs, `${form} ${run.state}`, `${what}. ${discouragedPatternAdvice[form]}`)
+  warnOnce(run.machine.specs, `${pattern} ${run.state}`, `${description}. ${discouragedPatternAdvice[pattern]}`)
 
-/** Warns if an item of a durable run is an object without a name, or with the name of an earlier item. */
-export const checkItem = (run: Run, { item, name }: Label, named: Named, services: Context.Context<never>): void => {
+/** Warns if a durable `forEach` has an object item with no name, or with the same name as an earlier item. */
+export const warnIfItemPoorlyNamed = (
+  run: Run,
+  { item, name }: Label,
+  named: Named,
+  services: Context.Context<never>
+): void => {
   if (!Predicate.isObjectKeyword(item)) return
   const isRepeated = name !== undefined && named.name !== name && /~\d+$/.test(named.name)
   if (name !== undefined && !isRepeated) return
-  const what = `The forEach of state '${run.state}' in durable workflow '${run.workflow}' has objects ${isRepeated ? "with the same `name`" : "without a `name`"}`
-  logWith(services, warningOf("items", run, what))
+  const description = `The forEach of state '${run.state}' in durable workflow '${run.workflow}' has objects ${isRepeated ? "with the same `name`" : "without a `name`"}`
+  logWith(services, warnOncePerState("items", run, description))
 }
 
-/** Warns that a durable run has a child in memory with effects; `undefined` if its state has logged that. */
-export const warnOfChild = (parent: Run, child: string, effect: string): Effect.Effect<void> | undefined =>
-  warningOf(
+/**
+ * Warns that a durable run calls an in-memory child that has side effects. Returns `undefined` if this state has
+ * already warned.
+ */
+export const warnAboutInMemoryChild = (parent: Run, child: string, effect: string): Effect.Effect<void> | undefined =>
+  warnOncePerState(
     "child",
     parent,
     `Durable workflow '${parent.workflow}' calls '${child}', which lives in memory and ${effect}, in state '${parent.state}'`
   )
 
-/** Warns that a guard starts work again that has compensations, or whose starts have to take turns. */
-export const warnOfGuard = ({ runtime: run }: Visit, work: string): Effect.Effect<void> =>
+/** Warns that a guard is repeating work that has compensations, or whose attempts cannot run concurrently. */
+export const warnAboutRepeatingGuard = ({ runtime: run }: Visit, problem: string): Effect.Effect<void> =>
   Effect.suspend(
     () =>
-      warningOf(
+      warnOncePerState(
         "guard",
         run,
-        `A guard of state '${run.state}' in workflow '${run.workflow}' starts work again that ${work}`
+        `A guard of state '${run.state}' in workflow '${run.workflow}' starts work again that ${problem}`
       ) ?? Effect.void
   )

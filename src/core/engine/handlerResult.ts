@@ -1,46 +1,54 @@
-/** Results of a user's function: a value, an Effect or a Promise of one, or a generator that returns one. */
+/**
+ * A user function may return a plain value, an Effect, a Promise or a generator. These helpers convert all four to an
+ * Effect, and avoid suspending when the result is already available.
+ */
 
 import { Effect, Exit, Predicate } from "effect"
 import { InvalidResult, InvalidYield } from "../base/Errors.ts"
 import type { AnyEffect, PerRun } from "../graph/HandlerSpec.ts"
 import { isExit } from "./effectInternals.ts"
 import type { Transition, Visit } from "./model.ts"
-import { Awaiting, isPromise } from "./userCode/PromiseAwaiter.ts"
+import { isPromise, PromiseAwaiter } from "./userCode/PromiseAwaiter.ts"
 
-/** Continues with the value of a function's result. */
+/** What to do next with the value that a user function produced. */
 export type Continue = (value: unknown) => AnyEffect
 
-/** Value for a run: the same for every run, or the result of a function of the context. */
-export const valueFor = <A>(visit: Visit, given: PerRun<A>): A =>
-  // No value of this kind is itself a function.
-  typeof given === "function" ? (given as (context: object) => A)(visit.context) : (given as A)
+/** Resolves an option that is either a constant or a function of the handler's context. */
+export const resolvePerRun = <A>(visit: Visit, option: PerRun<A>): A =>
+  // The casts are sound because no such option has a function as its constant value.
+  typeof option === "function" ? (option as (context: object) => A)(visit.context) : (option as A)
 
-/** Returns the tag of a transition. For any other value, the result is not the name of a state or exit. */
+/**
+ * Returns a transition's target. The casts are harmless for other values, because their result matches no state or
+ * exit.
+ */
 export const tagOf = (result: unknown): string => (result as Transition | undefined | null)?._tag as string
 
-/** Same as `Effect.isEffect`, but several times faster. The shared predicate has seen objects of every shape, and this `in` has not. */
+/**
+ * Several times faster than `Effect.isEffect`, whose shared `in` check is slowed down by seeing objects of every shape.
+ */
 export const isEffect = (value: unknown): value is AnyEffect =>
   ((typeof value === "object" && value !== null) || typeof value === "function") && Effect.TypeId in value
 
-/** Converts any of the four forms to an Effect. */
+/** Converts a value, an Effect, a Promise or a generator to an Effect. */
 export const toEffect = (result: unknown): AnyEffect => {
   if (isEffect(result)) return result
-  if (isGenerator(result)) return drive(result, undefined, Effect.succeed)
-  return isPromise(result) ? new Awaiting(result) : Effect.succeed(result)
+  if (isGenerator(result)) return driveGenerator(result, undefined, Effect.succeed)
+  return isPromise(result) ? new PromiseAwaiter(result) : Effect.succeed(result)
 }
 
 /**
- * Same as `toEffect`, but continues with the value if the result has to be awaited. A finished result is returned as it is, so that the
- * caller can process such results in a loop.
+ * Like `toEffect`, but chains `then` if the result has to be awaited. A finished result is returned as an Exit without
+ * calling `then`, so that the caller can handle it in a loop.
  */
 export const toEffectThen = (result: unknown, then: Continue): AnyEffect => {
-  if (result instanceof Promise) return Effect.flatMap(new Awaiting(result).asEffect(), then)
-  if (isGenerator(result)) return drive(result, undefined, then)
+  if (result instanceof Promise) return Effect.flatMap(new PromiseAwaiter(result).asEffect(), then)
+  if (isGenerator(result)) return driveGenerator(result, undefined, then)
   const effect = toEffect(result)
   return isExit(effect) ? effect : Effect.flatMap(effect, then)
 }
 
-/** Same as `toEffect`, but calls `receive` with the value as soon as it is available. */
+/** Like `toEffect`, but also calls `receive` with the value as soon as it is available. */
 export const tapEffect = (result: unknown, receive: (value: unknown) => void): AnyEffect => {
   const effect = toEffectThen(result, (value) => {
     receive(value)
@@ -53,8 +61,8 @@ export const tapEffect = (result: unknown, receive: (value: unknown) => void): A
 export type EffectGenerator = Generator<AnyEffect, unknown, unknown>
 
 /**
- * Whether a value was made by a generator function. An object that only looks like a generator, such as the iterator of a Map, is a value.
- * An async generator is neither a generator here nor a value.
+ * Whether a generator function created this value. Other iterators, such as a Map's, count as plain values. An async
+ * generator counts as neither.
  */
 export const isGenerator = (value: unknown): value is EffectGenerator =>
   typeof value === "object" && value !== null && (value as Tagged)[Symbol.toStringTag] === "Generator"
@@ -64,18 +72,18 @@ interface Tagged {
 }
 
 /**
- * Runs a generator like `Effect.gen`, but at once, until it has to wait. If it yields only finished Effects, the result is finished as
- * well.
+ * Runs a generator like `Effect.gen`, but synchronously until it has to wait. If it yields only finished Effects, the
+ * result is an Exit.
  */
-const drive = (generator: EffectGenerator, value: unknown, then: Continue): AnyEffect => {
+const driveGenerator = (generator: EffectGenerator, value: unknown, then: Continue): AnyEffect => {
   let state = generator.next(value)
   while (!state.done) {
-    // A generator in untyped code may yield anything, not only Effects.
+    // Untyped code can yield anything, so check that this is an Effect.
     const effect: unknown = state.value
     if (!isEffect(effect)) return Exit.die(new InvalidYield({ received: effect }))
     if (!isExit(effect)) {
       return Effect.flatMap(effect, (value) => {
-        const rest = drive(generator, value, then)
+        const rest = driveGenerator(generator, value, then)
         return isExit(rest) && Exit.isSuccess(rest) ? then(rest.value) : rest
       })
     }
@@ -85,11 +93,16 @@ const drive = (generator: EffectGenerator, value: unknown, then: Continue): AnyE
   return Effect.succeed(state.value)
 }
 
-/** Whether a value can be used as it is. This excludes values that must still be called, run or awaited, and lists of such values. */
+/**
+ * Whether a value is ready to use, rather than something (or a list of things) that must still be called, run or
+ * awaited.
+ */
 export const isUsable = (value: unknown): boolean =>
   isSettled(value) && (!Array.isArray(value) || value.every(isSettled))
 
-/** Whether a value is neither a function, nor a Promise, an async generator, or an Effect within an Effect. An `Exit` is a value. */
+/**
+ * False for functions, Promises, async generators and Effects that have not run yet. An `Exit` counts as a plain value.
+ */
 const isSettled = (value: unknown): boolean => {
   if (typeof value === "function") return false
   if (typeof value !== "object" || value === null) return true
@@ -97,13 +110,19 @@ const isSettled = (value: unknown): boolean => {
   return !Predicate.isPromiseLike(value) && (value as Tagged)[Symbol.toStringTag] !== "AsyncGenerator"
 }
 
-/** Error for a function of a state, named by `giver`, that returned something unusable. */
+/**
+ * Creates the error for a user function that returned something unusable. `giver` names that function in the message.
+ */
 export const invalidResult = (workflow: string, state: string, giver: string, received: unknown): InvalidResult => {
   ignoreRejection(received)
   return new InvalidResult({ workflow, state, giver, received })
 }
 
-/** Handles the rejection of a Promise that was refused as a result, also in a list. Otherwise, the rejection would end the process. */
+/**
+ * Attaches a no-op handler to a Promise (or a list of them) that was not accepted as a result. Otherwise an unhandled
+ * rejection would crash the process.
+ */
 export const ignoreRejection = (received: unknown): void => {
-  for (const one of Array.isArray(received) ? received : [received]) if (Predicate.isPromise(one)) one.catch(() => {})
+  for (const value of Array.isArray(received) ? received : [received])
+    if (Predicate.isPromise(value)) value.catch(() => {})
 }

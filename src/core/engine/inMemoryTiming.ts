@@ -1,20 +1,22 @@
-/** Retries, polls and timeouts of a run in memory: those of Effect. */
+/**
+ * Retries, polls and timeouts for in-memory runs. Nothing has to survive a restart, so they use Effect's own operators.
+ */
 import { Clock, Duration, Effect, Schedule } from "effect"
 import type { RetryOptions } from "../graph/HandlerSpec.ts"
 import type { Hooks, Timing } from "./model.ts"
 
-export const timingInMemory: Timing = {
+export const inMemoryTiming: Timing = {
   retry: ({ runtime: { hooks } }, { branch }, attempts, options) =>
-    Effect.retry(attempts, hooks === undefined || branch ? options : reportingWaits(hooks, options)),
-  limit: (_visit, _at, duration, work) => work(duration),
-  repeat: (_visit, asking, schedule) => Effect.repeat(asking, schedule),
-  polled: undefined,
-  failed: () => {},
-  startsOf: () => undefined
+    Effect.retry(attempts, hooks === undefined || branch ? options : withWaitReporting(hooks, options)),
+  withTimeout: (_visit, _position, duration, work) => work(duration),
+  repeatPoll: (_visit, pollOnce, schedule) => Effect.repeat(pollOnce, schedule),
+  pollProgress: undefined,
+  recordBranchFailure: () => {},
+  guardAttemptLog: () => undefined
 }
 
-/** Makes a retry report the start of its next attempt to the hooks of the run. */
-const reportingWaits = (hooks: Hooks, { schedule, ...options }: RetryOptions): RetryOptions =>
+/** Makes a retry tell the run's hooks when its next attempt will start. */
+const withWaitReporting = (hooks: Hooks, { schedule, ...options }: RetryOptions): RetryOptions =>
   schedule === undefined
     ? options
     : {

@@ -1,19 +1,23 @@
 import { type Context, Effect } from "effect"
 
-const subjects = /* @__PURE__ */ new WeakMap<object, Set<string>>()
+const warnedSubjects = /* @__PURE__ */ new WeakMap<object, Set<string>>()
 
 /**
- * Returns the Effect that logs a warning; `undefined` if `owner` has had one about this subject. To warn once for a workflow, pass
- * `machine.specs`: each worker, and each call of `work`, has its own `Machine`.
+ * Returns an Effect that logs a warning, or `undefined` if `owner` has already warned about this subject. To warn once
+ * per workflow, pass `machine.specs` rather than the `Machine`, which each worker and each `work` call creates afresh.
  */
-export const warnOnce = (owner: object, subject: string, text: string = subject): Effect.Effect<void> | undefined => {
-  const known = subjects.get(owner) ?? new Set()
-  if (known.has(subject)) return undefined
-  subjects.set(owner, known.add(subject))
-  return Effect.logWarning(text)
+export const warnOnce = (
+  owner: object,
+  subject: string,
+  message: string = subject
+): Effect.Effect<void> | undefined => {
+  const subjects = warnedSubjects.get(owner) ?? new Set()
+  if (subjects.has(subject)) return undefined
+  warnedSubjects.set(owner, subjects.add(subject))
+  return Effect.logWarning(message)
 }
 
-/** Logs such a warning from outside of a fiber. `services` have the logger. */
+/** Logs a warning from code that runs outside any fiber, using the logger in `services`. */
 export const logWith = (services: Context.Context<never>, warning: Effect.Effect<void> | undefined): void => {
   if (warning !== undefined) Effect.runForkWith(services)(warning)
 }

@@ -1,7 +1,7 @@
 /** Reads a whole run with the code that continues and undoes runs, and executes nothing. Both checks before a deploy use it. */
 
 import { Effect } from "effect"
-import { formatOf } from "../../core/engine/idempotency/RunFormat.ts"
+import { detectFormat } from "../../core/engine/idempotency/RunFormat.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { HandlerSpec } from "../../core/graph/HandlerSpec.ts"
 import { readSignal } from "../encoding/acceptedSignals.ts"
@@ -82,7 +82,7 @@ export class Rehearsal {
     try {
       const { inbox, visit: present } = this.reader.decode(loaded).run
       to = "rollback"
-      for (const { step, visit } of steps) this.parts?.check(step, visit, formatOf(loaded.origin))
+      for (const { step, visit } of steps) this.parts?.check(step, visit, detectFormat(loaded.origin))
       to = "signal"
       for (const { kind, name, payload } of inbox) if (kind === "signal") readSignal(this.codecs.signal(name), payload)
       const lost = this.parts && taken.find((one) => this.loses(one, present, loaded))
@@ -112,6 +112,6 @@ export class Rehearsal {
 
 /** Returns the name under which a state has the schema of a branch. In runs that store no items, an item is a branch named by its index. */
 export const keptNameOf = ({ kind, name }: Part, { origin }: LoadedRun): string =>
-  kind === "item" || (!formatOf(origin).storesItems && /^\d+$/.test(name)) ? "" : name
+  kind === "item" || (!detectFormat(origin).storesItems && /^\d+$/.test(name)) ? "" : name
 
 const noEnding: Ending = { undo: () => Effect.void, order: () => Effect.succeed(false), terminate: () => Effect.void }

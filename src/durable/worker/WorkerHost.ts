@@ -3,7 +3,7 @@
 import type { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Hooks } from "../../core/engine/model.ts"
-import type { Watch } from "../../core/engine/telemetry/RunTelemetry.ts"
+import type { TelemetryConfig } from "../../core/engine/telemetry/RunTelemetry.ts"
 import type { GraphSignal } from "../../core/graph/Graph.ts"
 import type { Change, Committed, Journal, Message } from "../journal/Journal.ts"
 import type { LeftFunctions } from "./AbandonedFunctions.ts"
@@ -33,7 +33,7 @@ export interface Host {
   /** The call of `work` for which the worker lives; `undefined` in a process that stays. */
   readonly invocation: Invocation | undefined
   /** Observers of a run. */
-  watchOf(id: string): Watch | undefined
+  watchOf(id: string): TelemetryConfig | undefined
   /** Milliseconds since the epoch. */
   now(): number
   /** Runs an Effect in a fiber of its own, with the services of the Layer. */

@@ -1,6 +1,6 @@
 /** What the engine concludes from a handler's source text. */
 import { expect, it } from "vitest"
-import { fieldsRead, reachOf } from "../../../src/core/engine/userCode/sourceAnalysis.ts"
+import { analyzeContextUsage, fieldsRead } from "../../../src/core/engine/userCode/sourceAnalysis.ts"
 
 const isHidden = process.env.SLUICE_HIDE_SOURCES === "true"
 
@@ -8,8 +8,8 @@ const compile = (source: string) => new Function(`return ${source}`)()
 
 it("a handler is assumed to use every property only if its source is hidden", () => {
   const handler = compile("({ to }) => to.Done()")
-  expect(reachOf(handler).sees("run")).toBe(isHidden)
-  expect(reachOf(handler.bind(undefined)).sees("run")).toBe(true)
+  expect(analyzeContextUsage(handler).mayRead("run")).toBe(isHidden)
+  expect(analyzeContextUsage(handler.bind(undefined)).mayRead("run")).toBe(true)
 })
 
 it.each([

@@ -1,4 +1,7 @@
-/** Calls that start a new run in place of an earlier one. They are refused if that run has final steps, or was cancelled. */
+/**
+ * Stops a retry from starting a new child run in place of one that was cancelled, or that has steps which can never be
+ * undone.
+ */
 import { Effect, Exit } from "effect"
 import {
   AllBranchesFailed,
@@ -8,81 +11,98 @@ import {
   ToleranceExceeded
 } from "../../base/Errors.ts"
 import type { AnyEffect, ChildWorkflow, RetryOptions } from "../../graph/HandlerSpec.ts"
-import { cancellationOf } from "../idempotency/CancelledCalls.ts"
-import { generationOfCallee, type WorkId } from "../idempotency/idempotencyKeys.ts"
+import { findCancellation } from "../idempotency/CancelledCalls.ts"
+import { parseCallingGeneration, type WorkId } from "../idempotency/idempotencyKeys.ts"
 import type { Run, Visit } from "../model.ts"
 
 /**
- * Returns what happens in place of a call whose new callee would repeat a cancelled one, or final steps; `undefined` for any other call.
- * Final steps are left for a guard, and for a visit that restarts. After a restart, a callee that has failed gives its failure once more.
+ * Returns the failure to raise if a new child would repeat a cancelled child or irreversible steps, or `undefined` if
+ * the call may go ahead. Retry policies stop earlier, so irreversible steps get here only from a guard or a restart.
+ * After a restart, a failed child first replays its failure.
  */
-export const refusedCall = (run: Run, callee: ChildWorkflow, generation: WorkId | undefined): AnyEffect | undefined => {
+export const checkChildCall = (
+  run: Run,
+  child: ChildWorkflow,
+  generation: WorkId | undefined
+): AnyEffect | undefined => {
   const cancelled = run.keys.cancelledCall(generation?.branch)
-  if (cancelled !== undefined && cancelled.id !== run.keys.calleeIdOf(generation)) {
-    const { fate, id } = cancelled
-    // A retry of this run may lift only what its own visit has noted.
-    const noted = run.keys.noteCancelled(generation?.branch, id, fate) ?? Effect.void
-    const before = fate === "below" ? Effect.andThen(noted, callee.failAgain(id)) : noted
-    return Effect.andThen(before, Effect.fail(new RunCancelled({ workflow: callee.name, runId: id })))
+  if (cancelled !== undefined && cancelled.id !== run.keys.childId(generation)) {
+    const { state, id } = cancelled
+    // Record the cancellation in this visit too, because an operator's retry can only lift what the failed visit
+    // recorded.
+    const pendingWrite = run.keys.recordCancellation(generation?.branch, id, state) ?? Effect.void
+    const beforeFailing = state === "below" ? Effect.andThen(pendingWrite, child.failAgain(id)) : pendingWrite
+    return Effect.andThen(beforeFailing, Effect.fail(new RunCancelled({ workflow: child.name, runId: id })))
   }
-  const { finalCalls } = run.keys
-  const repeated = finalCalls?.repeatedBy(run.keys.calleeIdOf(generation))
-  if (repeated === undefined) return undefined
-  const refused = Effect.die(refusalOf(run, repeated))
-  return finalCalls!.recovered.delete(repeated) ? Effect.andThen(callee.failAgain(repeated), refused) : refused
+  const { irreversibleCalls } = run.keys
+  const repeatedChildId = irreversibleCalls?.findRepeatedChild(run.keys.childId(generation))
+  if (repeatedChildId === undefined) return undefined
+  const refusal = Effect.die(makeRefusalError(run, repeatedChildId))
+  return irreversibleCalls!.recovered.delete(repeatedChildId)
+    ? Effect.andThen(child.failAgain(repeatedChildId), refusal)
+    : refusal
 }
 
-/** Notes whether a call has failed because an operator has cancelled its callee, or a run below it. */
-export const noteEnd = (
+/** Records whether a child call failed because an operator cancelled the child or one of its descendants. */
+export const recordCallOutcome = (
   { named, runtime: { keys } }: Visit,
   id: string,
   exit: Exit.Exit<unknown, unknown>
 ): Effect.Effect<void> | undefined => {
-  // An operator may have retried the callee after its cancellation.
-  if (Exit.isSuccess(exit)) return keys.cancelledCall(named) && keys.noteCancelled(named, id, "over")
-  const cancellation = cancellationOf(exit.cause)
-  return cancellation && keys.noteCancelled(named, id, cancellation.runId === id ? "cancelled" : "below")
+  // An operator may have retried the child after cancelling it, in which case a success clears the record.
+  if (Exit.isSuccess(exit)) return keys.cancelledCall(named) && keys.recordCancellation(named, id, "over")
+  const cancellation = findCancellation(exit.cause)
+  return cancellation && keys.recordCancellation(named, id, cancellation.runId === id ? "cancelled" : "below")
 }
 
-/** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps, or its failure forbids it. */
-export const unlessFinal = (visit: Visit, options: RetryOptions): RetryOptions => ({
+/**
+ * Makes a retry policy give up with the current failure if `forbidsRetry` says so, or if another attempt would repeat a
+ * child's irreversible steps.
+ */
+export const withChildRetryChecks = (visit: Visit, options: RetryOptions): RetryOptions => ({
   ...options,
   until: (failure) => {
     if (forbidsRetry(failure)) return true
     const { runtime: run } = visit
-    const repeated = repeatedByRetry(visit)
-    const isOver = options.until?.(failure) ?? false
-    if (repeated === undefined) return isOver
-    return Effect.flatMap(Effect.isEffect(isOver) ? isOver : Effect.succeed(isOver), (isOver) => {
-      if (isOver) return Effect.succeed(true)
-      const error = refusalOf(run, repeated)
-      run.keys.finalCalls!.refusal = { seq: run.seq, error }
+    const repeatedChildId = findChildRepeatedByRetry(visit)
+    const shouldStop = options.until?.(failure) ?? false
+    if (repeatedChildId === undefined) return shouldStop
+    return Effect.flatMap(Effect.isEffect(shouldStop) ? shouldStop : Effect.succeed(shouldStop), (shouldStop) => {
+      if (shouldStop) return Effect.succeed(true)
+      const error = makeRefusalError(run, repeatedChildId)
+      run.keys.irreversibleCalls!.refusal = { seq: run.seq, error }
       return Effect.as(Effect.logWarning(error.message), true)
     })
   }
 })
 
-/** Whether a failure is the failed rollback of a callee, its cancellation, or that of a join which contains one. */
+/** Whether a failure is a child's failed rollback or cancellation, or a join failure that contains one. */
 export const forbidsRetry = (failure: unknown): boolean =>
-  errorsIn(failure).some((error) => error instanceof CompensationFailed || error instanceof RunCancelled)
+  flattenErrors(failure).some((error) => error instanceof CompensationFailed || error instanceof RunCancelled)
 
-/** Returns the errors of the branches within the failure of a join, at any depth, or else the failure itself. */
-export const errorsIn = (failure: unknown): ReadonlyArray<unknown> =>
+/**
+ * Flattens a join's failure into the errors of its branches, at any depth. Any other failure is returned as the only
+ * element.
+ */
+export const flattenErrors = (failure: unknown): ReadonlyArray<unknown> =>
   failure instanceof AllBranchesFailed || failure instanceof QuorumNotReached || failure instanceof ToleranceExceeded
-    ? failure.failures.flatMap(({ error }) => errorsIn(error))
+    ? failure.failures.flatMap(({ error }) => flattenErrors(error))
     : [failure]
 
-/** Returns the id of a callee whose final steps the next attempt of a state, or of a branch, would repeat. */
-export const repeatedByRetry = ({ frame, named, runtime: { keys } }: Visit): string | undefined => {
-  const { finalCalls } = keys
-  if (finalCalls === undefined) return undefined
-  const branches = named === undefined ? finalCalls.of(keys.seq).map((id) => generationOfCallee(id).branch) : [named]
+/** Returns the id of a child whose irreversible steps the next attempt of this state or branch would repeat. */
+export const findChildRepeatedByRetry = ({ frame, named, runtime: { keys } }: Visit): string | undefined => {
+  const { irreversibleCalls } = keys
+  if (irreversibleCalls === undefined) return undefined
+  const branches =
+    named === undefined
+      ? irreversibleCalls.idsForVisit(keys.seq).map((id) => parseCallingGeneration(id).branch)
+      : [named]
   return branches
-    .map((branch) => finalCalls.repeatedBy(keys.calleeIdOf(keys.generationOfCall(branch, frame))))
+    .map((branch) => irreversibleCalls.findRepeatedChild(keys.childId(keys.generationForCall(branch, frame))))
     .find((id) => id !== undefined)
 }
 
-const refusalOf = ({ state, workflow }: Run, callee: string): Error =>
+const makeRefusalError = ({ state, workflow }: Run, childId: string): Error =>
   new Error(
-    `State '${state}' of workflow '${workflow}' does not repeat its call: the child workflow '${callee}' has final steps, which a new run would execute again. Catch the failure, or retry only the work that has failed: within the child workflow, or in its own branch`
+    `State '${state}' of workflow '${workflow}' does not repeat its call: the child workflow '${childId}' has final steps, which a new run would execute again. Catch the failure, or retry only the work that has failed: within the child workflow, or in its own branch`
   )

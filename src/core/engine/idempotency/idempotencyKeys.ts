@@ -1,127 +1,139 @@
 /**
- * Identity of each piece of work: its idempotency key, the id of the run that it calls, and its generations.
+ * Builds idempotency keys and child run ids, and tracks the generations that they contain.
  *
- * A piece of work is the work of a state, one of its branches, or a call for a signal or a time. Retries, crashes and deploys repeat it with the same key. As soon as the
- * work is undone, its generation ends. The next execution then has another key, because another system may answer the old key with the undone
- * result. A generation also ends if only its callee has failed or was undone. The next callee then has another id, but the work keeps its key.
+ * A unit of work is a state's work, a branch, or a call of a signal or timer handler. It keeps its key through retries,
+ * crashes and deploys. Once it is undone, its generation ends and the next execution gets a new key. Otherwise an
+ * external service would recognize the old key, and return the result that was just undone.
+ *
+ * A generation also ends if only its child workflow failed or was undone. The next child then gets a new id, but the
+ * work keeps its key.
  */
-import { continuedCall } from "../storedNames.ts"
+import { continuationMarker } from "../storedNames.ts"
 import { randomUuid } from "./runId.ts"
 
-/** Branch of a split or item of a forEach, with a name that identifies it within its state. */
+/** A branch of a split or an item of a `forEach`. Its name is unique within its state. */
 export interface Named {
   readonly name: string
-  /** Identity of an item that is an object and has no given name. A journal stores it. */
+  /**
+   * A canonical form of the item's content, which the journal stores. Set for object items that have no explicit name.
+   */
   readonly identity?: string | undefined
 }
 
-/** One generation of a piece of work. Each generation has its own idempotency key. */
+/**
+ * Identifies one generation of a unit of work. Undoing work starts a new generation, which has a new idempotency key.
+ */
 export interface WorkId {
-  /** Number of the generation of the state, from 1. */
+  /** The generation number of the state's own work, starting from 1. */
   readonly state: number
-  /** The branch; absent for the work of the state itself. */
+  /** Absent for the state's own work. */
   readonly branch?: Named | undefined
-  /** Name of the call, if the work is the function for a signal or a time, and has a key of its own. */
+  /** Names the call of a signal or timer handler that has its own key, such as `signal/12`. */
   readonly call?: string | undefined
-  /** Number of the generation of the branch or the call, from 1. For the work of the state itself, it is equal to `state`. */
+  /**
+   * The generation number of the branch or handler call, starting from 1. For the state's own work, it equals `state`.
+   */
   readonly number: number
 }
 
-/** First generation of the work of a state. */
-export const first: WorkId = { state: 1, number: 1 }
+export const firstGeneration: WorkId = { state: 1, number: 1 }
 
 export const isFirstGeneration = ({ number, state }: WorkId): boolean => state === 1 && number === 1
 
-/** Whether two generations are the same one of the same piece of work. */
-export const isSameGeneration = (one: WorkId = first, other: WorkId = first): boolean =>
-  one.number === other.number && one.call === other.call && one.branch?.name === other.branch?.name
+export const isSameGeneration = (a: WorkId = firstGeneration, b: WorkId = firstGeneration): boolean =>
+  a.number === b.number && a.call === b.call && a.branch?.name === b.branch?.name
 
 /**
- * Makes the text with which all keys of a run begin: its id, and 8 random letters and digits. An id may be used again by another workflow,
- * in another file, or after a purge. The keys of these runs must differ.
+ * Creates the prefix for a run's keys: its id plus 8 random letters and digits. The suffix is needed because the same
+ * id may be reused by another workflow, in another journal, or after a purge.
  */
-export const originOf = (id: string): string => {
-  // The last 48 bits of the UUID are random. `Math.random` is not safe here: a program may have replaced it by a function with the same
-  // numbers at each start.
-  const chance = Number.parseInt(randomUuid().slice(-12), 16) % 36 ** 8
-  return `${id}/${chance.toString(36).padStart(8, "0")}`
+export const makeOrigin = (id: string): string => {
+  // The last 48 bits of a UUID are random. We avoid `Math.random` because the application may have replaced it with a
+  // seeded generator.
+  const randomNumber = Number.parseInt(randomUuid().slice(-12), 16) % 36 ** 8
+  return `${id}/${randomNumber.toString(36).padStart(8, "0")}`
 }
 
-/** Idempotency key of a piece of work in a visit. */
-export const keyOf = (origin: string, seq: number, generation: WorkId = first): string => {
-  // Most work belongs to a state itself, and was never undone.
-  if (generation === first) return `${origin}/${seq}`
+export const formatKey = (origin: string, seq: number, generation: WorkId = firstGeneration): string => {
+  // The common case: a state's own work that has never been undone.
+  if (generation === firstGeneration) return `${origin}/${seq}`
   const { branch, call, number, state } = generation
   if (call !== undefined) return `${origin}/${call}${number === 1 ? "" : `/${number}`}`
-  const again = number === 1 ? "" : `.${number}`
+  const suffix = number === 1 ? "" : `.${number}`
   return branch === undefined
-    ? `${origin}/${seq}${again}`
-    : `${origin}/${seq}/${state}.${encodeName(branch.name)}${again}`
+    ? `${origin}/${seq}${suffix}`
+    : `${origin}/${seq}/${state}.${encodeName(branch.name)}${suffix}`
 }
 
-/** Id of the run that a piece of work calls, with which all keys of that run begin. */
-export const calleeIdOf = (origin: string, seq: number, generation: WorkId): string =>
-  generation.branch === undefined ? `${origin}/${seq}/${generation.state}` : keyOf(origin, seq, generation)
+/** Returns the id of the child run that a unit of work calls. The id is also the prefix of all that child's keys. */
+export const formatChildId = (origin: string, seq: number, generation: WorkId): string =>
+  generation.branch === undefined ? `${origin}/${seq}/${generation.state}` : formatKey(origin, seq, generation)
 
-/** Returns the generation that has called a run, from the id of that run. */
-export const generationOfCallee = (id: string): WorkId => {
+/** Extracts from a child run's id the generation of the parent's work that called it. */
+export const parseCallingGeneration = (id: string): WorkId => {
   const [, state = "1", name, number = "1"] = /\/(\d+)(?:\.([^/]+?)(?:\.(\d+))?)?$/.exec(id) ?? []
   return name === undefined
     ? { state: Number(state), number: Number(state) }
     : { state: Number(state), branch: { name: decodeURIComponent(name) }, number: Number(number) }
 }
 
-/** Returns the number of the visit that has called a run, from the id of that run. */
-export const visitOfCallee = (id: string): number => Number(/\/(\d+)\/[^/]+$/.exec(id)?.[1] ?? 0)
+/** Extracts from a child run's id the number of the parent's visit that called it. */
+export const parseCallingVisit = (id: string): number => Number(/\/(\d+)\/[^/]+$/.exec(id)?.[1] ?? 0)
 
-/** Returns the ids that the caller of a run may have, from the id of that run. */
-export const callerIdsOf = (id: string): ReadonlyArray<string> => {
+/** Returns the ids that a run's parent might have, judging by the run's own id. */
+export const possibleParentIds = (id: string): ReadonlyArray<string> => {
   const [, origin] = /^(.+)\/\d+\/\d+(?:\.[^/]+)?$/s.exec(id) ?? []
-  // If the caller was called itself, its origin is its id.
+  // If the parent is itself a child, its origin is its id. Otherwise the origin has a random suffix to strip.
   return origin === undefined ? [] : [origin, origin.replace(/\/[0-9a-z]{8}$/, "")]
 }
 
 /**
- * Function of a wait that has the idempotency key of the visit: the first one that has let the wait continue. Later functions have keys of
- * their own. `both` is for visits of an earlier release, which gave that key to the first signal and to the deadline.
+ * Which of a wait's handlers owns the visit's idempotency key: the first one that returned `stay`. Later handlers get
+ * their own keys. `both` comes from an older release, which gave the key to both the first signal and the deadline.
  */
 export type KeyHolder = "signal" | "time" | "both"
 
-/** First function of a wait that was called in a generation. It has the idempotency key of that generation, even if it has failed. */
+/**
+ * The first handler that a wait called in one generation. It owns that generation's idempotency key, even if it failed.
+ */
 export interface FirstCall {
+  /** The generation number. `life` is its stored name. */
   readonly life: number
-  /** Number of its signal; absent for the function of the deadline. */
+  /** The number of the signal that it handled. Absent for the deadline handler. */
   readonly signal?: number | undefined
-  /** Present if the function has let the wait continue. What it has done under the key is final then. */
+  /** Set if the handler returned `stay`, which makes whatever it did under the key permanent. */
   readonly hasStayed?: true
 }
 
-/** Encodes a name for a key, in which a slash and a point are separators. Half a surrogate pair cannot be encoded, and is replaced. */
+/**
+ * Escapes a name for use in a key, where `/` and `.` are separators. Lone surrogates cannot be encoded, so they are
+ * replaced.
+ */
 const encodeName = (name: string): string =>
   encodeURIComponent(name.replace(/\p{Surrogate}/gu, "\ufffd")).replaceAll(".", "%2E")
 
 /**
- * Ended generations of one visit, as data. For each branch, the first number says that all generations from 1 up to this number have ended. The other
- * numbers are single generations after that.
+ * The stored form of a visit's ended generations, by unit of work. The first number is a range and the rest are single
+ * generations, so `[2, 5]` means that 1, 2 and 5 have ended.
  */
 export type EndedGenerations = Readonly<Record<string, ReadonlyArray<number>>>
 
-/** One start of the work by a guard, with the number of the present generation of each branch. */
-export interface GuardStart {
-  /** Enclosing start by another guard. */
-  readonly outer: GuardStart | undefined
+/** One execution of the work by a guard. It remembers which generation it is using for each branch. */
+export interface GuardAttempt {
+  /** The enclosing attempt, if guards are nested. */
+  readonly outer: GuardAttempt | undefined
   readonly numbers: Map<string, number>
-  /** Present if the guard is around one branch. Its starts share the generation of the state. */
+  /** Set if the guard wraps a single branch. All of its attempts then share the state's generation. */
   readonly branch?: { readonly state: number | undefined } | undefined
-  /** Whether a function within this start has received its idempotency key. */
-  hasGivenKey?: true
+  /** Whether any function in this attempt has been given an idempotency key. */
+  hasIssuedKey?: true
 }
 
-/** Generations of the work of one visit. It knows which of them have ended. */
+/** Tracks which generations of a visit's work have ended, and so decides which idempotency key the work gets next. */
 export class Generations {
   private readonly ended: Map<string, ReadonlyArray<number>>
-  /** A guard may start its work several times at once. Each start has its own generations. */
-  private readonly starts = new Set<GuardStart>()
+  /** A guard may run several attempts concurrently, and each needs its own generations. */
+  private readonly openAttempts = new Set<GuardAttempt>()
 
   constructor(ended: EndedGenerations = {}) {
     this.ended = new Map(Object.entries(ended))
@@ -131,145 +143,161 @@ export class Generations {
     return Object.fromEntries(this.ended)
   }
 
-  /** Whether some work was undone, and none has only lost its callee, whose steps may remain. */
+  /**
+   * Whether some work was undone. False if any generation ended only because of its child, since that child's steps may
+   * still be in effect.
+   */
   get hasUndoneWork(): boolean {
     const names = [...this.ended.keys()]
-    return names.length > 0 && !names.some((name) => name.startsWith(`/${continuedCall("")}`))
+    return names.length > 0 && !names.some((name) => name.startsWith(`/${continuationMarker("")}`))
   }
 
-  /** Returns the present generation of the work of a state, or of one of its branches. */
-  now(branch: Named | undefined, start: GuardStart | undefined): WorkId {
-    let ofState = start
-    while (ofState?.branch !== undefined) ofState = ofState.outer
-    const state = start?.branch?.state ?? this.numberOf("", ofState)
+  /** Returns the current generation of a branch, or of the state's own work. */
+  current(branch: Named | undefined, attempt: GuardAttempt | undefined): WorkId {
+    let stateAttempt = attempt
+    while (stateAttempt?.branch !== undefined) stateAttempt = stateAttempt.outer
+    const state = attempt?.branch?.state ?? this.currentNumber("", stateAttempt)
     return branch === undefined
       ? { state, number: state }
-      : { state, branch, number: this.numberOf(nameOf(branch), start) }
+      : { state, branch, number: this.currentNumber(counterName(branch), attempt) }
   }
 
-  /** Returns the number of the present generation of a call. */
-  numberOfCall(call: string): number {
-    return this.numberOf(`/${call}`, undefined)
+  /** Returns the current generation number of a signal or timer handler call. */
+  currentCallNumber(call: string): number {
+    return this.currentNumber(`/${call}`, undefined)
   }
 
-  /** Whether a generation of a branch, or of the work of the state, has ended. */
   hasEnded({ branch, number }: WorkId): boolean {
-    return this.isOver(nameOf(branch), number)
+    return this.hasNumberEnded(counterName(branch), number)
   }
 
-  /** Whether nothing has undone a generation, nor the state to which its branch belongs. */
-  remains(generation: WorkId): boolean {
+  /** Whether neither this work nor the state that it belongs to has been undone. */
+  isInEffect(generation: WorkId): boolean {
     const { call, number, state } = generation
-    if (call !== undefined) return !this.isOver(`/${call}`, number)
-    return !this.hasEnded(generation) && !this.isOver("", state)
+    if (call !== undefined) return !this.hasNumberEnded(`/${call}`, number)
+    return !this.hasEnded(generation) && !this.hasNumberEnded("", state)
   }
 
-  /** Ends a generation. Returns false if it was over before. */
+  /** Ends a generation. Returns `false` if it had already ended. */
   end({ branch, call, number }: WorkId): boolean {
-    const name = call === undefined ? nameOf(branch) : `/${call}`
-    if (this.isOver(name, number)) return false
-    const [last = 0, ...others] = this.ended.get(name) ?? []
-    const over = [...others, number].sort((one, other) => one - other)
-    const following = over.findIndex((number, index) => number !== last + 1 + index)
-    const count = following < 0 ? over.length : following
-    this.ended.set(name, [last + count, ...over.slice(count)])
+    const name = call === undefined ? counterName(branch) : `/${call}`
+    if (this.hasNumberEnded(name, number)) return false
+    const [rangeEnd = 0, ...singles] = this.ended.get(name) ?? []
+    const sortedSingles = [...singles, number].sort((a, b) => a - b)
+    const firstGap = sortedSingles.findIndex((number, index) => number !== rangeEnd + 1 + index)
+    const count = firstGap < 0 ? sortedSingles.length : firstGap
+    this.ended.set(name, [rangeEnd + count, ...sortedSingles.slice(count)])
     return true
   }
 
-  /** Ends a generation because of its callee. Returns what has ended, for a journal. */
-  endCall(generation: WorkId): ReadonlyArray<WorkId> {
+  /**
+   * Ends a generation whose child failed or was undone, so that the work keeps its key. Returns the ended generations
+   * for the journal.
+   */
+  endChildCall(generation: WorkId): ReadonlyArray<WorkId> {
     if (!this.end(generation)) return []
     const { branch, number } = generation
-    const name = nameOf(branch)
-    const next = numbered(generation, number + 1)
-    const starts = [...this.starts].map(({ numbers }) => numbers)
-    // Another start of a guard has the next generation, or had it.
-    if (starts.some((numbers) => numbers.get(name) === next.number)) return [generation]
+    const name = counterName(branch)
+    const next = withNumber(generation, number + 1)
+    const attemptNumbers = [...this.openAttempts].map(({ numbers }) => numbers)
+    // Another guard attempt is using the next generation, or has used it, so this work cannot continue there.
+    if (attemptNumbers.some((numbers) => numbers.get(name) === next.number)) return [generation]
     if (this.hasEnded(next) && !this.isContinued(next)) return [generation]
-    for (const numbers of starts) if (numbers.get(name) === number) numbers.set(name, next.number)
-    this.end(markOf(generation))
-    return [generation, markOf(generation)]
+    for (const numbers of attemptNumbers) if (numbers.get(name) === number) numbers.set(name, next.number)
+    this.end(toContinuationMarker(generation))
+    return [generation, toContinuationMarker(generation)]
   }
 
-  /** Ends a generation, and those that continue its work, because that work is undone. Returns what has ended, for a journal. */
+  /**
+   * Ends a generation whose work was undone, and any later ones that share its key. Returns the ended generations for
+   * the journal.
+   */
   endWork(generation: WorkId): ReadonlyArray<WorkId> {
     let last = generation
-    while (last.call === undefined && this.isContinued(last)) last = numbered(last, last.number + 1)
+    while (last.call === undefined && this.isContinued(last)) last = withNumber(last, last.number + 1)
     if (!this.end(last)) return []
     return last === generation ? [last] : [generation, last]
   }
 
-  /** Returns the first generation of the work that a generation continues. The work has the key of that one. */
-  firstOf(generation: WorkId): WorkId {
+  /**
+   * Returns the generation whose key this work uses. That is an earlier one if only the work's children have failed
+   * since.
+   */
+  keyGeneration(generation: WorkId): WorkId {
     if (generation.number === 1 || generation.call !== undefined) return generation
-    const [all = 0] = this.ended.get(`/${markOf(generation).call}`) ?? []
+    const [rangeEnd = 0] = this.ended.get(`/${toContinuationMarker(generation).call}`) ?? []
     let { number } = generation
-    while (number > all + 1 && this.isContinued(numbered(generation, number - 1))) number--
-    return numbered(generation, number > all + 1 ? number : 1)
+    while (number > rangeEnd + 1 && this.isContinued(withNumber(generation, number - 1))) number--
+    return withNumber(generation, number > rangeEnd + 1 ? number : 1)
   }
 
   /**
-   * Yields the earlier generations whose callees the callee of a generation repeats, the latest first. An earlier release has not stored
-   * why a generation has ended: it was undone if the work has a compensation.
+   * Yields the earlier generations whose child calls this generation repeats, newest first. An older release did not
+   * store why a generation ended, so we assume that it was undone if the work has a compensation.
    */
-  *repeatedBy(generation: WorkId, hasCompensation: boolean): Generator<WorkId> {
+  *repeatedGenerations(generation: WorkId, hasCompensation: boolean): Generator<WorkId> {
     for (let number = generation.number - 1; number > 0; number--) {
-      const earlier = numbered(generation, number)
+      const earlier = withNumber(generation, number)
       if (!this.isContinued(earlier) && (hasCompensation || !this.hasEnded(earlier))) return
       yield earlier
     }
   }
 
   private isContinued(generation: WorkId): boolean {
-    return this.isOver(`/${markOf(generation).call}`, generation.number)
+    return this.hasNumberEnded(`/${toContinuationMarker(generation).call}`, generation.number)
   }
 
-  /** Notes a start by a guard, which lasts until `closeStart`. */
-  openStart(outer?: GuardStart, branch?: GuardStart["branch"]): GuardStart {
-    const start: GuardStart = { outer, numbers: new Map(), branch }
-    this.starts.add(start)
-    return start
+  /** Registers a guard attempt. It reserves its generations until `closeAttempt` is called. */
+  openAttempt(outer?: GuardAttempt, branch?: GuardAttempt["branch"]): GuardAttempt {
+    const attempt: GuardAttempt = { outer, numbers: new Map(), branch }
+    this.openAttempts.add(attempt)
+    return attempt
   }
 
-  closeStart(start: GuardStart): void {
-    this.starts.delete(start)
+  closeAttempt(attempt: GuardAttempt): void {
+    this.openAttempts.delete(attempt)
   }
 
   /**
-   * Returns the number of the present generation in a start. A new number is that of the enclosing start, or otherwise the first one that may be
-   * free. Numbers are skipped if their generation has ended, or if another start has them.
+   * Returns the generation number that a guard attempt should use. It starts from the enclosing attempt's number, or
+   * the first that may be free, and skips any that have ended or that another attempt is using.
    */
-  private numberOf(name: string, start: GuardStart | undefined): number {
-    const own = start?.numbers.get(name)
-    if (own !== undefined && !this.isOver(name, own)) return own
-    let number = start?.outer === undefined ? (this.ended.get(name)?.[0] ?? 0) + 1 : this.numberOf(name, start.outer)
-    while (this.isOver(name, number) || (start !== undefined && this.isTaken(name, number, start))) number++
-    start?.numbers.set(name, number)
+  private currentNumber(name: string, attempt: GuardAttempt | undefined): number {
+    const reserved = attempt?.numbers.get(name)
+    if (reserved !== undefined && !this.hasNumberEnded(name, reserved)) return reserved
+    let number =
+      attempt?.outer === undefined ? (this.ended.get(name)?.[0] ?? 0) + 1 : this.currentNumber(name, attempt.outer)
+    while (this.hasNumberEnded(name, number) || (attempt !== undefined && this.isTaken(name, number, attempt))) number++
+    attempt?.numbers.set(name, number)
     return number
   }
 
-  private isOver(name: string, number: number): boolean {
-    const [last = 0, ...others] = this.ended.get(name) ?? []
-    return number <= last || others.includes(number)
+  private hasNumberEnded(name: string, number: number): boolean {
+    const [rangeEnd = 0, ...singles] = this.ended.get(name) ?? []
+    return number <= rangeEnd || singles.includes(number)
   }
 
-  private isTaken(name: string, number: number, by: GuardStart): boolean {
-    return [...this.starts].some((start) => start.numbers.get(name) === number && !isWithin(by, start))
+  private isTaken(name: string, number: number, requester: GuardAttempt): boolean {
+    return [...this.openAttempts].some(
+      (attempt) => attempt.numbers.get(name) === number && !isWithin(requester, attempt)
+    )
   }
 }
 
-const numbered = ({ branch, state }: WorkId, number: number): WorkId =>
+const withNumber = ({ branch, state }: WorkId, number: number): WorkId =>
   branch === undefined ? { state: number, number } : { state, branch, number }
 
-/** Mark that the next generation continues the work of this one. It is stored as the ended generation of a call that does not exist. */
-const markOf = ({ branch, number }: WorkId): WorkId => ({
+/**
+ * Marks that the next generation keeps this one's key. The marker is stored as the ended generation of a made-up call.
+ */
+const toContinuationMarker = ({ branch, number }: WorkId): WorkId => ({
   state: 1,
-  call: continuedCall(nameOf(branch)),
+  call: continuationMarker(counterName(branch)),
   number
 })
 
-const isWithin = (start: GuardStart | undefined, outer: GuardStart): boolean =>
-  start !== undefined && (start === outer || isWithin(start.outer, outer))
+const isWithin = (attempt: GuardAttempt | undefined, outer: GuardAttempt): boolean =>
+  attempt !== undefined && (attempt === outer || isWithin(attempt.outer, outer))
 
-/** Name under which generations are counted. The work of the state itself has an empty name. */
-const nameOf = (branch: Named | undefined): string => (branch === undefined ? "" : `.${branch.name}`)
+/** Returns the name under which a branch's generations are counted. The state's own work uses the empty string. */
+const counterName = (branch: Named | undefined): string => (branch === undefined ? "" : `.${branch.name}`)

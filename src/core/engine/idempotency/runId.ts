@@ -1,24 +1,26 @@
-/** Ids for runs whose caller has passed no id. */
-
-/** Cached beginning of the ids of one millisecond. To format it takes longer than the rest of an id. */
-let beginning = { time: Number.NaN, text: "" }
+/** Generates ids for runs that were started without one. */
 
 /**
- * Makes an id: a UUID of version 7, which begins with the time. Runs that start one after another are therefore neighbours in an index, and
- * a database writes one page for many of them.
+ * The id prefix for the current millisecond. It is cached because formatting it takes longer than the rest of the id.
+ */
+let cachedPrefix = { time: Number.NaN, text: "" }
+
+/**
+ * Returns a version 7 UUID, which starts with a timestamp. Consecutive runs are then adjacent in an index, so the
+ * database writes fewer pages.
  */
 export const makeRunId = (): string => {
   const now = Date.now()
-  if (now !== beginning.time) {
+  if (now !== cachedPrefix.time) {
     const time = now.toString(16).padStart(12, "0")
-    beginning = { time: now, text: `${time.slice(0, 8)}-${time.slice(8)}-7` }
+    cachedPrefix = { time: now, text: `${time.slice(0, 8)}-${time.slice(8)}-7` }
   }
-  return beginning.text + randomUuid().slice(15)
+  return cachedPrefix.text + randomUuid().slice(15)
 }
 
 /**
- * Makes a random UUID. It never fails, because the report of a failed run needs an id, too. A page that is not served over https has no
- * `crypto.randomUUID`, and some hosts have no `crypto` at all.
+ * Returns a random UUID, and never throws, because even reporting a failed run needs an id. Pages served without HTTPS
+ * have no `crypto.randomUUID`, and some hosts have no `crypto` at all.
  */
 export const randomUuid = (): string => {
   try {

@@ -1,26 +1,28 @@
 /**
- * Notes of the branches and compensations of a visit: how far their retries have come, and when their timeouts end. The journal gets them
- * when the run rests. Each is continued once after the restart. Any further start of the same work begins anew.
+ * Lets branches and compensations resume their retries and timeouts after a run parks.
+ *
+ * Their progress is written to the journal once all of the run's work is waiting. After a restart, each record can be
+ * resumed only once, so a second execution of the same work starts from the beginning.
  */
 import { type Cause, Struct } from "effect"
-import { branchLayers, ofBranch, ofRollback } from "../storedNames.ts"
+import { branchRecord, branchRecordKinds, rollbackRecord } from "../storedNames.ts"
 
-/** Position of a retry or a timeout. Times are in milliseconds since the epoch. */
+/** The stored progress of a retry or a timeout. Times are in epoch milliseconds. */
 export interface Position {
-  /** Start of the next attempt, or end of the timeout. */
+  /** When the next attempt starts, or when the timeout expires. */
   readonly until: number
-  /** Number of steps of the schedule so far. */
+  /** How many times the retry schedule has advanced. */
   readonly count?: number
-  /** Time of the first step. */
+  /** When the retry schedule first advanced. */
   readonly since?: number
-  /** Present for a start of a guard that has nothing left to undo. */
+  /** Set for a guard attempt that has nothing left to undo. */
   readonly isUndone?: true
 }
 
-const kinds = Struct.keys(branchLayers)
+const recordKinds = Struct.keys(branchRecordKinds)
 
-/** Values by name. Those from before a restart can be taken once. */
-class Noted<A> {
+/** A map in which each entry that was loaded from the journal can be taken only once. */
+class ResumableRecords<A> {
   readonly all: Map<string, A>
   private readonly untaken: Set<string>
 
@@ -38,35 +40,38 @@ class Noted<A> {
   }
 }
 
-export class RestNotes {
-  readonly positions: Noted<Position>
-  /** Ends of work that has failed or was undone, and of compensations that have given up. A restart repeats none of them. */
-  readonly failures: Noted<Cause.Cause<unknown>>
-  /** Timeouts that are running. */
-  readonly limits: Set<Position> = new Set()
+export class IdleCheckpoint {
+  readonly positions: ResumableRecords<Position>
+  /**
+   * Why work failed or was undone, and why compensations gave up. A restart replays these causes instead of repeating
+   * the work.
+   */
+  readonly failures: ResumableRecords<Cause.Cause<unknown>>
+  readonly activeTimeouts: Set<Position> = new Set()
   /** When a parent next checks whether its paused children hold up a compensation, in milliseconds since the epoch. */
   nextStallCheck: number | undefined
-  /** Whether the run has rested before its restart. */
-  readonly hasRested: boolean
+  /** Whether the run was idle when its checkpoint was written. */
+  readonly wasIdle: boolean
 
   constructor(
     positions: Readonly<Record<string, Position>> | undefined,
     failures: Iterable<readonly [string, Cause.Cause<unknown>]>
   ) {
-    this.positions = new Noted(Object.entries(positions ?? {}))
-    this.failures = new Noted(failures)
-    this.hasRested = positions !== undefined
+    this.positions = new ResumableRecords(Object.entries(positions ?? {}))
+    this.failures = new ResumableRecords(failures)
+    this.wasIdle = positions !== undefined
   }
 
-  /** Forgets the layers within a retry of a branch, because its next attempt begins. */
-  retryBranch(branch: string, layer: number): void {
-    for (let inner = 0; inner < layer; inner++) for (const kind of kinds) this.forget(ofBranch(branch, kind, inner))
+  /** Clears the records inside a branch's retry policy, so that its next attempt starts afresh. */
+  resetForBranchRetry(branch: string, layer: number): void {
+    for (let inner = 0; inner < layer; inner++)
+      for (const kind of recordKinds) this.forget(branchRecord(branch, kind, inner))
   }
 
-  /** Forgets all work, because the next attempt of the state begins. */
-  retryState(): void {
+  /** Clears everything except the rollback's records, so that the state's next attempt starts afresh. */
+  resetForStateRetry(): void {
     for (const name of [...this.positions.all.keys(), ...this.failures.all.keys()])
-      if (!name.startsWith(ofRollback)) this.forget(name)
+      if (!name.startsWith(rollbackRecord)) this.forget(name)
   }
 
   forget(name: string): void {

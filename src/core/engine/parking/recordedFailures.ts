@@ -1,36 +1,41 @@
-/** Failures that a durable run has noted before it parked. After the restart, the same work fails again without being executed. */
+/**
+ * Remembers a failure while its work is being undone, in case the run parks during the undo. After the restart, the
+ * work fails again with the recorded cause instead of being executed a second time.
+ */
 import { type Cause, Effect } from "effect"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import type { RunJournal, Visit } from "../model.ts"
-import { ofBranch, ofState } from "../storedNames.ts"
+import { branchRecord, stateWorkRecord } from "../storedNames.ts"
 import type { Frame } from "../undo/frame.ts"
 import { afterFailure } from "../undo/undoFailedWork.ts"
 
 /**
- * Executes work whose failure is followed by an undo. If the run has rested during that undo, the work is not executed again: it fails as
- * before.
+ * Runs `work`, and `undo` if it fails. If the run parked during that undo, the recorded failure is replayed instead of
+ * running the work.
  */
-export const resumedFailure = (
+export const runOrReplayFailure = (
   { runtime: run, named, frame }: Visit,
   work: () => AnyEffect,
   undo: (cause: Cause.Cause<unknown>) => Effect.Effect<void> | undefined
 ): AnyEffect => {
-  // Only a durable run gets here.
+  // This is only called for durable runs, which always have a journal.
   const journal = run.journal!
-  const name = named === undefined ? ofState(depthOf(frame)) : ofBranch(named.name, "work", 0)
-  const before = failedBefore(journal, name)
-  if (before !== undefined && named === undefined) run.attempt = Math.max(run.attempt, journal.visit.notes.begun)
-  return Effect.onExitPrimitive(before === undefined ? work() : Effect.failCause(before), (exit) =>
+  const name = named === undefined ? stateWorkRecord(frameDepth(frame)) : branchRecord(named.name, "work", 0)
+  const recordedCause = takeRecordedFailure(journal, name)
+  if (recordedCause !== undefined && named === undefined) run.attempt = Math.max(run.attempt, journal.visit.notes.begun)
+  return Effect.onExitPrimitive(recordedCause === undefined ? work() : Effect.failCause(recordedCause), (exit) =>
     afterFailure(exit, (cause) => {
-      if (named !== undefined) run.timing.failed(named)
-      const undone = undo(cause)
-      return undone === undefined || before !== undefined ? undone : noting(journal, name, cause, undone)
+      if (named !== undefined) run.timing.recordBranchFailure(named)
+      const pendingUndo = undo(cause)
+      return pendingUndo === undefined || recordedCause !== undefined
+        ? pendingUndo
+        : withRecordedFailure(journal, name, cause, pendingUndo)
     })
   )
 }
 
-/** Executes an undo. If the run rests meanwhile, its notes have the cause under a name. */
-export const noting = (
+/** Runs an undo, and keeps `cause` in the checkpoint under `name` until the undo ends. */
+export const withRecordedFailure = (
   journal: RunJournal | undefined,
   name: string,
   cause: Cause.Cause<unknown>,
@@ -44,8 +49,8 @@ export const noting = (
         return Effect.onExitPrimitive(undo, () => void all.delete(name))
       })
 
-/** Returns the cause that a run had noted under a name when it rested. Only the first call does. */
-export const failedBefore = (journal: RunJournal | undefined, name: string): Cause.Cause<unknown> | undefined =>
+/** Returns the cause that was recorded under `name` when the run parked. Later calls return `undefined`. */
+export const takeRecordedFailure = (journal: RunJournal | undefined, name: string): Cause.Cause<unknown> | undefined =>
   journal?.visit.loaded.failures === undefined ? undefined : journal.waits.notes.failures.take(name)
 
-export const depthOf = (frame: Frame | undefined): number => (frame === undefined ? 0 : 1 + depthOf(frame.outer))
+export const frameDepth = (frame: Frame | undefined): number => (frame === undefined ? 0 : 1 + frameDepth(frame.outer))

@@ -1,19 +1,23 @@
 /**
- * Fiber in which a run executes its states, once it has to wait. When a fiber ends, Effect interrupts the fibers that it has forked. So the
- * fibers that handlers fork end with their run, and not with its caller.
+ * Gives a run its own fiber once it has to wait.
+ *
+ * When a fiber ends, Effect interrupts the fibers that it forked. Without its own fiber, anything that a handler forks
+ * would live as long as the run's caller instead of ending with the run.
  */
 
 import { Cause, Context, Effect, Exit, Scheduler, Scope } from "effect"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
-import { type AnyExit, type AnyFiber, dispatcherOf, isExit, schedulerOf } from "../effectInternals.ts"
+import { type AnyExit, type AnyFiber, getDispatcher, getScheduler, isExit } from "../effectInternals.ts"
 import type { Run } from "../model.ts"
 import { annotateLogs } from "../telemetry/logAnnotations.ts"
 
-/** Makes an Effect interruptible if the caller of the run is. */
+/** Makes an Effect interruptible if the run's caller is interruptible. */
 export type Restore = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
 
-/** Result of a state that has needed no fiber so far: the rest of its work, which does. */
-export class OwnWork {
+/**
+ * Returned by a state that has been running in the caller's fiber, when the rest of its work needs the run's own fiber.
+ */
+export class WorkNeedingFiber {
   readonly effect: AnyEffect
 
   constructor(effect: AnyEffect) {
@@ -21,28 +25,36 @@ export class OwnWork {
   }
 }
 
-/** Makes sure that an Effect of the user is executed in the fiber of its run. */
-export const inOwnFiber = (run: Run, effect: AnyEffect): AnyEffect =>
-  run.hasFiber || isExit(effect) ? effect : Effect.succeed(new OwnWork(effect))
+/**
+ * Ensures that a user's Effect executes in the run's own fiber, by asking the state loop to create one if necessary.
+ */
+export const requireRunFiber = (run: Run, effect: AnyEffect): AnyEffect =>
+  run.hasFiber || isExit(effect) ? effect : Effect.succeed(new WorkNeedingFiber(effect))
 
-/** Returns the context for the fibers of a run, from the fiber in which the run executes. */
-export const contextOfRun = (run: Run, fiber: AnyFiber): Context.Context<never> =>
-  run.hasFiber ? fiber.context : contextBelow(fiber, run)
+/** Returns the context for fibers that the run forks. `fiber` is the one in which the run is currently executing. */
+export const contextForForks = (run: Run, fiber: AnyFiber): Context.Context<never> =>
+  run.hasFiber ? fiber.context : deriveRunContext(fiber, run)
 
-const contextBelow = (caller: AnyFiber, run: Run): Context.Context<never> =>
-  withDispatcherOf(caller, annotateLogs(caller.context, run))
+const deriveRunContext = (caller: AnyFiber, run: Run): Context.Context<never> =>
+  withCallerDispatcher(caller, annotateLogs(caller.context, run))
 
-/** Number of times that a fiber returns to a caller that still executes. The next time, it yields, so that the caller waits from then on. */
-const mostReturns = 256
+/**
+ * How many times the run's fiber hands control back to a caller that is still on the stack. After that it yields, so
+ * that the caller suspends and no more handovers are needed.
+ */
+const maxHandovers = 256
 
-export class OwnFiber {
+export class RunFiber {
   private fiber: AnyFiber | undefined
-  /** Whether the fiber executes within an operation of its caller. Effect holds back an interruption of the caller during that time. */
-  private isWithinCaller = false
-  /** Continues the fiber, if it has returned to its caller. */
-  private proceed: (() => void) | undefined
-  private returns = 0
-  /** Work, until it starts. A run that waits must not keep it. */
+  /**
+   * Whether the run's fiber is executing synchronously on the caller's stack. Effect delays interrupting the caller
+   * during that time.
+   */
+  private isOnCallerStack = false
+  /** Resumes the run's fiber after it has handed control back to the caller. */
+  private resumeFiber: (() => void) | undefined
+  private handoverCount = 0
+  /** Cleared once the work starts, so that a waiting run does not keep it in memory. */
   private effect: AnyEffect | undefined
 
   constructor(effect: AnyEffect) {
@@ -50,109 +62,118 @@ export class OwnFiber {
   }
 
   /**
-   * Executes the work in the fiber, and then `end` in that of the caller. The caller must be uninterruptible. An interruption of the caller
-   * is passed on to the work, and the caller waits for the end in any case.
+   * Executes the work in the run's fiber, and then `end` in the caller's fiber, which must be uninterruptible.
+   * Interrupting the caller interrupts the work, but the caller still waits for the work to finish.
    */
   execute<R extends Run>(
     run: R,
     restore: Restore,
     end: (run: R, exit: AnyExit, restore: Restore) => AnyEffect
   ): AnyEffect {
-    const started = Effect.withFiber((caller) => this.start(run, caller, restore))
-    return Effect.flatMap(Effect.exit(restore(withFreeStack(started))), (exit) => {
+    const startEffect = Effect.withFiber((caller) => this.start(run, caller, restore))
+    return Effect.flatMap(Effect.exit(restore(yieldIfTooDeep(startEffect))), (exit) => {
       const { fiber } = this
       if (fiber === undefined || Exit.isSuccess(exit)) return end(run, exit, restore)
-      const ended = fiber.pollUnsafe()
-      if (ended !== undefined) return end(run, ended, restore)
+      const fiberExit = fiber.pollUnsafe()
+      if (fiberExit !== undefined) return end(run, fiberExit, restore)
       return Effect.flatMap(interrupt(fiber, exit.cause), (exit) => end(run, exit, restore))
     })
   }
 
   private start(run: Run, caller: AnyFiber, restore: Restore): AnyEffect {
-    // The context has the services that the work needs.
+    // The caller's context already provides the services that the work requires.
     const effect = restore(this.effect!) as Effect.Effect<unknown, unknown>
-    const context = Context.add(contextBelow(caller, run), Scope.Scope, run.scope!)
+    const context = Context.add(deriveRunContext(caller, run), Scope.Scope, run.scope!)
     this.effect = undefined
-    return this.withinCaller(() => {
+    return this.runOnCallerStack(() => {
       this.fiber = Effect.runForkWith(context)(effect, uninterruptible)
     })
   }
 
   /**
-   * Lets the caller notice an interruption between two states, so that the next one does not start. `undefined` if the caller waits, and so
-   * passes on an interruption at once.
+   * Gives the caller a chance to notice an interruption between two states, so that the next state does not start.
+   * `undefined` if the caller is already suspended, because it then forwards interruptions immediately.
    */
-  get checkpoint(): Effect.Effect<void> | undefined {
-    if (!this.isWithinCaller) return undefined
-    if (this.returns++ === mostReturns) return Effect.yieldNow
+  get interruptionCheck(): Effect.Effect<void> | undefined {
+    if (!this.isOnCallerStack) return undefined
+    if (this.handoverCount++ === maxHandovers) return Effect.yieldNow
     return Effect.callback((resume) => {
-      if (this.isWithinCaller) this.proceed = () => resume(Effect.void)
+      if (this.isOnCallerStack) this.resumeFiber = () => resume(Effect.void)
       else resume(Effect.void)
     })
   }
 
-  /** Executes the fiber until it ends, waits or reaches a checkpoint. Returns the rest of the wait of the caller. */
-  private withinCaller(execute: () => void): AnyEffect {
-    this.proceed = undefined
-    this.isWithinCaller = true
-    nested(execute)
-    this.isWithinCaller = false
-    const { fiber, proceed } = this
-    if (proceed !== undefined) return Effect.suspend(() => this.withinCaller(proceed))
+  /**
+   * Runs the fiber until it ends, waits or reaches an `interruptionCheck`. Returns what the caller still has to await.
+   */
+  private runOnCallerStack(execute: () => void): AnyEffect {
+    this.resumeFiber = undefined
+    this.isOnCallerStack = true
+    trackDepth(execute)
+    this.isOnCallerStack = false
+    const { fiber, resumeFiber } = this
+    if (resumeFiber !== undefined) return Effect.suspend(() => this.runOnCallerStack(resumeFiber))
     return fiber!.pollUnsafe() ?? Effect.interruptible(join(fiber!))
   }
 }
 
 const uninterruptible: Effect.RunOptions = { uninterruptible: true }
 
-/** Passes the interruption of a caller on to a fiber, and returns the exit of that fiber. */
+/** Forwards the caller's interruption to the run's fiber, and returns that fiber's exit. */
 const interrupt = (fiber: AnyFiber, cause: Cause.Cause<unknown>): Effect.Effect<AnyExit, unknown, unknown> => {
-  const passed = cause.reasons.filter(Cause.isInterruptReason)
-  const ended = Effect.suspend(() => {
-    for (const reason of passed) nested(() => fiber.interruptUnsafe(reason.fiberId, Cause.reasonAnnotations(reason)))
+  const interruptions = cause.reasons.filter(Cause.isInterruptReason)
+  const interruptAndJoin = Effect.suspend(() => {
+    for (const reason of interruptions)
+      trackDepth(() => fiber.interruptUnsafe(reason.fiberId, Cause.reasonAnnotations(reason)))
     return join(fiber)
   })
-  // The fiber adds its spans to an interruption. Effect would treat the result as a second interruption of the caller.
-  const original = (reason: Cause.Reason<unknown>) =>
-    passed.find(({ fiberId }) => Cause.isInterruptReason(reason) && reason.fiberId === fiberId) ?? reason
-  return Effect.matchCause(withFreeStack(ended), {
+  // The fiber adds its spans to an interruption, which Effect would then count as a second one. So restore the original
+  // reason.
+  const toOriginalReason = (reason: Cause.Reason<unknown>) =>
+    interruptions.find(({ fiberId }) => Cause.isInterruptReason(reason) && reason.fiberId === fiberId) ?? reason
+  return Effect.matchCause(yieldIfTooDeep(interruptAndJoin), {
     onSuccess: Exit.succeed,
-    onFailure: ({ reasons }) => Exit.failCause(Cause.fromReasons([...new Set(reasons.map(original))]))
+    onFailure: ({ reasons }) => Exit.failCause(Cause.fromReasons([...new Set(reasons.map(toOriginalReason))]))
   })
 }
 
 const join = (fiber: AnyFiber): AnyEffect =>
   Effect.callback((resume) => {
     fiber.addObserver((exit) => {
-      const result = withFreeStack(exit)
-      nested(() => resume(result))
+      const result = yieldIfTooDeep(exit)
+      trackDepth(() => resume(result))
     })
   })
 
-/** Schedulers that pass all tasks to the dispatcher of a caller. */
-const sharing = new WeakSet<Scheduler.Scheduler>()
+/** The schedulers that already forward their tasks to a caller's dispatcher, and so need no second wrapper. */
+const forwardingSchedulers = new WeakSet<Scheduler.Scheduler>()
 
-/** Lets a run within `Effect.runSync` schedule its tasks through its caller. `Effect.runSync` only executes the tasks of its own fiber. */
-const withDispatcherOf = (caller: AnyFiber, context: Context.Context<never>): Context.Context<never> => {
-  const scheduler = schedulerOf(caller)
-  if (scheduler.executionMode === "async" || sharing.has(scheduler)) return context
-  const dispatcher = dispatcherOf(caller)
-  const shared: Scheduler.Scheduler = {
+/**
+ * Under `Effect.runSync`, schedules the run's tasks through its caller, because `runSync` only executes its own fiber's
+ * tasks.
+ */
+const withCallerDispatcher = (caller: AnyFiber, context: Context.Context<never>): Context.Context<never> => {
+  const scheduler = getScheduler(caller)
+  if (scheduler.executionMode === "async" || forwardingSchedulers.has(scheduler)) return context
+  const dispatcher = getDispatcher(caller)
+  const forwardingScheduler: Scheduler.Scheduler = {
     executionMode: "sync",
     shouldYield: (fiber) => scheduler.shouldYield(fiber),
     makeDispatcher: () => dispatcher
   }
-  sharing.add(shared)
-  return Context.add(context, Scheduler.Scheduler, shared)
+  forwardingSchedulers.add(forwardingScheduler)
+  return Context.add(context, Scheduler.Scheduler, forwardingScheduler)
 }
 
-/** Number of calls between callers and their runs that are on the stack. A run may call another one, and so on, without a limit. */
+/**
+ * How many synchronous calls between runs and their callers are on the stack. Runs can call each other to any depth.
+ */
 let depth = 0
 
-/** Largest such number. Further calls wait for an empty stack. */
-const deepest = 50
+/** Beyond this depth we yield first, so that deeply nested runs cannot overflow the stack. */
+const maxDepth = 50
 
-const nested = <A>(call: () => A): A => {
+const trackDepth = <A>(call: () => A): A => {
   depth++
   try {
     return call()
@@ -161,5 +182,5 @@ const nested = <A>(call: () => A): A => {
   }
 }
 
-const withFreeStack = (effect: AnyEffect): AnyEffect =>
-  depth < deepest ? effect : Effect.andThen(Effect.yieldNow, effect)
+const yieldIfTooDeep = (effect: AnyEffect): AnyEffect =>
+  depth < maxDepth ? effect : Effect.andThen(Effect.yieldNow, effect)

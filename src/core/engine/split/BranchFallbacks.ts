@@ -3,7 +3,7 @@ import { Effect, Exit, Option } from "effect"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import { isUsable, tapEffect } from "../handlerResult.ts"
 import type { JournalWaits, PartJournal, Visit } from "../model.ts"
-import type { Around } from "../policies.ts"
+import type { EffectfulWork } from "../policies.ts"
 import { withinPolicies } from "./branchPolicies.ts"
 import type { Branch } from "./branchSources.ts"
 import type { UnfinishedAttempts } from "./UnfinishedAttempts.ts"
@@ -26,7 +26,7 @@ export class Fallbacks {
       const known = this.parts.fallbackOf(named, frame)
       if (Option.isNone(known)) return undefined
       run.stream?.reuse(frame, named, known.value.key)
-      this.waits.notes.retryBranch(named.name, kind.policies.length + 1)
+      this.waits.notes.resetForBranchRetry(named.name, kind.policies.length + 1)
       return Exit.succeed(known.value.value)
     } catch (defect) {
       return Exit.die(defect)
@@ -38,7 +38,7 @@ export class Fallbacks {
   }
 
   /** Executes the work of a branch within its policies. If they end with the value of a catch, it is written before it counts. */
-  storing(branch: Branch, visit: Visit, work: Around, unfinished: UnfinishedAttempts | undefined): AnyEffect {
+  storing(branch: Branch, visit: Visit, work: EffectfulWork, unfinished: UnfinishedAttempts | undefined): AnyEffect {
     const { kind, named, original: label = branch.label } = branch
     const { frame, node, payload, runtime: run } = visit
     if (!kind.policies.some(({ _tag }) => _tag.startsWith("catch")))
@@ -47,12 +47,16 @@ export class Fallbacks {
       return withinPolicies(branch, visit, work, unfinished, kind.calls ? this.noteUnstored : undefined)
     // A policy around the catch may discard its value, and start the work again.
     const caught = new Set<unknown>()
-    const own: Around = (visit) => tapEffect(work(visit), (value) => void caught.delete(value))
+    const own: EffectfulWork = (visit) => tapEffect(work(visit), (value) => void caught.delete(value))
     const result = withinPolicies(branch, visit, own, unfinished, (value) => caught.add(value))
     return Effect.uninterruptibleMask((restore) =>
       Effect.tap(restore(result), (value) =>
         caught.has(value) && isUsable(value)
-          ? this.parts.keepFallback(node.name, { named, value, payload, label }, run.keys.generationOf(named, frame))
+          ? this.parts.writeFallback(
+              node.name,
+              { named, value, payload, label },
+              run.keys.currentGeneration(named, frame)
+            )
           : Effect.void
       )
     )

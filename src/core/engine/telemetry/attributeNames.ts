@@ -1,6 +1,6 @@
 /**
- * Names for the parts of a run in spans, log lines and metrics. Names are dotted. `error.type` comes from the OpenTelemetry conventions,
- * which have no names for workflows yet.
+ * The attribute names that describe a run in spans, logs and metrics. `error.type` comes from the OpenTelemetry
+ * conventions, which have no names for workflows yet.
  */
 import { Cause, Effect } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
@@ -19,17 +19,20 @@ export const attribute = {
   errorType: "error.type"
 } as const
 
-/** Tag or name of the error or defect of a cause; `undefined` for an interruption. */
-export const errorTypeOf = ({ reasons }: Cause.Cause<unknown>): string | undefined => {
+/** Returns the tag or name of a cause's error or defect, or `undefined` if the cause is only an interruption. */
+export const getErrorType = ({ reasons }: Cause.Cause<unknown>): string | undefined => {
   const reason = reasons.find(isFailure) ?? reasons.find(Cause.isDieReason)
   if (reason === undefined) return undefined
   const error = Cause.isFailReason(reason) ? reason.error : reason.defect
   return getErrorName(error) ?? typeof error
 }
 
-/** Whether a reason is a failure. `CompensationFailed` always is, even if an interrupted run has it as a defect. */
+/**
+ * Whether a reason is an expected failure. `CompensationFailed` always counts, even when an interrupted run raises it
+ * as a defect.
+ */
 export const isFailure = (reason: Cause.Reason<unknown>): reason is Cause.Fail<unknown> | Cause.Die =>
   Cause.isFailReason(reason) || (Cause.isDieReason(reason) && isInstance(reason.defect, CompensationFailed))
 
-export const warnOfRun = (workflow: string, id: string, text: string): Effect.Effect<void> =>
-  Effect.annotateLogs(Effect.logWarning(text), { [attribute.workflow]: workflow, [attribute.runId]: id })
+export const logRunWarning = (workflow: string, id: string, message: string): Effect.Effect<void> =>
+  Effect.annotateLogs(Effect.logWarning(message), { [attribute.workflow]: workflow, [attribute.runId]: id })

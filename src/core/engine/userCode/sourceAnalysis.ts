@@ -4,63 +4,78 @@
  */
 import type { AnyFunction } from "../../types/Result.ts"
 
-export interface Reach {
-  /** Whether its only parameter is a list of names, or it has none. It then reads its parts once, when it is called. */
-  readonly isByName: boolean
-  /** Whether it is a generator function, and so never returns a Promise. */
+export interface ContextUsage {
+  /**
+   * Whether the function takes no parameter or only destructures it. If so, it reads each context property once, on
+   * entry.
+   */
+  readonly onlyDestructures: boolean
+  /** Whether the function is a generator, and so never returns a Promise. */
   readonly isGenerator: boolean
-  readonly sees: (part: string) => boolean
-  /** Whether it takes `store` by that name, and only calls its methods. */
-  readonly callsStore: boolean
+  readonly mayRead: (property: string) => boolean
+  /** Whether the function destructures `store` without renaming it, and only ever calls its methods. */
+  readonly onlyCallsStoreMethods: boolean
 }
 
 /** Matches `({ payload: { id }, to }) =>` and `*Charge() {`. */
-const byName = /^(?:async\s+)?(?:function\b\s*)?\*?\s*[\w$]*\s*\(\s*(?:\{[\w$\s,:{}]*\})?\s*\)\s*(?:=>|\{)/
+const destructuringHead = /^(?:async\s+)?(?:function\b\s*)?\*?\s*[\w$]*\s*\(\s*(?:\{[\w$\s,:{}]*\})?\s*\)\s*(?:=>|\{)/
 
 /** Matches `(context) =>`, `context =>` and `*Charge(context) {`. */
-const byOneName = /^(?:async\s+)?(?:(?:function\b\s*)?\*?\s*[\w$]*\s*\(\s*(\w+)\s*\)\s*(?:=>|\{)|(\w+)\s*=>)/
+const singleParameterHead = /^(?:async\s+)?(?:(?:function\b\s*)?\*?\s*[\w$]*\s*\(\s*(\w+)\s*\)\s*(?:=>|\{)|(\w+)\s*=>)/
 
-export const reachOf = (f: AnyFunction): Reach => {
+export const analyzeContextUsage = (f: AnyFunction): ContextUsage => {
   const source = Function.prototype.toString.call(f)
   const isGenerator = Object.prototype.toString.call(f) === "[object GeneratorFunction]"
   const isHidden = /\b(?:arguments|eval)\b|\[native code\]/.test(source)
-  const head = isHidden ? undefined : byName.exec(source)?.[0]
-  const parts = isHidden ? undefined : (head?.split(/\W+/) ?? partsRead(source))
-  const callsStore =
+  const head = isHidden ? undefined : destructuringHead.exec(source)?.[0]
+  const properties = isHidden ? undefined : (head?.split(/\W+/) ?? propertiesRead(source))
+  const onlyCallsStoreMethods =
     head !== undefined &&
     /[{,]\s*store\s*[,}]/.test(head) &&
     !/\bstore\s*:/.test(head) &&
     !/\bstore\b(?!\.(?:keys\b|clear\b|\w+\())/.test(source.slice(head.length))
-  return { isByName: head !== undefined, isGenerator, callsStore, sees: (part) => parts?.includes(part) ?? true }
+  return {
+    onlyDestructures: head !== undefined,
+    isGenerator,
+    onlyCallsStoreMethods,
+    mayRead: (property) => properties?.includes(property) ?? true
+  }
 }
 
-/** Returns the properties that a function reads from its parameter; `undefined` if it uses the parameter in any other way. */
-const partsRead = (source: string): ReadonlyArray<string> | undefined => {
-  const [head, inParentheses, name = inParentheses] = byOneName.exec(source) ?? []
+/**
+ * Returns the properties that a function reads from its parameter, or `undefined` if it uses the parameter in any other
+ * way.
+ */
+const propertiesRead = (source: string): ReadonlyArray<string> | undefined => {
+  const [head, inParentheses, name = inParentheses] = singleParameterHead.exec(source) ?? []
   if (head === undefined) return undefined
-  const parts = Array.from(
+  const properties = Array.from(
     source.slice(head.length).matchAll(new RegExp(`\\b${name}\\b(?:\\.(\\w+))?`, "g")),
-    ([, part]) => part
+    ([, property]) => property
   )
-  return parts.every((part) => part !== undefined) ? parts : undefined
+  return properties.every((property) => property !== undefined) ? properties : undefined
 }
 
 /** Returns a pattern that matches a variable, as in `e` and `...e`, but not the property in `t.e` or the parameter in `e => 1`. */
-const usesOfVariable = (name: string): string => `(?<![\\w$]|[^.]\\.)${name.split("$").join("\\$")}(?![\\w$]|\\s*=>)`
+const variablePattern = (name: string): string => `(?<![\\w$]|[^.]\\.)${name.split("$").join("\\$")}(?![\\w$]|\\s*=>)`
 
-/** Returns the fields that a function reads of a part of its context, as in `payload.receipt`; `undefined` if it may read any. */
-export const fieldsRead = (f: AnyFunction, part: string): ReadonlyArray<string> | undefined => {
-  const { sees } = reachOf(f)
-  if (!sees(part)) return []
-  // No source has this name, so the function passes its context on.
-  if (sees("*")) return undefined
+/**
+ * Returns the fields that a function reads from one context property, such as `receipt` in `payload.receipt`. Returns
+ * `undefined` if it may read any field.
+ */
+export const fieldsRead = (f: AnyFunction, property: string): ReadonlyArray<string> | undefined => {
+  const { mayRead } = analyzeContextUsage(f)
+  if (!mayRead(property)) return []
+  // No property is called `*`, so this is true only if the function may read anything, for example by passing its
+  // context on.
+  if (mayRead("*")) return undefined
   const source = Function.prototype.toString.call(f)
-  const head = byName.exec(source)?.[0] ?? ""
-  const [, pattern] = new RegExp(`\\b${part}\\s*:\\s*(.*)`, "s").exec(head) ?? []
+  const head = destructuringHead.exec(source)?.[0] ?? ""
+  const [, pattern] = new RegExp(`\\b${property}\\s*:\\s*(.*)`, "s").exec(head) ?? []
   if (pattern?.startsWith("{")) return pattern.match(/[\w$]+/g) ?? []
   // Minifiers turn `{ payload }` into `{ payload: e }`.
   const alias = pattern?.match(/^[\w$]+/)?.[0]
-  const name = alias === undefined ? `\\b${part}\\b` : usesOfVariable(alias)
+  const name = alias === undefined ? `\\b${property}\\b` : variablePattern(alias)
   const uses = source.slice(head.length).matchAll(new RegExp(`${name}(?:\\.(\\w+)(?![\\p{L}\\w$(]))?`, "gu"))
   const fields = Array.from(uses, ([, field]) => field)
   return fields.every((field) => field !== undefined) ? [...new Set(fields)] : undefined

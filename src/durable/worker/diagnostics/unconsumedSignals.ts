@@ -17,7 +17,7 @@ export const reportLeftOver = (host: Host, run: LoadedRun, executed?: Run): Effe
   if (graph.signals.length === 0) return Effect.void
   return Effect.flatMap(host.waitFor(host.journal.inbox([key])), (inbox) => {
     // The sender of a request gets `NotWaiting`.
-    const signals = inbox.filter(({ kind, name }) => kind === "signal" && !machine.answered.has(name))
+    const signals = inbox.filter(({ kind, name }) => kind === "signal" && !machine.signalsWithReply.has(name))
     const unjoined = executed !== undefined && isSettled(executed) ? Effect.void : reportUnjoined(host, run)
     return Effect.andThen(warnOfLeftOver(workflow, id, signals) ?? Effect.void, unjoined)
   })

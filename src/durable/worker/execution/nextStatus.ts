@@ -3,7 +3,7 @@ import { Cause } from "effect"
 import { CompensationFailed } from "../../../core/base/Errors.ts"
 import type { EndedStatus, RunStatus } from "../../../core/base/status.ts"
 import type { Node, Transition } from "../../../core/engine/model.ts"
-import { beginningAt } from "../../../core/engine/parking/checkpointData.ts"
+import { checkpointStartingAt } from "../../../core/engine/parking/checkpointData.ts"
 import { instantOf } from "../../../core/engine/time.ts"
 import type { StatusRecord } from "../../journal/Journal.ts"
 
@@ -31,7 +31,7 @@ export const statusAfter = (
 ): StatusRecord | undefined => {
   const wakeAt = after === undefined ? at : instantOf(after, at)
   if (wakeAt > at) {
-    const notes = beginningAt(wakeAt)
+    const notes = checkpointStartingAt(wakeAt)
     return isPaused
       ? statusRecord("paused", at, { notes })
       : statusRecord("waiting", at, {

@@ -3,9 +3,9 @@
  * work. A process that restarts the visit undoes the steps that no callee completes again.
  */
 import { Effect, Semaphore } from "effect"
-import { calleeIdOf, type Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
-import type { CompensatedCall, CompletedStep, Dropped, Run, Undo } from "../../../core/engine/model.ts"
-import { keyOfUndo } from "../../../core/engine/storedNames.ts"
+import { formatChildId, type Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
+import type { CompensatedCall, CompletedStep, DropReason, Run, Undo } from "../../../core/engine/model.ts"
+import { compensationKey } from "../../../core/engine/storedNames.ts"
 import { type CalleeStep, writeCalleeStep, writeUnsettledStep } from "../../encoding/childSteps.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
 import {
@@ -90,7 +90,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
   /** Returns the idempotency key of the compensation of a step. It has to be written before its use. */
   keyOfUndo(step: CompletedStep): string {
     const { n, seq } = this.store(step)
-    return keyOfUndo(this.execution.run.keys.origin, seq, n)
+    return compensationKey(this.execution.run.keys.origin, seq, n)
   }
 
   add(step: CompletedStep, run: Run, seq: number, path: Kept["path"], branch: Named | undefined): boolean {
@@ -98,12 +98,12 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
     const { generation, undo } = step
     const workKey = run.keys.keyAt(seq, generation)
     if (execution.cells.metadata.has(finalStepMarker(execution.seq, workKey))) return false
-    const ofWork = undo.kind === "run" ? run.keys.calleeIdOf(generation) : workKey
+    const ofWork = undo.kind === "run" ? run.keys.childId(generation) : workKey
     const name = this.nameOf(undo.kind, ofWork, branch)
     const key = this.execution.parts.takeOver(name)
     // Work that an earlier process has completed does not become unfinished by being repeated. Its stored step undoes it.
     if (undo.kind === "unfinished" && key === undefined && this.isRepeated(ofWork, branch)) return false
-    this.kept.set(step, { run, path, workKey, work: run.keys.keptWork(seq, generation), name, key })
+    this.kept.set(step, { run, path, workKey, work: run.keys.toChildWorkId(seq, generation), name, key })
     // A write counts as progress. Work that is only repeated must not hide a poison run.
     if (key === undefined && !execution.cells.metadata.has(finishedStepMarker(execution.seq, name))) this.store(step)
     return true
@@ -116,7 +116,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
     parts.unsettled.add(call, (unsettled) => {
       const { workKey } = unsettled
       if (cells.metadata.has(finalStepMarker(seq, workKey)) || this.isRepeated(workKey, branch)) return undefined
-      const work = run.keys.keptWork(run.seq, run.keys.generationOf(named, frame))
+      const work = run.keys.toChildWorkId(run.seq, run.keys.currentGeneration(named, frame))
       const value = writeUnsettledStep(call, { path, workKey, work, unsettled })
       return this.part(parts.newKey(), this.nameOf("unfinished", workKey, branch), value)
     })
@@ -124,7 +124,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
 
   /** The name of a part of this kind ends as the id of a callee does, which shows its branch. */
   private nameOf(kind: Undo["kind"], work: string, branch: Named | undefined): string {
-    return calleeIdOf(`${kind} ${work}`, this.execution.seq, { state: 1, number: 1, branch })
+    return formatChildId(`${kind} ${work}`, this.execution.seq, { state: 1, number: 1, branch })
   }
 
   private isRepeated(work: string, branch: Named | undefined): boolean {
@@ -142,7 +142,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
     return kept.key
   }
 
-  drop(step: CompletedStep, why: Dropped | "undone"): void {
+  drop(step: CompletedStep, why: DropReason | "undone"): void {
     const kept = this.kept.get(step)
     if (kept === undefined) return
     this.kept.delete(step)

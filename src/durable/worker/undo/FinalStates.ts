@@ -7,7 +7,7 @@
  * The journal also stores which callees of the run have final steps.
  */
 import { Effect } from "effect"
-import { beginning } from "../../../core/engine/parking/checkpointData.ts"
+import { startLayer } from "../../../core/engine/parking/checkpointData.ts"
 import { isDone } from "../../encoding/storedBranches.ts"
 import type { Change, LoadedRun, Part } from "../../journal/Journal.ts"
 import { isChildRun } from "../../journal/runStatus.ts"
@@ -28,15 +28,15 @@ export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: n
   recover(loaded: LoadedRun): void {
     for (const id of readFinalCalls(loaded)) {
       const { keys } = this.execution.run
-      keys.addFinalCall(id)
-      keys.finalCalls?.recovered.add(id)
+      keys.addIrreversibleCall(id)
+      keys.irreversibleCalls?.recovered.add(id)
     }
     this.execution.pending.finalCalls = undefined
   }
 
   /** Whether the run or one of its callees has final steps. */
   get hasFinalSteps(): boolean {
-    return this.since > 0 || this.execution.run.keys.finalCalls !== undefined
+    return this.since > 0 || this.execution.run.keys.irreversibleCalls !== undefined
   }
 
   /** Lets the next write store that a callee has final steps, in place of the callees of an earlier visit. */
@@ -61,7 +61,7 @@ export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: n
     const { inbox, loaded, visit } = this.execution
     const passed = loaded.deadline !== undefined && loaded.deadline <= this.host.now() ? [loaded.deadline] : []
     const ends = inbox.cancelledAt === undefined ? passed : [inbox.cancelledAt, ...passed]
-    const date = visit.loaded.limits[beginning]
+    const date = visit.loaded.limits[startLayer]
     return visit.hasBegun || (date !== undefined && ends.length > 0 && date <= Math.min(...ends))
   }
 

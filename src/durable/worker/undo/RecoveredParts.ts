@@ -3,7 +3,7 @@
  * visit continues with the parts that it needs again. It undoes the others.
  */
 
-import { first, type Named, type WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
+import { firstGeneration, type Named, type WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { CompletedBranch, CompletedStep } from "../../../core/engine/model.ts"
 import { isFallback } from "../../encoding/storedBranches.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
@@ -141,7 +141,7 @@ export const isOfCallee = ({ undo }: CompletedStep): boolean => undo.kind === "r
 
 const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
 
-export const nameOfGeneration = ({ branch, call, number }: WorkId = first): string =>
+export const nameOfGeneration = ({ branch, call, number }: WorkId = firstGeneration): string =>
   JSON.stringify([branch?.name, call, number])
 
 /** Returns a name that distinguishes steps: the id of a called run, or the kind and the generation of other work. */

@@ -1,15 +1,15 @@
 /** Runs that are terminated in their rollback. They fail, and keep their steps for `undoAgain` or `resolve`. */
 import { Cause, Effect } from "effect"
 import { CompensationFailed } from "../../../core/base/Errors.ts"
-import { type NotesData, readNotes } from "../../../core/engine/parking/checkpointData.ts"
+import { type CheckpointData, parseCheckpoint } from "../../../core/engine/parking/checkpointData.ts"
 import type { LoadedRun, Message, StatusRecord } from "../../journal/Journal.ts"
 import { sentByParent } from "../../journal/storedNames.ts"
 import { statusRecord } from "../execution/nextStatus.ts"
 import type { Host } from "../WorkerHost.ts"
 
 /** Returns the rollback that a stored run has begun, also if it is blocked now; `undefined` if there is none. */
-export const rollbackOf = ({ notes, reason, status }: LoadedRun): NotesData["undoing"] =>
-  status === "undoing" ? { reason } : readNotes(notes).undoing
+export const rollbackOf = ({ notes, reason, status }: LoadedRun): CheckpointData["undoing"] =>
+  status === "undoing" ? { reason } : parseCheckpoint(notes).undoing
 
 export type OperatorsEnd = "cancel" | "terminate" | undefined
 
@@ -18,12 +18,12 @@ export const operatorsEndAfter = (end: OperatorsEnd, { kind, name }: Pick<Messag
   (kind === "cancel" || kind === "terminate") && name !== sentByParent && end !== "terminate" ? kind : end
 
 /** Returns what a terminated callee notes for its caller. Only an operator's termination of this very run lets its steps stay. */
-export const notesForCaller = (end: OperatorsEnd): Partial<NotesData> | undefined =>
+export const notesForCaller = (end: OperatorsEnd): Partial<CheckpointData> | undefined =>
   end === "terminate" ? undefined : { endedWithCaller: true, wasCancelled: end === "cancel" || undefined }
 
 const notesOfEnd = ({ inbox, notes }: LoadedRun): string | undefined => {
   const how = notesForCaller(inbox.reduce(operatorsEndAfter, undefined))
-  return how && JSON.stringify({ ...readNotes(notes), ...how } satisfies NotesData)
+  return how && JSON.stringify({ ...parseCheckpoint(notes), ...how } satisfies CheckpointData)
 }
 
 /** Returns the last status of a terminated run that the present code cannot read. */

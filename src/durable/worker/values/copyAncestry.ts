@@ -2,9 +2,9 @@
  * For an object of a durable store or its copy, the first kept object from which it descends. Contents would not tell two equal rows apart.
  * The link is a private field, which no program can see or copy. A WeakMap would double the time of an update.
  */
-import { Adopting } from "../../../core/engine/userCode/PrivateFieldCarrier.ts"
+import { PrivateFieldCarrier } from "../../../core/engine/userCode/PrivateFieldCarrier.ts"
 
-class Descendant extends Adopting {
+class Descendant extends PrivateFieldCarrier {
   #ancestor: object
 
   constructor(object: object, ancestor: object) {
