@@ -1,25 +1,25 @@
 /** Encodes the values of a start or a signal. A rule refuses them only if the journal does not have that start or signal already. */
 import { Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
-import type { Write } from "../encoding/codecs.ts"
-import type { AcceptedValues } from "../encoding/ValidatedValues.ts"
+import type { EncodeMode } from "../encoding/codecs.ts"
+import type { ValidatedValues } from "../encoding/ValidatedValues.ts"
 
 export class Door {
   /** Values that the sender has accepted, if it is a run. */
-  private readonly accepted: AcceptedValues | undefined
+  private readonly accepted: ValidatedValues | undefined
   private refusal: { readonly error: unknown } | undefined
 
-  constructor(accepted?: AcceptedValues) {
+  constructor(accepted?: ValidatedValues) {
     this.accepted = accepted
   }
 
   /** Throws if the structure of a value is wrong. The refusal of a rule waits for `pass`. */
-  readonly write: Write = (codec, value) => {
+  readonly write: EncodeMode = (codec, value) => {
     try {
       return this.accepted?.encode(codec, value) ?? codec.encode(value)
     } catch (error) {
       this.refusal ??= { error }
-      return codec.rewrite(value)
+      return codec.encodeLenient(value)
     }
   }
 

@@ -60,8 +60,8 @@ export const wasStartedWith = (
   // Without a migration, the present schema may still read the input, and add its defaults.
   const converted = () =>
     migrations.versions.includes(run.version)
-      ? migrations.rest({ ...run, cells: {} }).input
-      : codec.rewrite(codec.decode(run.input))
+      ? migrations.migrateInputAndStore({ ...run, cells: {} }).input
+      : codec.encodeLenient(codec.decode(run.input))
   if (isSame(() => run.input) || isSame(converted)) return Effect.succeed(true)
   // A migration replaces the input of a run. The first visit still has the original one.
   return Effect.map(

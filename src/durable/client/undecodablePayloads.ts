@@ -37,7 +37,7 @@ const byMigration = (visit: Visit, old: Graph, graph: Graph, migrations: Migrati
   try {
     const shown = shownBy(old, visit)
     if (!graph.places.some(({ payload }) => hasRedacted(payload))) return shown
-    const present = migrations.visit(visit)
+    const present = migrations.migrateVisit(visit)
     const secrets = secretsOf(JSON.parse(present.payload), shownBy(graph, present))
     const stored = new Set(leavesOf(JSON.parse(visit.payload)))
     // A secret that the migration has computed may come from any part of the payload.

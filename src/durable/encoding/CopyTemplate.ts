@@ -1,4 +1,7 @@
-/** Many copies of a value that never changes, such as the input of a loop. Its objects are searched once, which is most of the work of `copyOf`. */
+/**
+ * Speeds up repeated copying of a value that never changes, such as a run's input that is read in a loop. Most of the
+ * time of an ordinary deep copy goes into discovering the value's structure, so a template does that only once.
+ */
 import { deepCopy } from "../../core/base/deepCopy.ts"
 import { isMap, isSet, localPrototypeOf } from "../../core/base/realms.ts"
 import { isAlike } from "./objectTraversal.ts"
@@ -7,131 +10,155 @@ type Members = ReadonlyArray<unknown>
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
-/** A copy, with its objects beside those of the value. Unlike a Map, that takes no time for each row until it is read. */
+/**
+ * A copy of a value, which pairs each copied object with its original. The pairs are kept in parallel arrays, because
+ * filling a Map for every copy would be slow.
+ */
 export class Copy {
   value: unknown
-  /** The members of each list and the like, the inner ones first. */
-  readonly groups: Array<{ readonly copies: Members; readonly parts: Members }> = []
+  /** The members of each container (array, Set, Map or object), innermost first. */
+  readonly groups: Array<{ readonly copies: Members; readonly originals: Members }> = []
 
-  isOf(value: unknown): boolean {
-    return this.groups.at(-1)?.parts[0] === value
+  isCopyOf(value: unknown): boolean {
+    return this.groups.at(-1)?.originals[0] === value
   }
 
-  forEach(f: (copy: object, part: object) => void): void {
-    for (const { copies, parts } of this.groups)
-      for (const [at, copy] of copies.entries()) if (isObject(copy) && isObject(parts[at])) f(copy, parts[at])
+  forEach(f: (copy: object, original: object) => void): void {
+    for (const { copies, originals } of this.groups)
+      for (const [index, copy] of copies.entries())
+        if (isObject(copy) && isObject(originals[index])) f(copy, originals[index])
   }
 }
 
-/** Rows that the program has: a copy by the same template, or a function that finds the copy of an object. */
-type Earlier = Copy | ((part: object) => object | undefined)
+/**
+ * Copies that user code already holds and that should be reused: either a previous copy from the same template, or a
+ * lookup function.
+ */
+type ReusableCopies = Copy | ((original: object) => object | undefined)
 
-/** Makes a copy. With `earlier`, it has those rows, and is `undefined` if one of them is changed or missing. */
-type Template = (earlier?: Earlier) => Copy | undefined
+/**
+ * Makes a copy. If `reusable` is given, the copy shares those collection elements, and the result is `undefined` if any
+ * of them has been modified or is missing.
+ */
+type CopyTemplate = (reusable?: ReusableCopies) => Copy | undefined
 
 interface Copying {
   readonly groups: Copy["groups"]
-  readonly earlier: Earlier | undefined
+  readonly reusable: ReusableCopies | undefined
   isChanged: boolean
 }
 
-/** Number of properties from which `{ ...table }` is slower than a loop. */
-const manyKeys = 128
+/** From this many properties on, copying an object with a spread is slower than with a loop. */
+const minKeysForLoop = 128
 
-/** Returns `undefined` if the value has anything but data, an object twice, or an object as the key of a Map. */
-const prepare = (value: object): Template | undefined => {
+/**
+ * Returns `undefined` unless the value is a tree of plain data: no functions, class instances, shared objects or object
+ * keys in Maps.
+ */
+const buildTemplate = (value: object): CopyTemplate | undefined => {
   const seen = new Set<object>()
   let isTree = true
-  const refuse = () => {
+  const reject = () => {
     isTree = false
   }
 
-  /** Returns the function that makes an object from copies of its members. `inRows` says that they are rows, or within one. */
-  const from = (parts: Members, inRows: boolean, make: (copies: Members) => unknown) => {
-    const sources = parts.map((part) => sourceOf(part, inRows))
+  /**
+   * Returns a function that copies the members and passes them to `make`. `inRows` is true for collection elements and
+   * anything inside them, which can be reused.
+   */
+  const containerCopier = (originals: Members, inRows: boolean, make: (copies: Members) => unknown) => {
+    const sources = originals.map((original) => sourceOf(original, inRows))
     return (copying: Copying): unknown => {
-      const earlier = inRows ? copying.earlier : undefined
+      const reusable = inRows ? copying.reusable : undefined
       const made = sources.slice()
-      for (let at = 0; at < made.length; at++) {
-        const source = made[at]
-        if (typeof source === "function") made[at] = source(copying)
-        else if (earlier === undefined && isObject(source)) made[at] = { ...source }
+      for (let index = 0; index < made.length; index++) {
+        const source = made[index]
+        if (typeof source === "function") made[index] = source(copying)
+        else if (reusable === undefined && isObject(source)) made[index] = { ...source }
       }
       const copies =
-        typeof earlier === "function"
-          ? parts.map((part) => (isObject(part) ? earlier(part) : part))
-          : (earlier?.groups[copying.groups.length]?.copies ?? made)
+        typeof reusable === "function"
+          ? originals.map((original) => (isObject(original) ? reusable(original) : original))
+          : (reusable?.groups[copying.groups.length]?.copies ?? made)
       copying.isChanged ||= copies !== made && !haveSameContents(copies, made)
-      copying.groups.push({ copies, parts })
+      copying.groups.push({ copies, originals })
       return make(copies)
     }
   }
 
-  /** Returns a primitive, a row of primitives, or the function that copies anything else. */
-  const sourceOf = (part: unknown, inRow: boolean): unknown => {
-    if (!isObject(part)) return typeof part === "function" ? refuse() : part
-    if (!isTree || seen.has(part)) return refuse()
-    seen.add(part)
-    const prototype = localPrototypeOf(part)
-    if (prototype === Object.prototype) return ofObject(part, inRow)
-    if (prototype === Date.prototype || prototype === Uint8Array.prototype) return () => deepCopy(part)
-    if (prototype === Array.prototype && Array.isArray(part)) return from(part, true, (copies) => copies.slice())
-    if (prototype === Set.prototype && isSet(part)) return from([...part], true, (copies) => new Set(copies))
-    if (!(prototype === Map.prototype && isMap(part))) return refuse()
-    const keys = [...part.keys()]
-    if (keys.some(isObject)) return refuse()
-    return from([...part.values()], true, (copies) => new Map(keys.map((key, at) => [key, copies[at]])))
+  /**
+   * Returns a primitive as it is, a flat object to be spread for each copy, or a function that copies anything else.
+   */
+  const sourceOf = (original: unknown, inRow: boolean): unknown => {
+    if (!isObject(original)) return typeof original === "function" ? reject() : original
+    if (!isTree || seen.has(original)) return reject()
+    seen.add(original)
+    const prototype = localPrototypeOf(original)
+    if (prototype === Object.prototype) return objectSource(original, inRow)
+    if (prototype === Date.prototype || prototype === Uint8Array.prototype) return () => deepCopy(original)
+    if (prototype === Array.prototype && Array.isArray(original))
+      return containerCopier(original, true, (copies) => copies.slice())
+    if (prototype === Set.prototype && isSet(original))
+      return containerCopier([...original], true, (copies) => new Set(copies))
+    if (!(prototype === Map.prototype && isMap(original))) return reject()
+    const keys = [...original.keys()]
+    if (keys.some(isObject)) return reject()
+    return containerCopier(
+      [...original.values()],
+      true,
+      (copies) => new Map(keys.map((key, index) => [key, copies[index]]))
+    )
   }
 
-  const ofObject = (part: object, inRow: boolean): unknown => {
-    const row: Record<string, unknown> = { ...part }
-    const all = Object.keys(row)
-    if (all.length >= manyKeys && Object.getOwnPropertySymbols(row).length === 0)
-      return from(Object.values(row), inRow, (copies) =>
-        Object.setPrototypeOf(filled(Object.create(null), all, copies), Object.prototype)
+  const objectSource = (original: object, inRow: boolean): unknown => {
+    const row: Record<string, unknown> = { ...original }
+    const allKeys = Object.keys(row)
+    if (allKeys.length >= minKeysForLoop && Object.getOwnPropertySymbols(row).length === 0)
+      return containerCopier(Object.values(row), inRow, (copies) =>
+        Object.setPrototypeOf(assignProperties(Object.create(null), allKeys, copies), Object.prototype)
       )
     const isInner = (key: string) => isObject(row[key]) || typeof row[key] === "function"
-    if (!all.some(isInner)) return row
-    const keys = all.filter(isInner)
+    if (!allKeys.some(isInner)) return row
+    const keys = allKeys.filter(isInner)
     const inner = keys.map((key) => row[key])
-    return from(inner, inRow, (copies) => filled({ ...row }, keys, copies))
+    return containerCopier(inner, inRow, (copies) => assignProperties({ ...row }, keys, copies))
   }
 
-  const whole = from([value], false, ([copy]) => copy)
+  const copyRoot = containerCopier([value], false, ([copy]) => copy)
   seen.clear()
   if (!isTree) return undefined
-  return (earlier) => {
+  return (reusable) => {
     const copy = new Copy()
-    const copying = { groups: copy.groups, earlier, isChanged: false }
-    copy.value = whole(copying)
+    const copying = { groups: copy.groups, reusable, isChanged: false }
+    copy.value = copyRoot(copying)
     return copying.isChanged ? undefined : copy
   }
 }
 
-/** Whether each row has the very primitives and objects of the one beside it. */
+/** Whether each element holds the same primitives and the identical nested objects as its counterpart in `others`. */
 const haveSameContents = (rows: Members, others: Members): boolean => {
-  let at = 0
-  const isRow = (_: object, other: object) => other === others[at]
-  while (at < rows.length && isAlike(rows[at], others[at], isRow)) at++
-  return at === rows.length
+  let index = 0
+  const isRow = (_: object, other: object) => other === others[index]
+  while (index < rows.length && isAlike(rows[index], others[index], isRow)) index++
+  return index === rows.length
 }
 
-const filled = (row: Record<string, unknown>, keys: ReadonlyArray<string>, values: Members): object => {
-  for (let at = 0; at < keys.length; at++) row[keys[at]!] = values[at]
+const assignProperties = (row: Record<string, unknown>, keys: ReadonlyArray<string>, values: Members): object => {
+  for (let index = 0; index < keys.length; index++) row[keys[index]!] = values[index]
   return row
 }
 
-/** Number of copies of a value from which a template pays. */
-const often = 8
+/** A value only gets a template after this many copies, because building one is expensive. */
+const copiesBeforeTemplate = 8
 
-/** Before a value has its template, the number of its copies. */
-const templates = new WeakMap<object, Template | number | undefined>()
+/** Holds each value's template, or until it has one, the number of times it has been copied. */
+const templates = new WeakMap<object, CopyTemplate | number | undefined>()
 
-/** Returns the template for the next copy of a value; `undefined` if `copyOf` has to make that copy. */
-export const templateOf = (value: unknown): Template | undefined => {
+/** Returns the template for copying `value`, or `undefined` if the caller should make an ordinary deep copy. */
+export const templateOf = (value: unknown): CopyTemplate | undefined => {
   if (!isObject(value)) return undefined
-  const known = templates.has(value) ? templates.get(value) : 1
-  if (typeof known !== "number") return known
-  templates.set(value, known < often ? known + 1 : prepare(value))
+  const templateOrCount = templates.has(value) ? templates.get(value) : 1
+  if (typeof templateOrCount !== "number") return templateOrCount
+  templates.set(value, templateOrCount < copiesBeforeTemplate ? templateOrCount + 1 : buildTemplate(value))
   return undefined
 }

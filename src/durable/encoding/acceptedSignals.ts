@@ -1,13 +1,14 @@
 /**
- * A sender may not know the rules of a signal: the CLI has only its structure, and an older program may lack them. So a sender that has
- * asked rules ends the JSON with a line break, and the run asks them for every other signal.
+ * Records whether a signal has already passed its schema's refinements. Not every sender can check them: the CLI only
+ * knows a signal's structure, and an older deployment may lack them. A sender that has checked them ends the JSON with
+ * a line break, and the run checks all other signals itself.
  */
 import type { ValueCodec } from "./codecs.ts"
 
-export const isAccepted = (text: string): boolean => text.endsWith("\n")
+export const isValidatedSignal = (text: string): boolean => text.endsWith("\n")
 
-export const asAccepted = (text: string): string => (isAccepted(text) ? text : `${text}\n`)
+export const markAsValidated = (text: string): string => (isValidatedSignal(text) ? text : `${text}\n`)
 
-/** Reads the payload of a signal in an inbox. */
+/** Decodes a signal's payload, and checks its refinements unless the sender already has. */
 export const readSignal = (codec: ValueCodec, text: string): unknown =>
-  isAccepted(text) ? codec.decode(text) : codec.admit(text)
+  isValidatedSignal(text) ? codec.decode(text) : codec.decodeStrict(text)

@@ -1,4 +1,4 @@
-/** Writes the causes of failures as texts, and reads them. */
+/** Serializes the `Cause` of a failure for the journal, and reads it back. */
 import { Cause, Record, Schema } from "effect"
 import { AnyError } from "../../core/base/causeJson.ts"
 import { CompensationFailed, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
@@ -8,36 +8,42 @@ import { withOptionalRefinements } from "../../core/graph/refinements/refinement
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { withStoredErrors } from "./nestedErrors.ts"
 
-/** Codec of causes. */
 export interface CauseCodec {
-  /** Writes a cause, and shortens one that is too large. It never throws: the run still has to end and to be undone. */
+  /**
+   * Serializes a cause, truncating it if it is too large. Never throws, because the run must still be able to end and
+   * roll back.
+   */
   readonly encode: (cause: Cause.Cause<unknown>) => string
   readonly decode: (text: string) => Cause.Cause<unknown>
-  /** Writes a cause of any size. */
+  /** Serializes a cause without truncating it. */
   readonly encodeWhole: (cause: Cause.Cause<unknown>) => string
 }
 
-/** Largest text of a cause, in bytes. A row of a Durable Object has room for it beside a payload and notes. */
-const largest = 256 * 1024
+/** Small enough to fit into a Durable Object row together with a payload and a checkpoint. */
+const maxCauseBytes = 256 * 1024
 
-/** Returns the codec for the failures of a definition. Declared failures use their schema, and anything else is written by `AnyError`. */
+/**
+ * Builds the codec for a definition's failures. Declared failures use their schema, and all other errors use
+ * `AnyError`.
+ */
 export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
-  // The Layer has checked that the schema needs no services.
+  // The cast is safe because the Layer has checked that the schema needs no services.
   const declared = (failure && withOptionalRefinements(failure as Schema.Top)) as
     | Schema.Codec<unknown, unknown>
     | undefined
-  const known = jsonOfCauses(declared === undefined ? [] : [declared])
-  const encodeKnown = Schema.encodeUnknownSync(known)
-  const decode = Schema.decodeUnknownSync(known)
-  // A failure may contain a value that its schema cannot write. Each writer keeps less than the one before, and accepts more.
+  const causeSchema = causeJsonSchema(declared === undefined ? [] : [declared])
+  const encodeKnown = Schema.encodeUnknownSync(causeSchema)
+  const decode = Schema.decodeUnknownSync(causeSchema)
+  // A failure may contain a value that its schema cannot encode. Each fallback encoder accepts more values, but keeps
+  // less detail.
   const writers: ReadonlyArray<(cause: Cause.Cause<unknown>) => Schema.Json> = [
     (cause) =>
       encodeKnown(
         declared === undefined
           ? cause
-          : mapFailures(cause, (one) => (isOwn(one) ? one : withStoredErrors(declared, one)))
+          : mapFailures(cause, (element) => (isLibraryError(element) ? element : withStoredErrors(declared, element)))
       ),
-    Schema.encodeUnknownSync(jsonOfCauses([]))
+    Schema.encodeUnknownSync(causeJsonSchema([]))
   ]
   const encode = (cause: Cause.Cause<unknown>, toText: (json: Schema.Json) => string | undefined): string => {
     for (const write of writers) {
@@ -45,7 +51,7 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
         const text = toText(write(cause))
         if (text !== undefined) return text
       } catch {
-        // The next writer tries.
+        // Fall through to the next encoder.
       }
     }
     return JSON.stringify(
@@ -53,20 +59,23 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
     )
   }
   return {
-    encode: (cause) => encode(cause, fitting),
+    encode: (cause) => encode(cause, stringifyWithinLimit),
     encodeWhole: (cause) => encode(cause, JSON.stringify),
     decode: (text) => decode(JSON.parse(text))
   }
 }
 
-/** Errors that keep their class whatever is declared. By it, a caller knows that its callee still owes a refund. */
-const ownErrors = [RunTimeout, RunCancelled, CompensationFailed] as const
+/**
+ * Sluice errors that keep their class whatever the workflow declares. A parent relies on this to see that its child
+ * still has work to undo.
+ */
+const libraryErrors = [RunTimeout, RunCancelled, CompensationFailed] as const
 
-const isOwn = (error: unknown): boolean => ownErrors.some((type) => isInstance<unknown>(error, type))
+const isLibraryError = (error: unknown): boolean => libraryErrors.some((type) => isInstance<unknown>(error, type))
 
-const jsonOfCauses = (declared: ReadonlyArray<Schema.Codec<unknown, unknown>>) => {
-  // A declared schema may accept any JSON, so it comes after the errors of this library.
-  const error = Schema.Union([...ownErrors, ...declared, AnyError])
+const causeJsonSchema = (declared: ReadonlyArray<Schema.Codec<unknown, unknown>>) => {
+  // Sluice's errors come first, because a declared schema might accept any JSON.
+  const error = Schema.Union([...libraryErrors, ...declared, AnyError])
   return Schema.toCodecJson(Schema.Cause(error, Schema.Union([CompensationFailed, AnyError])))
 }
 
@@ -75,26 +84,29 @@ const mapFailures = ({ reasons }: Cause.Cause<unknown>, change: (error: unknown)
     reasons.map((reason) => (Cause.isFailReason(reason) ? Cause.makeFailReason(change(reason.error)) : reason))
   )
 
-/** Returns the text of a cause, shortened as far as needed; `undefined` if that is not enough. */
-const fitting = (json: Schema.Json): string | undefined => {
+/** Serializes a cause, truncating it more and more until it fits. Returns `undefined` if it never does. */
+const stringifyWithinLimit = (json: Schema.Json): string | undefined => {
   const whole = JSON.stringify(json)
   if (fits(whole)) return whole
-  for (const entries of [Number.POSITIVE_INFINITY, 1000, 100, 10, 1]) {
-    const text = JSON.stringify(shortened(json, entries, false))
+  for (const maxEntries of [Number.POSITIVE_INFINITY, 1000, 100, 10, 1]) {
+    const text = JSON.stringify(truncate(json, maxEntries, false))
     if (fits(text)) return text
   }
   return undefined
 }
 
 const fits = (text: string): boolean =>
-  text.length <= largest / 3 || (text.length <= largest && new TextEncoder().encode(text).length <= largest)
+  text.length <= maxCauseBytes / 3 ||
+  (text.length <= maxCauseBytes && new TextEncoder().encode(text).length <= maxCauseBytes)
 
-/** Cuts long texts. Within an error that lists branches or steps, it also cuts each list to a number of `entries`. */
-const shortened = (json: Schema.Json, entries: number, isListed: boolean): Schema.Json => {
+/**
+ * Truncates long strings. Inside an error that lists branches or steps, also cuts each array to `maxEntries` elements.
+ */
+const truncate = (json: Schema.Json, maxEntries: number, isListed: boolean): Schema.Json => {
   if (typeof json === "string")
     return json.length > errorJsonLimits.message ? `${json.slice(0, errorJsonLimits.message - 1)}…` : json
   if (Array.isArray(json))
-    return (isListed ? json.slice(0, entries) : json).map((one) => shortened(one, entries, isListed))
+    return (isListed ? json.slice(0, maxEntries) : json).map((element) => truncate(element, maxEntries, isListed))
   if (!isJsonObject(json)) return json
-  return Record.map(json, (field) => shortened(field, entries, isListed || aggregateErrorTags.includes(json._tag)))
+  return Record.map(json, (field) => truncate(field, maxEntries, isListed || aggregateErrorTags.includes(json._tag)))
 }

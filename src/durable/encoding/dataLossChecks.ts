@@ -1,6 +1,7 @@
 /**
- * Checks for the parts of an Effect schema that would lose data in silence: `Any`, records, and unions whose members overlap. Other parts
- * get no check, so they cost nothing.
+ * Stops an Effect schema from silently losing data when a value is stored as JSON. For example, `Schema.Any` would
+ * store a Map as `{}`. Only `Any`, records and unions with overlapping members are checked, so other schemas cost
+ * nothing extra.
  */
 import { Effect, Function, Predicate, Result, Schema, SchemaAST, SchemaParser } from "effect"
 import { localPrototypeOf } from "../../core/base/realms.ts"
@@ -21,12 +22,16 @@ import { makeIssue } from "../../core/graph/standardSchema/safeCalls.ts"
 type AST = SchemaAST.AST
 type Codec = Schema.Codec<unknown, unknown>
 
-/** Returns a schema that writes what a codec for JSON writes, and refuses a value that would be read as another one. It does not read. */
+/**
+ * Returns a schema that encodes like `json`, but rejects any value that would not survive a round trip. It cannot be
+ * used for decoding.
+ */
 export const withLossChecks = (json: Codec): Codec => Schema.make<Codec>(checked.value(json.ast))
 
 /**
- * What the encoded side of a part becomes: JSON, JSON that a conversion reads, a property of JSON that may be missing, or the input of a
- * further conversion.
+ * What happens to a schema node's encoded output. It is stored as JSON (`value`), stored as JSON for a transformation
+ * to decode (`exact`), stored as a property that may be omitted (`optional`), or passed to another transformation
+ * (`converted`).
  */
 type Role = "value" | "exact" | "optional" | "converted"
 
@@ -40,17 +45,17 @@ const checked: Readonly<Record<Role, (ast: AST) => AST>> = {
 }
 
 const withChecks = (ast: AST, role: Role): AST => {
-  // A Standard Schema checks its own values.
+  // Standard Schemas do their own data loss checks.
   if (getSourceSchema(Schema.make(ast)) !== undefined) return ast
   const { context, encoding } = ast
-  if (encoding === undefined) return withBody(ast, role)
-  if (isUnknownAsJson(ast)) return withBody(withChanges(ast, { encoding: undefined }), role)
+  if (encoding === undefined) return withStructureChecks(ast, role)
+  if (isUnknownAsJson(ast)) return withStructureChecks(withChanges(ast, { encoding: undefined }), role)
   const [first, ...rest] = encoding.map(({ to, transformation }, index) => {
     if (index < encoding.length - 1) return new SchemaAST.Link(checked.converted(to), transformation)
     const part = checked[role === "value" ? "exact" : role](to)
-    return new SchemaAST.Link(isNullish(to) ? after(part, nullIfSame(ast, encoding)) : part, transformation)
+    return new SchemaAST.Link(isNullish(to) ? withPrecheck(part, nullIfSame(ast, encoding)) : part, transformation)
   })
-  const body = withBody(withChanges(ast, { encoding: undefined }), "converted")
+  const body = withStructureChecks(withChanges(ast, { encoding: undefined }), "converted")
   return withChanges(body, { encoding: [first!, ...rest], context })
 }
 
@@ -62,7 +67,9 @@ const isUnknownAsJson = (ast: AST): boolean =>
 const mayConvert = (ast: AST): boolean =>
   SchemaAST.isSuspend(ast) || (ast.encoding !== undefined && !isUnknownAsJson(ast))
 
-/** Writes `null` for `undefined` if a conversion reads both as the same value, as `OptionFromNullishOr` does. */
+/**
+ * Encodes `undefined` as `null` if the transformation decodes both to the same value, as `OptionFromNullishOr` does.
+ */
 const nullIfSame = (ast: AST, encoding: SchemaAST.Encoding): Check => {
   const [first, ...rest] = encoding.map((link, index) =>
     index < encoding.length - 1 ? link : new SchemaAST.Link(Schema.Unknown.ast, link.transformation)
@@ -75,14 +82,14 @@ const nullIfSame = (ast: AST, encoding: SchemaAST.Encoding): Check => {
   }
 }
 
-/** Adds checks to a part without an encoding of its own. */
-const withBody = (ast: AST, role: Role): AST => {
+/** Adds the checks to a schema node that has no transformation of its own. */
+const withStructureChecks = (ast: AST, role: Role): AST => {
   const inner = checked[role === "converted" ? role : "value"]
   if (isUntyped(ast)) {
     if (role === "converted") return ast
     const takesDates = SchemaAST.isAny(ast) && ast.checks === undefined && role !== "exact"
-    return after(ast, (value) =>
-      value === undefined && role === "optional" ? omitted : unless(findJsonLoss(value, takesDates), value)
+    return withPrecheck(ast, (value) =>
+      value === undefined && role === "optional" ? omitted : failOnLoss(findJsonLoss(value, takesDates), value)
     )
   }
   switch (ast._tag) {
@@ -95,27 +102,29 @@ const withBody = (ast: AST, role: Role): AST => {
     case "Objects": {
       const property = (type: AST): AST =>
         role !== "converted" && SchemaAST.isOptional(SchemaAST.toEncoded(type)) ? checked.optional(type) : inner(type)
-      // An entry that is `undefined` equals a missing one, unless a conversion has made it so.
+      // An `undefined` record value may be omitted, unless a transformation produced it.
       const entry = (type: AST): AST =>
         role !== "converted" && !mayConvert(type) ? checked.optional(type) : inner(type)
       const object = withChanges(ast, {
-        propertySignatures: ast.propertySignatures.map((one) => withChanges(one, { type: property(one.type) })),
-        indexSignatures: ast.indexSignatures.map((one) => withChanges(one, { type: entry(one.type) }))
+        propertySignatures: ast.propertySignatures.map((signature) =>
+          withChanges(signature, { type: property(signature.type) })
+        ),
+        indexSignatures: ast.indexSignatures.map((signature) => withChanges(signature, { type: entry(signature.type) }))
       })
-      return ast.indexSignatures.length === 0 ? object : after(object, recordCheck(ast))
+      return ast.indexSignatures.length === 0 ? object : withPrecheck(object, recordCheck(ast))
     }
     case "Union": {
       const union = withChanges(ast, { types: ast.types.map(inner) })
       if (!mayOverlap(ast.types)) return union
       const lossIn = unionLoss(ast.types, role !== "converted")
-      const mayOmit = role === "optional" && has(ast, SchemaAST.isUndefined)
+      const mayOmit = role === "optional" && hasMember(ast, SchemaAST.isUndefined)
       const isOnlyNull = overlapsOnlyInNull(ast.types)
-      // A schema with both `null` and `undefined` reads either as the first of them.
+      // A schema that allows both `null` and `undefined` decodes either one as whichever it lists first.
       if (isOnlyNull && role === "value" && isNullish(ast)) return union
-      return after(union, (value) => {
+      return withPrecheck(union, (value) => {
         const loss = isOnlyNull && Predicate.isNotNullish(value) ? undefined : lossIn(value)
         // `optional(NullOr(...))` would read `undefined` as `null`.
-        return value === undefined && mayOmit && loss !== undefined ? omitted : unless(loss, value)
+        return value === undefined && mayOmit && loss !== undefined ? omitted : failOnLoss(loss, value)
       })
     }
     default:
@@ -123,31 +132,31 @@ const withBody = (ast: AST, role: Role): AST => {
   }
 }
 
-/** Whether a part passes on any object as it is. */
+/** Whether the schema node accepts any object and passes it through unchanged. */
 const isUntyped = (ast: AST): boolean =>
   SchemaAST.isAny(ast) ||
   SchemaAST.isUnknown(ast) ||
   (SchemaAST.isObjects(ast) && ast.propertySignatures.length + ast.indexSignatures.length === 0)
 
-const has = (ast: AST, isMember: (ast: AST) => boolean): boolean =>
-  isMember(ast) || (SchemaAST.isUnion(ast) && ast.types.some((type) => has(type, isMember)))
+const hasMember = (ast: AST, isMember: (ast: AST) => boolean): boolean =>
+  isMember(ast) || (SchemaAST.isUnion(ast) && ast.types.some((type) => hasMember(type, isMember)))
 
-const isNullish = (ast: AST): boolean => has(ast, SchemaAST.isUndefined) && has(ast, SchemaAST.isNull)
+const isNullish = (ast: AST): boolean => hasMember(ast, SchemaAST.isUndefined) && hasMember(ast, SchemaAST.isNull)
 
-/** Returns the value that a part writes in place of the given one, or what it would lose. */
+/** Returns the value to encode in place of the given one, or fails with the data that would be lost. */
 type Check = (value: unknown) => Result.Result<unknown, DataLoss>
 
-/** Result of a check for a property that is left out. */
+/** The result of a check that wants the property to be left out. */
 const omitted: Result.Result<unknown, DataLoss> = Result.succeed(undefined)
 
-const unless = (loss: DataLoss | undefined, value: unknown): Result.Result<unknown, DataLoss> =>
+const failOnLoss = (loss: DataLoss | undefined, value: unknown): Result.Result<unknown, DataLoss> =>
   loss === undefined ? Result.succeed(value) : Result.fail(loss)
 
-/** Returns a part that writes its values after a check. */
-const after = (ast: AST, check: Check): AST => {
+/** Wraps a schema node so that `check` runs on each value before it is encoded. */
+const withPrecheck = (ast: AST, check: Check): AST => {
   const part = Schema.make<Codec>(withChanges(ast, { context: undefined }))
   const declared = Schema.declareConstructor<unknown>()([part], ([flipped]) => {
-    // Effect writes by reading with the flipped schema.
+    // Effect encodes a value by decoding it with the flipped schema.
     const write = SchemaParser.decodeUnknownEffect(flipped)
     return (value, _, options) => {
       const result = check(value)
@@ -160,7 +169,7 @@ const after = (ast: AST, check: Check): AST => {
   return withChanges(declared.ast, { context: ast.context })
 }
 
-/** A record takes only the own properties of an object, and skips each key that fails a check. */
+/** Detects the data that a record schema would drop: inherited properties, and keys that fail the key schema. */
 const recordCheck = ({ indexSignatures, propertySignatures }: SchemaAST.Objects): Check => {
   const names = propertySignatures.map(({ name }) => String(name))
   const keys = indexSignatures.map(({ parameter }) => SchemaAST.toType(parameter))
@@ -179,7 +188,10 @@ const recordCheck = ({ indexSignatures, propertySignatures }: SchemaAST.Objects)
   }
 }
 
-/** The first member of a union that fits writes a value, and the first that fits its JSON reads it. Either may be the wrong one. */
+/**
+ * A union encodes with the first member that matches the value, and decodes with the first that matches the JSON. The
+ * check detects when either choice loses data.
+ */
 const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown) => DataLoss | undefined) => {
   const members = types
     .map((type) => Schema.make<Codec>(type))
@@ -190,23 +202,23 @@ const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown
   return (value) => {
     const [first, ...later] = members.flatMap((member) => {
       const json = member.write(value)
-      // The check of `Any` refuses what is not JSON, so a later member writes it.
+      // An `Any` member rejects values that are not JSON, so a later member will encode them.
       const isWritten = Result.isSuccess(json) && !(isJson && findJsonLoss(json.success))
       return isWritten ? [{ member, json: json.success }] : []
     })
     if (first === undefined) return undefined
-    const path = later.map(({ json }) => missingIn(first.json, json, value)).find(Predicate.isNotUndefined)
+    const path = later.map(({ json }) => findDroppedPath(first.json, json, value)).find(Predicate.isNotUndefined)
     if (path !== undefined) return droppedPropertyLoss(path)
     const earlier = members.slice(0, members.indexOf(first.member))
     const misread = earlier.map(({ read }) => read(first.json)).find(Result.isSuccess)
-    const meant = misread && first.member.read(first.json)
-    if (misread === undefined || meant === undefined || Result.isFailure(meant)) return undefined
-    return isSame(meant.success, misread.success) ? undefined : misreadLoss
+    const intended = misread && first.member.read(first.json)
+    if (misread === undefined || intended === undefined || Result.isFailure(intended)) return undefined
+    return isSame(intended.success, misread.success) ? undefined : misreadLoss
   }
 }
 
-const isSame = (meant: unknown, read: unknown): boolean =>
-  findDataLoss(meant, read, new Set()) === undefined && classOf(meant) === classOf(read)
+const isSame = (intended: unknown, read: unknown): boolean =>
+  findDataLoss(intended, read, new Set()) === undefined && classOf(intended) === classOf(read)
 
 const classOf = (value: unknown): unknown => (Predicate.isObject(value) ? localPrototypeOf(value) : undefined)
 
@@ -216,23 +228,25 @@ const misreadLoss: DataLoss = {
   path: []
 }
 
-/** Returns the path of a property of a value that one member of a union writes, and the first one does not. */
-const missingIn = (first: unknown, other: unknown, value: unknown): DataLoss["path"] | undefined => {
+/** Returns the path of a property of `value` that the `other` union member encodes, but the `first` one drops. */
+const findDroppedPath = (first: unknown, other: unknown, value: unknown): DataLoss["path"] | undefined => {
   if (first === other || ![first, other, value].every(Predicate.isObjectKeyword)) return undefined
   for (const [key, part] of Object.entries(Object(other))) {
-    const given = Reflect.get(Object(value), key)
-    if (given === undefined) continue
-    const path = key in Object(first) ? missingIn(Reflect.get(Object(first), key), part, given) : []
+    const original = Reflect.get(Object(value), key)
+    if (original === undefined) continue
+    const path = key in Object(first) ? findDroppedPath(Reflect.get(Object(first), key), part, original) : []
     if (path !== undefined) return [key, ...path]
   }
   return undefined
 }
 
-/** Whether two members of a union may write the same JSON, or take the same object. */
+/** Whether two members of a union might produce the same JSON, or accept the same object. */
 const mayOverlap = (types: ReadonlyArray<AST>): boolean => {
   const members = types.map((type) => alternativesOf(SchemaAST.toEncoded(type)))
-  return members.some((ones, index) =>
-    members.slice(0, index).some((others) => ones.some((one) => others.some((other) => !areDisjoint(one, other))))
+  return members.some((alternatives, index) =>
+    members
+      .slice(0, index)
+      .some((others) => alternatives.some((left) => others.some((right) => !areDisjoint(left, right))))
   )
 }
 
@@ -246,28 +260,28 @@ const overlapsOnlyInNull = (types: ReadonlyArray<AST>): boolean => {
 
 const alternativesOf = (ast: AST): ReadonlyArray<AST> => {
   const all = new Set([ast])
-  for (const one of all) {
-    if (SchemaAST.isSuspend(one)) all.add(one.thunk())
-    if (SchemaAST.isUnion(one)) for (const type of one.types) all.add(type)
+  for (const node of all) {
+    if (SchemaAST.isSuspend(node)) all.add(node.thunk())
+    if (SchemaAST.isUnion(node)) for (const type of node.types) all.add(type)
   }
-  return [...all].filter((one) => !SchemaAST.isSuspend(one) && !SchemaAST.isUnion(one))
+  return [...all].filter((node) => !SchemaAST.isSuspend(node) && !SchemaAST.isUnion(node))
 }
 
-const areDisjoint = (one: AST, other: AST): boolean => {
-  if (SchemaAST.isLiteral(one) && SchemaAST.isLiteral(other)) return one.literal !== other.literal
-  if (SchemaAST.isObjects(one) && SchemaAST.isObjects(other))
-    return one.propertySignatures.some(({ name, type }) => {
-      const rival = other.propertySignatures.find((property) => property.name === name)?.type
-      return rival !== undefined && isTag(type) && isTag(rival) && areDisjoint(type, rival)
+const areDisjoint = (left: AST, right: AST): boolean => {
+  if (SchemaAST.isLiteral(left) && SchemaAST.isLiteral(right)) return left.literal !== right.literal
+  if (SchemaAST.isObjects(left) && SchemaAST.isObjects(right))
+    return left.propertySignatures.some(({ name, type }) => {
+      const counterpart = right.propertySignatures.find((property) => property.name === name)?.type
+      return counterpart !== undefined && isTag(type) && isTag(counterpart) && areDisjoint(type, counterpart)
     })
-  const kinds = [kindOf(one), kindOf(other)]
+  const kinds = [jsonTypeOf(left), jsonTypeOf(right)]
   return !kinds.includes(undefined) && kinds[0] !== kinds[1]
 }
 
 const isTag = (ast: AST): boolean => SchemaAST.isLiteral(ast) && !SchemaAST.isOptional(ast)
 
-/** Returns the kind of JSON that a part has; `undefined` if it may have several. */
-const kindOf = (ast: AST): string | undefined => {
+/** Returns the JSON type that a schema node encodes to, or `undefined` if there could be several. */
+const jsonTypeOf = (ast: AST): string | undefined => {
   if (SchemaAST.isLiteral(ast)) return typeof ast.literal
   const isOneKind = /^(String|Number|Boolean|Null|Undefined|Arrays|Objects)$/.test(ast._tag) && !isUntyped(ast)
   return isOneKind ? ast._tag.toLowerCase() : undefined

@@ -1,4 +1,7 @@
-/** Errors that a declared failure carries without declaring them, such as its `cause: Schema.Defect()`. */
+/**
+ * Sanitizes undeclared errors that are nested in a declared failure, such as in `cause: Schema.Defect()`. They may hold
+ * secrets or data that cannot be stored.
+ */
 import { Function, Predicate, Schema, type SchemaAST } from "effect"
 import { errorFromJson, errorJsonLimits, errorToJson } from "../../core/base/errorJson.ts"
 import { isError } from "../../core/base/formatErrorLine.ts"
@@ -6,8 +9,8 @@ import { isSensitiveFieldName, redactSecrets } from "../../core/base/secrets.ts"
 import { isOrdinaryObject, isPlainObject } from "../../core/graph/jsonDataLoss.ts"
 
 /**
- * Returns a failure whose carried errors have only what is stored of an undeclared error. Without such errors, it returns the failure
- * itself. `found` receives each carried error.
+ * Returns a copy of `failure` in which each nested error is reduced to the fields that we store for undeclared errors.
+ * Returns `failure` itself if it has none. `found` is called with each nested error.
  */
 export const withStoredErrors = (
   schema: Schema.Top,
@@ -19,36 +22,36 @@ export const withStoredErrors = (
     switch (ast._tag) {
       case "Unknown":
       case "Any":
-        // Without an encoding, the schema is also that of ordinary data.
-        if (ast.encoding === undefined && !isFailure) return inData(value, [])
+        // An `Unknown` without an encoding may hold ordinary data rather than an error.
+        if (ast.encoding === undefined && !isFailure) return replaceErrorsInData(value, [])
         found(value)
         if (!isPlainJson(value) || (ast.encoding !== undefined && !isHarmless(value))) return errorToJson(value)
-        // `Schema.Unknown` does not write a property that is `undefined`.
+        // `Schema.Unknown` cannot encode `undefined` properties, so strip them.
         return isJson(value) ? value : JSON.parse(JSON.stringify(value))
       case "Declaration": {
         if (idOf(ast) === "effect/schema/Error") {
           found(value)
           return errorFromJson(errorToJson(value))
         }
-        // A class has its fields as its only parameter.
+        // A schema class has its fields as its only type parameter.
         const [inner] = ast.typeParameters
         if (inner === undefined) return value
         if (inner._tag === "Objects" && ast.encoding !== undefined) return visit(inner, value, false)
-        return idOf(ast) === "effect/schema/Option" ? changed(value, [["value", inner]]) : value
+        return idOf(ast) === "effect/schema/Option" ? replaceErrorsInFields(value, [["value", inner]]) : value
       }
       case "Objects": {
         const named = new Map(ast.propertySignatures.map(({ name, type }) => [name, type]))
         const [index] = ast.indexSignatures
         const others = index === undefined ? [] : Object.keys(value).map((name) => [name, index.type] as const)
-        return changed(value, [...new Map([...others, ...named])])
+        return replaceErrorsInFields(value, [...new Map([...others, ...named])])
       }
       case "Arrays": {
         if (!Array.isArray(value)) return value
-        const entries = value.map((entry, at) => {
-          const type = ast.elements[at] ?? ast.rest[0]
+        const entries = value.map((entry, position) => {
+          const type = ast.elements[position] ?? ast.rest[0]
           return type === undefined ? entry : visit(type, entry, isFailure)
         })
-        return entries.every((entry, at) => entry === value[at]) ? value : entries
+        return entries.every((entry, position) => entry === value[position]) ? value : entries
       }
       case "Union": {
         const member = ast.types.find((type) => guardOf(type)(value))
@@ -61,34 +64,40 @@ export const withStoredErrors = (
     }
   }
 
-  /** Returns a copy of lists and objects without a class if they have an error at any depth. */
-  const inData = (value: unknown, within: ReadonlyArray<unknown>): unknown => {
+  /** Replaces the errors at any depth of arrays and plain objects, and copies only what changes. */
+  const replaceErrorsInData = (value: unknown, ancestors: ReadonlyArray<unknown>): unknown => {
     if (isError(value)) {
       found(value)
       return errorToJson(value)
     }
-    if (!Predicate.isObjectKeyword(value) || within.includes(value)) return value
+    if (!Predicate.isObjectKeyword(value) || ancestors.includes(value)) return value
     if (!Array.isArray(value) && !isPlainObject(value)) return value
     const before = Object.entries(value)
-    const after = before.map(([name, part]) => [name, inData(part, [...within, value])] as const)
-    if (after.every(([, part], at) => Object.is(part, before[at]![1]))) return value
+    const after = before.map(([name, child]) => [name, replaceErrorsInData(child, [...ancestors, value])] as const)
+    if (after.every(([, child], position) => Object.is(child, before[position]![1]))) return value
     return Object.assign(Array.isArray(value) ? [] : {}, Object.fromEntries(after))
   }
 
-  /** Returns a copy of an object if one of these fields carries an error. Its message may quote that error. */
-  const changed = (value: unknown, fields: ReadonlyArray<readonly [PropertyKey, SchemaAST.AST]>): unknown => {
+  /**
+   * Copies the object if any of these fields contains an error. Its `message` is also redacted, because it may quote
+   * that error.
+   */
+  const replaceErrorsInFields = (
+    value: unknown,
+    fields: ReadonlyArray<readonly [PropertyKey, SchemaAST.AST]>
+  ): unknown => {
     const changes = fields.flatMap(([name, type]) => {
       if (!Predicate.hasProperty(value, name)) return []
       const field = visit(type, value[name], name === "cause" || name === "error" || name === "errors")
       return Object.is(field, value[name]) ? [] : [[name, { value: field, enumerable: true }] as const]
     })
     if (changes.length === 0) return value
-    const own = Object.getOwnPropertyDescriptors(value)
-    const message: unknown = own.message?.value
+    const descriptors = Object.getOwnPropertyDescriptors(value)
+    const message: unknown = descriptors.message?.value
     return Object.create(Object.getPrototypeOf(value), {
-      ...own,
+      ...descriptors,
       ...(typeof message === "string" && {
-        message: { ...own.message, value: redactSecrets(message, errorJsonLimits.message) }
+        message: { ...descriptors.message, value: redactSecrets(message, errorJsonLimits.message) }
       }),
       ...Object.fromEntries(changes)
     })
@@ -99,23 +108,26 @@ export const withStoredErrors = (
 
 const isJson = Schema.is(Schema.Json)
 
-/** Whether a value has only lists, objects without a class, and primitives of JSON. A property may be `undefined`. */
-const isPlainJson = (value: unknown, within: ReadonlyArray<unknown> = []): boolean => {
+/** Whether a value consists only of arrays, plain objects and JSON primitives. Properties may be `undefined`. */
+const isPlainJson = (value: unknown, ancestors: ReadonlyArray<unknown> = []): boolean => {
   if (!Predicate.isObjectKeyword(value)) return isJson(value)
-  if (within.includes(value)) return false
-  const path = [...within, value]
+  if (ancestors.includes(value)) return false
+  const path = [...ancestors, value]
   if (Array.isArray(value)) return Array.from(value).every((entry) => isPlainJson(entry, path))
   if (!isOrdinaryObject(value) || !isPlainObject(value)) return false
-  return Object.values(value).every((part) => part === undefined || isPlainJson(part, path))
+  return Object.values(value).every((child) => child === undefined || isPlainJson(child, path))
 }
 
-/** Whether plain JSON is small, and has neither a secret nor a part of a request, such as `{ decline: { code: 65 } }`. */
+/**
+ * Whether JSON is safe to store unchanged, like `{ decline: { code: 65 } }`: it is small, and contains no secrets or
+ * request data.
+ */
 const isHarmless = (json: unknown): boolean =>
-  JSON.stringify(json).length <= errorJsonLimits.message && !hasHidden(json)
+  JSON.stringify(json).length <= errorJsonLimits.message && !hasSensitiveData(json)
 
-const hasHidden = (json: unknown): boolean =>
+const hasSensitiveData = (json: unknown): boolean =>
   Predicate.isObjectKeyword(json)
-    ? Object.entries(json).some(([name, part]) => isSensitiveFieldName(name) || hasHidden(part))
+    ? Object.entries(json).some(([name, child]) => isSensitiveFieldName(name) || hasSensitiveData(child))
     : Predicate.isString(json) && redactSecrets(json, errorJsonLimits.field) !== json
 
 const guardOf = Function.memoize((ast: SchemaAST.AST) => Schema.is(Schema.make<Schema.Top>(ast)))

@@ -1,4 +1,4 @@
-/** Walks the objects within a value, alone or beside those of its copy. */
+/** Walks the objects nested in a value, either alone or in step with a copy of that value. */
 import { Predicate } from "effect"
 import { type CopyReuse, maxItemDepth } from "../../core/base/deepCopy.ts"
 import { isDate, isMap, isSet, localPrototypeOf } from "../../core/base/realms.ts"
@@ -10,20 +10,25 @@ const isObject = (value: unknown): value is Record<string, unknown> => typeof va
 export const isCollection = (value: object): value is Array<unknown> | Set<unknown> | Map<unknown, unknown> =>
   Array.isArray(value) || isSet(value) || isMap(value)
 
-/** A Map has its keys and values in turn. */
-const partsOf = (value: object): ReadonlyArray<unknown> => {
+/** A Map yields its keys and values alternately. */
+const childrenOf = (value: object): ReadonlyArray<unknown> => {
   if (Array.isArray(value)) return value
   if (isMap(value)) return [...value].flat()
   if (isSet(value)) return [...value]
   return ArrayBuffer.isView(value) ? [] : Object.values(value)
 }
 
-/** Returns a value and the objects within it, down to a depth. */
-export const partsIn = (value: unknown, depth: number): ReadonlyArray<object> =>
-  isObject(value) ? [value, ...(depth === 0 ? [] : partsOf(value).flatMap((part) => partsIn(part, depth - 1)))] : []
+/** Returns the value and all objects nested in it, down to `depth` levels. */
+export const nestedObjects = (value: unknown, depth: number): ReadonlyArray<object> =>
+  isObject(value)
+    ? [value, ...(depth === 0 ? [] : childrenOf(value).flatMap((child) => nestedObjects(child, depth - 1)))]
+    : []
 
-/** Notes in `copies` which object of a copy is in the place of each one of a value. `known` replaces objects of the copy. Returns the copy. */
-export const pair = (
+/**
+ * Records in `copies` which object in `copy` corresponds to each object in `value`, and returns `copy`. Wherever
+ * `known` returns an existing copy, that one is swapped in.
+ */
+export const pairWithCopy = (
   value: unknown,
   copy: unknown,
   copies: CopyReuse["copies"],
@@ -31,46 +36,57 @@ export const pair = (
   isMember = false
 ): unknown => {
   if (!isObject(value) || !isObject(copy) || value === copy || copies.has(value)) return copy
-  const row = known?.(value, isMember)
-  if (row !== undefined) return row
+  const existingCopy = known?.(value, isMember)
+  if (existingCopy !== undefined) return existingCopy
   copies.set(value, copy)
   if (isCollection(value) && isCollection(copy)) {
-    const given = partsOf(value)
-    const members = partsOf(copy).map((part, at) => pair(given[at], part, copies, known, true))
+    const originals = childrenOf(value)
+    const members = childrenOf(copy).map((child, index) => pairWithCopy(originals[index], child, copies, known, true))
     if (known !== undefined && !Object.isFrozen(copy)) refill(copy, members)
   } else if (!ArrayBuffer.isView(copy))
     for (const key of Object.keys(copy)) {
-      const part = copy[key]
-      if (!isObject(part)) continue
-      const paired = pair(value[key], part, copies, known)
-      if (paired !== part) Reflect.set(copy, key, paired)
+      const child = copy[key]
+      if (!isObject(child)) continue
+      const paired = pairWithCopy(value[key], child, copies, known)
+      if (paired !== child) Reflect.set(copy, key, paired)
     }
   return copy
 }
 
-const refill = (made: Array<unknown> | Set<unknown> | Map<unknown, unknown>, parts: ReadonlyArray<unknown>): void => {
-  if (Array.isArray(made)) for (let at = 0; at < parts.length; at++) made[at] = parts[at]
+const refill = (
+  collection: Array<unknown> | Set<unknown> | Map<unknown, unknown>,
+  children: ReadonlyArray<unknown>
+): void => {
+  if (Array.isArray(collection))
+    for (let index = 0; index < children.length; index++) collection[index] = children[index]
   else {
-    made.clear()
-    if (isSet(made)) for (const part of parts) made.add(part)
-    else for (let at = 0; at < parts.length; at += 2) made.set(parts[at], parts[at + 1])
+    collection.clear()
+    if (isSet(collection)) for (const child of children) collection.add(child)
+    else for (let index = 0; index < children.length; index += 2) collection.set(children[index], children[index + 1])
   }
 }
 
 type Test = (copy: object, value: object) => boolean
 
-/** Whether a copy has the contents of a value in their order, and each of its objects passes a test. */
+/**
+ * Whether `copy` has the same contents as `value` in the same order, and every pair of corresponding objects satisfies
+ * `passes`.
+ */
 export const isAlike = (copy: unknown, value: unknown, passes: Test, depth = 0): boolean => {
   if (!isObject(copy) || !isObject(value) || copy === value) return Object.is(copy, value)
   if (depth > maxItemDepth || !passes(copy, value)) return false
   if (localPrototypeOf(value) === Object.prototype) return haveAlikeProperties(copy, value, passes, depth)
   if (isDate(copy) && isDate(value)) return copy.getTime() === value.getTime()
-  // A DateTime of Effect, say, changes its properties when it is read.
+  // Compare these by content, because some objects, such as Effect's DateTime, cache data in their properties when they
+  // are read.
   if (ArrayBuffer.isView(value) || Predicate.isFunction(value.toJSON))
     return tryOr(() => identityOf(copy) === identityOf(value), false)
   if (isCollection(value)) {
-    const [copied, given] = [partsOf(copy), partsOf(value)]
-    return copied.length === given.length && given.every((part, at) => isAlike(copied[at], part, passes, depth + 1))
+    const [copied, originals] = [childrenOf(copy), childrenOf(value)]
+    return (
+      copied.length === originals.length &&
+      originals.every((child, index) => isAlike(copied[index], child, passes, depth + 1))
+    )
   }
   return haveAlikeProperties(copy, value, passes, depth)
 }
@@ -82,12 +98,12 @@ const haveAlikeProperties = (
   depth: number
 ): boolean => {
   const keys = Object.keys(value)
-  let at = 0
+  let index = 0
   for (const key in copy) {
-    if (key === keys[at]) {
+    if (key === keys[index]) {
       if (!isAlike(copy[key], value[key], passes, depth + 1)) return false
-      at++
+      index++
     } else if (Object.hasOwn(copy, key)) return false
   }
-  return at === keys.length
+  return index === keys.length
 }

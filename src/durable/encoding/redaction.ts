@@ -1,6 +1,4 @@
-/**
- * Payloads without their `Redacted` values, for output over HTTP, on a page or on a command line.
- */
+/** Hides the `Redacted` values in payloads before they are shown over HTTP, in the dashboard or in the CLI. */
 
 import { Function, Predicate, Redacted, Schema, SchemaAST, SchemaGetter } from "effect"
 import { redactedPlaceholder } from "../../core/base/secrets.ts"
@@ -12,26 +10,23 @@ import type { PayloadSchema } from "../../core/types/Place.ts"
 export { redactedPlaceholder }
 
 /**
- * Returns a schema of the same values that encodes each `Redacted` value as `<redacted>`. Otherwise, the JSON would have these values in
- * clear text. Decoding returns `Redacted` values that cannot be opened.
+ * Returns an equivalent schema that encodes each `Redacted` value as `<redacted>` instead of in clear text. Decoding
+ * produces `Redacted` values that cannot be unwrapped.
  */
-export const masked = <S extends Schema.Top>(schema: S): S =>
-  // Only encodings change.
-  hides(schema.ast) ? (Schema.make(mask(schema.ast)) as unknown as S) : schema
+export const maskRedacted = <S extends Schema.Top>(schema: S): S =>
+  // The cast is safe because only the encoding changes, not the decoded type.
+  containsRedacted(schema.ast) ? (Schema.make(mask(schema.ast)) as unknown as S) : schema
 
-/** Whether the values of a schema contain a `Redacted` value. */
-export const hasRedacted = (schema: PayloadSchema): boolean => Schema.isSchema(schema) && hides(schema.ast)
+export const hasRedacted = (schema: PayloadSchema): boolean => Schema.isSchema(schema) && containsRedacted(schema.ast)
 
-/** Longest JSON of a payload in a list, in characters. A longer payload has to be read separately. */
-export const longestListed = 2048
+/** Listings only include payloads with up to this many characters of JSON. Longer ones must be fetched separately. */
+export const maxListedPayloadLength = 2048
 
-/** Returns a function that writes payloads of a workflow as JSON without `Redacted` values. */
+/** Returns a function that serializes a state's payload for display, with `Redacted` values hidden. */
 export const payloadWriter = Function.memoize(({ places }: Graph) => writerOf(places))
 
-/** Returns the same function for payloads of events. */
 export const eventWriter = Function.memoize(({ events }: Graph) => writerOf(events))
 
-/** Returns the same function for values of a store. */
 export const storeWriter = Function.memoize(({ cells }: Graph) =>
   writerOf(Object.entries(cells).map(([name, cell]) => ({ name, payload: schemaOf(cell) })))
 )
@@ -41,11 +36,14 @@ const writerOf = (named: ReadonlyArray<{ readonly name: string; readonly payload
   return (name: string, payload: unknown): string => maskedWriter(schemas.get(name)!)(payload)
 }
 
-/** Returns a function that writes values as JSON for display. That JSON is never read, so it may lose data. */
+/**
+ * Returns a function that serializes values for display, with `Redacted` values hidden. The JSON is never read back, so
+ * it may lose data.
+ */
 export const maskedWriter = Function.memoize((schema: PayloadSchema) => {
-  // The Layer has checked that the schema exists, and needs no services.
+  // The casts are safe because the Layer has checked that this is a real schema and needs no services.
   const encode = Schema.encodeUnknownSync(
-    Schema.toCodecJson(masked(withoutRefinements(schema as Schema.Top) as Schema.Codec<unknown, unknown>))
+    Schema.toCodecJson(maskRedacted(withoutRefinements(schema as Schema.Top) as Schema.Codec<unknown, unknown>))
   )
   return (value: unknown): string => JSON.stringify(encode(value))
 })
@@ -66,14 +64,14 @@ const Hidden = Schema.declare(Redacted.isRedacted, {
 const isRedacted = ({ annotations }: SchemaAST.AST): boolean =>
   Predicate.hasProperty(annotations?.representation, "id") && annotations.representation.id === "effect/schema/Redacted"
 
-/** Whether the values of a schema contain a `Redacted` value. The schema may be recursive. */
-const hides = (ast: SchemaAST.AST, seen = new Set<SchemaAST.AST>()): boolean => {
+/** `seen` prevents endless recursion in recursive schemas. */
+const containsRedacted = (ast: SchemaAST.AST, seen = new Set<SchemaAST.AST>()): boolean => {
   if (seen.has(ast)) return false
   seen.add(ast)
-  return isRedacted(ast) || partsOf(ast).some((part) => hides(part, seen))
+  return isRedacted(ast) || childNodesOf(ast).some((child) => containsRedacted(child, seen))
 }
 
-const partsOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
+const childNodesOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
   switch (ast._tag) {
     case "Declaration":
       return ast.typeParameters
@@ -91,11 +89,11 @@ const partsOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
 }
 
 /**
- * Hides the `Redacted` values of a schema. A part that contains one loses its own encoding and its checks, because they might read the
- * hidden value.
+ * Replaces the `Redacted` nodes of a schema. Any node that contains one loses its own encoding and checks, because they
+ * might read the hidden value.
  */
 const mask = Function.memoize((ast: SchemaAST.AST): SchemaAST.AST => {
-  if (!hides(ast)) return ast
+  if (!containsRedacted(ast)) return ast
   const { annotations, context } = ast
   const rest = [annotations, undefined, undefined, context] as const
   switch (ast._tag) {

@@ -3,8 +3,8 @@ import { identityOf } from "../../core/base/valueIdentity.ts"
 import type { TextCodec } from "./codecs.ts"
 
 /**
- * Returns the identity of a stored value. Only its text shows the private fields of an object. Only the value that is read shows which
- * lists of the text are maps and sets, whose order does not count.
+ * Returns a string that is equal for equal stored values. It needs both forms of the value: only the JSON reveals
+ * private fields, and only the decoded value reveals which arrays are Maps or Sets, whose order is irrelevant.
  */
 export const storedIdentityOf = ({ decode }: TextCodec, text: string): string => {
   const [value, json] = [decode(text), JSON.parse(text)]

@@ -123,8 +123,8 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
    */
   readonly lives?: EndedGenerations | undefined
   /**
-   * Whether the work's latest generation chose the transition, or still had a step to undo when the run ended. Only set
-   * if `lives` is.
+   * Whether the state's own work chose the transition, or still had a step to undo when the run ended. Only set if
+   * `lives` is.
    */
   readonly isComplete?: boolean
   /** The names of the units of work that were undone after the visit had ended. */

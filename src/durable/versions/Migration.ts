@@ -1,19 +1,20 @@
-/**
- * Migrations: how the runs of one version of a definition continue in a later one, as data.
- */
+/** Declares migrations, which say how runs of one definition version continue in a later version. */
 import type { Effect } from "effect"
 import type { Graph, HasGraph } from "../../core/graph/Graph.ts"
 import type { MigrationArguments, MigrationCases, MigrationServices, Successor } from "../../core/types/Migration.ts"
 import type { AnyDefinition, VersionOf, WorkflowName } from "../../core/types/Table.ts"
 
-/** Migration of runs from version `From` to version `To`. The compensations of their old steps need `R`. */
+/**
+ * A migration of runs from version `From` to version `To`. `R` is the services needed by its compensations for old
+ * steps.
+ */
 export interface Migration<out Name extends string, out From extends number, out To extends number, out R> {
   readonly from: Graph & { readonly name: Name; readonly version: From }
   readonly to: Graph & { readonly name: Name; readonly version: To }
   readonly cases: Conversions<R>
 }
 
-/** Functions that convert parts of a run, by name. Parts without one stay as they are. */
+/** The conversion functions, by state, store key or signal name. Anything without a function is left as it is. */
 interface Conversions<R> {
   readonly states?: Converters
   readonly input?: Convert
@@ -25,7 +26,7 @@ interface Conversions<R> {
 
 type Undos<R> = Readonly<Record<string, (context: never) => Effect.Effect<unknown, unknown, R>>>
 
-/** Function that converts a value. Its context contains that value. */
+/** Converts the value that it receives in `context`. */
 type Convert = (context: never) => unknown
 
 type Converters = Readonly<Record<string, Convert>>
@@ -33,15 +34,16 @@ type Converters = Readonly<Record<string, Convert>>
 export type AnyMigration = Migration<string, number, number, unknown>
 
 /**
- * Defines how runs in flight continue in a later version of their definition, for the option `migrations` of `Durable.layer`. The old
- * definition stays in the code, without handlers.
+ * Defines how runs in flight continue in a later version of their definition. Pass the result in the `migrations`
+ * option of `Durable.layer`. Keep the old definition in your code, without its handlers.
  *
- * Data that still fits needs no function. `states` needs a function for each state that was removed, or that has another payload. The
- * same applies to the `input`, to `cells` of the store, and to `signals` that were sent and not taken yet. The compiler reports missing
- * functions.
+ * Data that still fits its schema needs no function. `states` needs a function for each state that was removed or whose
+ * payload changed. The same goes for the `input`, for store values (`cells`), and for `signals` that have been sent but
+ * not handled yet. The compiler reports missing functions.
  *
- * `undo` has the compensations for steps of removed states, and `undoBranches` those for their branches and items. If the state of a run
- * has become an exit, or its function leads to one, the run ends as soon as a process takes it.
+ * `undo` supplies the compensations for completed steps of removed states, and `undoBranches` does so for their
+ * branches and items. If a run's state has become an exit, or its function leads to an exit, the run ends as soon as a
+ * process picks it up.
  *
  * ```ts
  * import { Schema } from "effect"
@@ -73,7 +75,8 @@ export const migrate = <
   to: New & HasGraph & Successor<Old, New>,
   ...[cases]: MigrationArguments<Old, New, Given>
 ): Migration<WorkflowName<Old>, VersionOf<Old>, VersionOf<New>, MigrationServices<Given>> => {
-  // The types of the definitions have the names and versions. The types of the cases have the services that the functions need.
+  // The cast restores what `Graph` erases: the names and versions come from the definitions' types, and the required
+  // services from the type of `cases`.
   return { from: from.graph, to: to.graph, cases: cases ?? {} } as unknown as Migration<
     WorkflowName<Old>,
     VersionOf<Old>,

@@ -1,4 +1,7 @@
-/** Check before a deploy: it finds the runs in flight that new code could not continue or undo, or whose signals it could not read. */
+/**
+ * A pre-deploy check that finds the runs in flight which the new code could not continue, roll back, or decode signals
+ * for.
+ */
 import { Array, Effect, Equal } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../core/base/status.ts"
@@ -7,35 +10,45 @@ import { isEncoded } from "../journal/encodedJournal.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { workflowOf } from "../records/parts.ts"
-import { describe } from "./CompatibilityCheck.ts"
-import { keptNameOf, Rehearsal, type Served, type StepInVisit, servingOf, type TakenSignal } from "./DryRun.ts"
-import { unconvertedIn } from "./deletedMigrations.ts"
+import { describeDecodeError } from "./CompatibilityCheck.ts"
+import {
+  branchSchemaKey,
+  type DeployedWorkflow,
+  DryRun,
+  findWorkflowFor,
+  type StepInVisit,
+  type TakenSignal
+} from "./DryRun.ts"
+import { loadMissingMigrationCheck } from "./deletedMigrations.ts"
 import { readFingerprint } from "./fingerprint.ts"
 
-export type { Served }
+export type { DeployedWorkflow }
 
-/** A run with its state and a problem. */
+/** A run that the check has flagged, and why. */
 export interface Stranded {
   readonly workflow: string
   readonly id: string
   readonly version: number
   readonly state: string
   readonly problem: string
-  /** Present if the run would continue: only its rollback would fail, or it would not take a signal. */
+  /** Set if the run could continue, and the problem only affects its rollback or one of its signals. */
   readonly only?: "rollback" | "signal"
 }
 
-/** Number of runs in flight, those with a problem, and those that were not checked in full. */
+/**
+ * How many runs are in flight, which of them have a problem (`stranded`), and which could not be fully checked
+ * (`notLookedAt`).
+ */
 export interface Checked {
   readonly inFlight: number
   readonly stranded: ReadonlyArray<Stranded>
   readonly notLookedAt: ReadonlyArray<Stranded>
 }
 
-/** Checks the runs in flight of one workflow, or of all workflows. It changes none of them. */
+/** Checks the runs in flight of one workflow, or of all workflows, without changing them. */
 export const checkRuns = (
   journal: Journal,
-  served: ReadonlyArray<Served>,
+  served: ReadonlyArray<DeployedWorkflow>,
   workflow?: string
 ): Effect.Effect<Checked, JournalUnavailable> =>
   Effect.gen(function* () {
@@ -55,78 +68,83 @@ export const checkRuns = (
     return { inFlight, stranded: check.stranded, notLookedAt: check.notLookedAt }
   })
 
-/** Callee that has ended, with the steps that a rollback of its caller would undo. */
-interface EndedCallee {
+/** An ended child run, with the steps that its parent's rollback would undo. */
+interface EndedChild {
   readonly run: LoadedRun
   readonly steps: ReadonlyArray<StepInVisit>
 }
 
-const encoded = "its data is encoded, and the CLI cannot decode it"
+const encodedDataProblem = "its data is encoded, and the CLI cannot decode it"
 
-const exportHandlers = "export the result of `implement` from the module"
+const exportHandlersAdvice = "export the result of `implement` from the module"
 
-/** Whether some steps need a compensation of the workflow itself. */
-const hasOwn = (steps: ReadonlyArray<StepInVisit>): boolean => steps.some(({ step }) => step.kind !== "run")
+/** Whether any step needs one of this workflow's own compensations, rather than a child's. */
+const needsOwnCompensation = (steps: ReadonlyArray<StepInVisit>): boolean =>
+  steps.some(({ step }) => step.kind !== "run")
 
 class RunsCheck {
   readonly stranded: Array<Stranded> = []
   readonly notLookedAt: Array<Stranded> = []
   private readonly journal: Journal
-  private readonly served: ReadonlyArray<Served & { readonly rehearsal: Rehearsal }>
+  private readonly served: ReadonlyArray<DeployedWorkflow & { readonly dryRun: DryRun }>
 
-  constructor(journal: Journal, served: ReadonlyArray<Served>) {
+  constructor(journal: Journal, served: ReadonlyArray<DeployedWorkflow>) {
     this.journal = journal
-    this.served = served.map((one) => ({ ...one, rehearsal: new Rehearsal(one) }))
+    this.served = served.map((workflow) => ({ ...workflow, dryRun: new DryRun(workflow) }))
   }
 
   add(run: LoadedRun): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
       const { id, version, visit, workflow } = run
-      const note = (list: Array<Stranded>, problem: string, more?: Pick<Stranded, "only">): void =>
+      const report = (list: Array<Stranded>, problem: string, more?: Pick<Stranded, "only">): void =>
         void list.push({ workflow, id, version, state: visit.place, problem, ...more })
-      const serving = servingOf(this.served, workflow, version)
-      if (serving === undefined) return note(this.stranded, `the module exports no workflow '${workflow}'`)
-      if (isEncoded(run.input) || isEncoded(visit.payload)) return note(this.notLookedAt, encoded)
+      const serving = findWorkflowFor(this.served, workflow, version)
+      if (serving === undefined) return report(this.stranded, `the module exports no workflow '${workflow}'`)
+      if (isEncoded(run.input) || isEncoded(visit.payload)) return report(this.notLookedAt, encodedDataProblem)
       const steps = yield* this.stepsOf(run)
-      const { perhaps, taken } = yield* this.signalsOf(run)
-      const obstacle = serving.rehearsal.obstacleOf(run, steps, taken)
-      if (obstacle?.to === "continue") return note(this.stranded, describe(obstacle.error))
-      const ofCallee = yield* this.problemOfCallees(run, steps)
-      if (ofCallee !== undefined) return note(this.stranded, ofCallee)
-      const ended = yield* this.endedCallees(steps)
-      const doubts = ended.flatMap((callee) => this.doubtOfUndoing(callee) ?? [])
-      const broken = doubts.find(({ isCertain }) => isCertain)
+      const { perhaps, taken } = yield* this.readBranchSignals(run)
+      const obstacle = serving.dryRun.findObstacle(run, steps, taken)
+      if (obstacle?.to === "continue") return report(this.stranded, describeDecodeError(obstacle.error))
+      const childProblem = yield* this.findChildOutcomeProblem(run, steps)
+      if (childProblem !== undefined) return report(this.stranded, childProblem)
+      const ended = yield* this.readEndedChildren(steps)
+      const undoProblems = ended.flatMap((child) => this.findUndoProblem(child) ?? [])
+      const broken = undoProblems.find(({ isCertain }) => isCertain)
       if (broken !== undefined && obstacle?.to !== "rollback")
-        return note(this.stranded, broken.problem, { only: "rollback" })
-      if (obstacle !== undefined) return note(this.stranded, describe(obstacle.error), { only: obstacle.to })
-      for (const one of [{ run, steps }, ...ended]) {
-        const error = yield* this.unconvertedOf(one)
-        if (error !== undefined) return note(this.stranded, describe(error), { only: "rollback" })
+        return report(this.stranded, broken.problem, { only: "rollback" })
+      if (obstacle !== undefined)
+        return report(this.stranded, describeDecodeError(obstacle.error), { only: obstacle.to })
+      for (const runWithSteps of [{ run, steps }, ...ended]) {
+        const error = yield* this.findMissingMigration(runWithSteps)
+        if (error !== undefined) return report(this.stranded, describeDecodeError(error), { only: "rollback" })
       }
-      if (serving.specs === undefined && hasOwn(steps))
-        return note(this.notLookedAt, `its compensations: ${exportHandlers}`)
+      if (serving.specs === undefined && needsOwnCompensation(steps))
+        return report(this.notLookedAt, `its compensations: ${exportHandlersAdvice}`)
       if (serving.specs === undefined && taken.length > 0)
-        return note(this.notLookedAt, `the signals of its branches: ${exportHandlers}`)
-      if (doubts[0] !== undefined) return note(this.notLookedAt, doubts[0].problem)
-      if (perhaps.length > 0 && serving.rehearsal.obstacleOf(run, [], perhaps) !== undefined)
-        note(
+        return report(this.notLookedAt, `the signals of its branches: ${exportHandlersAdvice}`)
+      if (undoProblems[0] !== undefined) return report(this.notLookedAt, undoProblems[0].problem)
+      if (perhaps.length > 0 && serving.dryRun.findObstacle(run, [], perhaps) !== undefined)
+        report(
           this.notLookedAt,
           "one of its branches is gone, and an earlier release has not stored whether it took a signal"
         )
     })
   }
 
-  /** Returns the error of a step that needs a deleted migration. */
-  private unconvertedOf({ run, steps }: EndedCallee): Effect.Effect<Error | undefined, JournalUnavailable> {
-    const serving = servingOf(this.served, run.workflow, run.version)
+  /** Returns an error if one of the run's steps needs a migration that has been deleted. */
+  private findMissingMigration({ run, steps }: EndedChild): Effect.Effect<Error | undefined, JournalUnavailable> {
+    const serving = findWorkflowFor(this.served, run.workflow, run.version)
     if (serving === undefined || steps.length === 0) return Effect.undefined
-    return Effect.map(unconvertedIn(this.journal, serving.graph, serving.migrations), (errorOf) =>
+    return Effect.map(loadMissingMigrationCheck(this.journal, serving.graph, serving.migrations), (errorOf) =>
       steps.flatMap(({ step, visit }) => errorOf?.(step, visit) ?? []).at(0)
     )
   }
 
-  /** Returns the signals that the branches of a run have taken. The fingerprint of an earlier release shows only their schemas. */
-  private signalsOf(
+  /**
+   * Returns the signals that the run's branches have consumed. Fingerprints from older releases do not name a branch's
+   * signal, so signals with a matching schema go into `perhaps`.
+   */
+  private readBranchSignals(
     run: LoadedRun
   ): Effect.Effect<Readonly<Record<"taken" | "perhaps", ReadonlyArray<TakenSignal>>>, JournalUnavailable> {
     const { parts, version, visit, workflow } = run
@@ -136,50 +154,52 @@ class RunsCheck {
       const taken: Array<TakenSignal> = []
       const perhaps: Array<TakenSignal> = []
       for (const part of done) {
-        const kept = stored?.places[visit.place]?.kept?.[keptNameOf(part, run)]
-        if (typeof kept?.signal === "string") taken.push({ part, signal: kept.signal })
-        if (kept?.signal !== undefined) continue
+        const branchInfo = stored?.places[visit.place]?.kept?.[branchSchemaKey(part, run)]
+        if (typeof branchInfo?.signal === "string") taken.push({ part, signal: branchInfo.signal })
+        if (branchInfo?.signal !== undefined) continue
         for (const [signal, { schema }] of Object.entries(stored?.signals ?? {}))
-          if (kept === undefined || Equal.equals(schema, kept.schema)) perhaps.push({ part, signal })
+          if (branchInfo === undefined || Equal.equals(schema, branchInfo.schema)) perhaps.push({ part, signal })
       }
       return { taken, perhaps }
     })
   }
 
-  /** Returns the callees at any depth that have ended at an exit. The others are in flight, and checked as such. */
-  private endedCallees(
+  /**
+   * Returns the descendant runs that have reached an exit. Children that are still in flight are checked separately.
+   */
+  private readEndedChildren(
     steps: ReadonlyArray<StepInVisit>
-  ): Effect.Effect<ReadonlyArray<EndedCallee>, JournalUnavailable> {
+  ): Effect.Effect<ReadonlyArray<EndedChild>, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
-      const ended: Array<EndedCallee> = []
+      const ended: Array<EndedChild> = []
       for (const { step } of steps) {
         if (step.kind !== "run") continue
         const run = yield* this.journal.find(workflowOf(step), step.name)
         if (run?.status !== "done") continue
-        const own = yield* this.stepsOf(run)
-        ended.push({ run, steps: own }, ...(yield* this.endedCallees(own)))
+        const childSteps = yield* this.stepsOf(run)
+        ended.push({ run, steps: childSteps }, ...(yield* this.readEndedChildren(childSteps)))
       }
       return ended
     })
   }
 
-  /** Returns why an ended callee could not be undone, or why that is not known. */
-  private doubtOfUndoing({
+  /** Explains why an ended child could not be rolled back (`isCertain`), or why we cannot tell. */
+  private findUndoProblem({
     run,
     steps
-  }: EndedCallee): { readonly problem: string; readonly isCertain: boolean } | undefined {
-    const doubt = (reason: string, isCertain = false) => ({
+  }: EndedChild): { readonly problem: string; readonly isCertain: boolean } | undefined {
+    const childProblem = (reason: string, isCertain = false) => ({
       problem: `its ended child run of '${run.workflow}': ${reason}`,
       isCertain
     })
-    const serving = servingOf(this.served, run.workflow, run.version)
-    if (serving === undefined) return steps.length === 0 ? undefined : doubt(exportHandlers)
-    // A rollback reads a callee even if it has no steps, unless its exit is final.
+    const serving = findWorkflowFor(this.served, run.workflow, run.version)
+    if (serving === undefined) return steps.length === 0 ? undefined : childProblem(exportHandlersAdvice)
+    // A rollback decodes a child run even if it has no steps to undo, unless its exit is final.
     if (serving.graph.places.some(({ final, name }) => final && name === run.visit.place)) return undefined
-    if (isEncoded(run.input) || isEncoded(run.visit.payload)) return doubt(encoded)
-    const obstacle = serving.rehearsal.obstacleOf(run, steps)
-    if (obstacle !== undefined) return doubt(describe(obstacle.error), true)
-    return serving.specs === undefined && hasOwn(steps) ? doubt(exportHandlers) : undefined
+    if (isEncoded(run.input) || isEncoded(run.visit.payload)) return childProblem(encodedDataProblem)
+    const obstacle = serving.dryRun.findObstacle(run, steps)
+    if (obstacle !== undefined) return childProblem(describeDecodeError(obstacle.error), true)
+    return serving.specs === undefined && needsOwnCompensation(steps) ? childProblem(exportHandlersAdvice) : undefined
   }
 
   private stepsOf({ key }: LoadedRun): Effect.Effect<ReadonlyArray<StepInVisit>, JournalUnavailable> {
@@ -189,20 +209,21 @@ class RunsCheck {
     )
   }
 
-  /** Returns why a run could not read the exit of a run that it awaits, and that has ended already. */
-  private problemOfCallees(
+  /** Explains why the run could not decode the outcome of an awaited child that has already ended. */
+  private findChildOutcomeProblem(
     { visit }: LoadedRun,
     steps: ReadonlyArray<StepInVisit>
   ): Effect.Effect<string | undefined, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
       for (const { step } of steps) {
         if (step.kind !== "run" || step.seq !== visit.seq) continue
-        const callee = yield* this.journal.find(workflowOf(step), step.name)
-        if (callee?.status !== "done") continue
-        const obstacle = servingOf(this.served, callee.workflow, callee.version)?.rehearsal.obstacleOfCaller(
-          callee.visit
+        const child = yield* this.journal.find(workflowOf(step), step.name)
+        if (child?.status !== "done") continue
+        const obstacle = findWorkflowFor(this.served, child.workflow, child.version)?.dryRun.findObstacleForParent(
+          child.visit
         )
-        if (obstacle !== undefined) return `it awaits an ended run of '${callee.workflow}': ${describe(obstacle.error)}`
+        if (obstacle !== undefined)
+          return `it awaits an ended run of '${child.workflow}': ${describeDecodeError(obstacle.error)}`
       }
       return undefined
     })

@@ -1,35 +1,44 @@
-/** Converts the stored text of one schema to that of another. */
+/**
+ * Converts stored JSON from an old schema to a new one during a migration.
+ *
+ * The old schema may come from a published definition file, which lacks the application's own transformations. If one
+ * of those stored euros as cents, a naive conversion would multiply the amount by 100 again. The checks here throw
+ * rather than guess.
+ */
 import { Predicate, Result } from "effect"
 import { tryOr } from "../../core/base/tryOr.ts"
-import { asKnown, asNew, type ValueCodec, type Write } from "../encoding/codecs.ts"
-import { differs, givesEncoded, hasStandIn } from "./schemaPlaceholders.ts"
+import { type EncodeMode, encodeAsNew, encodeAsValidated, type ValueCodec } from "../encoding/codecs.ts"
+import { differsWithinType, hasPlaceholder, yieldsEncodedValues } from "./schemaPlaceholders.ts"
 
-/** Only the first rules of a schema are asked. Others may be those that the old value has passed: a published schema does not have them. */
-const writeAfter = (old: ValueCodec): Write => (old.hasRules() ? asKnown : asNew)
+/**
+ * Enforces the new schema's refinements only if the old one had none. Otherwise the value may already have passed them,
+ * which we cannot check because published schemas omit their code.
+ */
+const encodeModeAfter = (old: ValueCodec): EncodeMode => (old.hasRefinements() ? encodeAsValidated : encodeAsNew)
 
-/** The old definition does not show what a stored value means. */
+/** Thrown if the old definition lacks a transformation that is needed to interpret a stored value. */
 export class UnknownCodec extends Error {}
 
-/** Reads the value for the function of a migration. */
+/** Decodes a stored value that is about to be passed to a migration function. */
 export const readToConvert = (from: ValueCodec, text: string): unknown => {
-  if (givesEncoded(from.ast)) throw lackingCodec()
+  if (yieldsEncodedValues(from.ast)) throw missingCodecError()
   return from.decode(text)
 }
 
-const lackingCodec = (): Error =>
+const missingCodecError = (): Error =>
   new UnknownCodec(
     "The published definition lacks a codec of yours, so the migration would take an encoded value for a decoded one. Give `Durable.migrate` a copy of the old definition that has its codecs"
   )
 
-/** Writes the value that the function of a migration has made of a text. */
+/** Encodes the `value` that a migration function returned for the stored JSON `text`. */
 export const writeConverted = (from: ValueCodec, to: ValueCodec, text: string, value: unknown): string => {
-  const written = writeAfter(from)(to, value)
-  const doubted = doubtedOf(changesOf(text, written), from, to, text)
-  refuseRecoded(doubted, to, written, value)
+  const written = encodeModeAfter(from)(to, value)
+  const suspectChanges = findSuspectChanges(findLeafChanges(text, written), from, to, text)
+  rejectDoubleEncoding(suspectChanges, to, written, value)
   return written
 }
 
-export const refit = (
+export const convertStoredValue = (
   from: ValueCodec,
   to: ValueCodec,
   text: string,
@@ -37,109 +46,129 @@ export const refit = (
 ): string => {
   if (convert !== undefined) return writeConverted(from, to, text, convert(readToConvert(from, text)))
   const value = from.decode(text)
-  if (givesEncoded(from.ast) && mayLackCodec(value, to.decode(text))) throw lackingCodec()
-  // A class encodes only its own instances, but decodes all data of the same shape.
-  const written = Result.getOrUndefined(Result.try(() => writeAfter(from)(to, value)))
+  if (yieldsEncodedValues(from.ast) && mayLackCodec(value, to.decode(text))) throw missingCodecError()
+  // Encoding may fail because a schema class only encodes its own instances. It can still decode any data of the same
+  // shape.
+  const written = Result.getOrUndefined(Result.try(() => encodeModeAfter(from)(to, value)))
   if (written === text) return text
-  if (written !== undefined && !keepsText(from, to, text, written)) return written
-  const read = from.hasRules() ? to.decode(text) : to.admit(text)
-  // The new text has the defaults, which would otherwise be computed at each reading.
-  return tryOr(() => to.rewrite(read), text)
-}
-
-/** Whether the new schema reads some part of an encoded value as it is, and none as another value of its type. */
-const mayLackCodec = (encoded: unknown, read: unknown): boolean => !differs(encoded, read) && sharesPart(encoded, read)
-
-const sharesPart = (one: unknown, other: unknown): boolean => {
-  if (typeof one !== typeof other) return false
-  const parts = Predicate.isObjectKeyword(one) ? Object.entries(one) : []
-  return parts.length === 0 || parts.some(([key, part]) => sharesPart(part, partAt(other, [key])))
+  if (written !== undefined && !shouldKeepOriginalJson(from, to, text, written)) return written
+  const read = from.hasRefinements() ? to.decode(text) : to.decodeStrict(text)
+  // Encode the value again to store its defaults, which would otherwise be recomputed on every read.
+  return tryOr(() => to.encodeLenient(read), text)
 }
 
 /**
- * Whether the old schema only describes a text, as a published one does. It lacks the codecs of the program, and its unions may choose a
- * member with fewer fields. Throws if the text has two meanings.
+ * Whether the new schema may be missing a transformation too: it leaves some of the encoded data as it is, and
+ * transforms none into another value of the same type.
  */
-const keepsText = (from: ValueCodec, to: ValueCodec, text: string, written: string): boolean => {
+const mayLackCodec = (encoded: unknown, read: unknown): boolean =>
+  !differsWithinType(encoded, read) && hasSameTypedLeaf(encoded, read)
+
+const hasSameTypedLeaf = (left: unknown, right: unknown): boolean => {
+  if (typeof left !== typeof right) return false
+  const children = Predicate.isObjectKeyword(left) ? Object.entries(left) : []
+  return children.length === 0 || children.some(([key, child]) => hasSameTypedLeaf(child, valueAt(right, [key])))
+}
+
+/**
+ * Whether the new schema should decode the original JSON, because the old schema only describes its shape. A published
+ * schema lacks the application's transformations, and its unions may pick a member with fewer fields. Throws if the
+ * JSON is ambiguous.
+ */
+const shouldKeepOriginalJson = (from: ValueCodec, to: ValueCodec, text: string, written: string): boolean => {
   if (from.isStandard) return false
-  const changes = changesOf(text, written)
-  const doubted = doubtedOf(changes, from, to, text)
-  if (doubted.length === 0)
-    return changes.every(isDropped) && !readsWhole(() => from, text) && readsWhole(() => to, text)
+  const changes = findLeafChanges(text, written)
+  const suspectChanges = findSuspectChanges(changes, from, to, text)
+  if (suspectChanges.length === 0)
+    return changes.every(isDropped) && !decodesAllFields(() => from, text) && decodesAllFields(() => to, text)
   const read = Result.try(() => to.decode(text))
   if (Result.isFailure(read)) return false
-  const ofOneType = doubted.filter(({ before, path }) => typeof partAt(read.success, path) === typeof before)
-  refuseRecoded(ofOneType, to, written, from.decode(text))
-  if (doubted.every(isDropped) && !readsWhole(() => to, text)) return false
-  // Another part has a new codec, which must not read the old text.
-  if (
-    changes.some((change) => !isDropped(change) && !hasStandIn(from.ast, change.path)) &&
-    doubted.length < changes.length
+  const sameTypeChanges = suspectChanges.filter(
+    ({ before, path }) => typeof valueAt(read.success, path) === typeof before
   )
-    throw unknownForm(doubted[0]!)
+  rejectDoubleEncoding(sameTypeChanges, to, written, from.decode(text))
+  if (suspectChanges.every(isDropped) && !decodesAllFields(() => to, text)) return false
+  // Some other field has a new transformation, which must not be applied to the old JSON.
+  if (
+    changes.some((change) => !isDropped(change) && !hasPlaceholder(from.ast, change.path)) &&
+    suspectChanges.length < changes.length
+  )
+    throw ambiguousEncodingError(suspectChanges[0]!)
   return true
 }
 
-/** A text, number or boolean within a stored value, and what a migration would store in its place. */
-interface Change {
+/** A primitive within a stored value, and what the migration would store in its place. */
+interface LeafChange {
   readonly path: ReadonlyArray<string>
   readonly before: unknown
   readonly now: unknown
 }
 
-const changesOf = (text: string, written: string): ReadonlyArray<Change> => {
-  const within = (before: unknown, now: unknown, path: ReadonlyArray<string>): ReadonlyArray<Change> => {
+const findLeafChanges = (text: string, written: string): ReadonlyArray<LeafChange> => {
+  const compare = (before: unknown, now: unknown, path: ReadonlyArray<string>): ReadonlyArray<LeafChange> => {
     if (!Predicate.isObjectKeyword(before)) return before === now ? [] : [{ path, before, now }]
-    const parts = Object.entries(before)
-    if (parts.length === 0 && now === undefined) return [{ path, before, now }]
-    return parts.flatMap(([key, part]) => within(part, partAt(now, [key]), [...path, key]))
+    const children = Object.entries(before)
+    if (children.length === 0 && now === undefined) return [{ path, before, now }]
+    return children.flatMap(([key, child]) => compare(child, valueAt(now, [key]), [...path, key]))
   }
-  return within(JSON.parse(text), JSON.parse(written), [])
+  return compare(JSON.parse(text), JSON.parse(written), [])
 }
 
-const isDropped = ({ now }: Change): boolean => now === undefined
+const isDropped = ({ now }: LeafChange): boolean => now === undefined
 
-/** Returns the changes of parts that may have had a codec which the old schema lacks. A published Standard Schema has no sign of one. */
-const doubtedOf = (
-  changes: ReadonlyArray<Change>,
+/**
+ * Returns the changes to fields that may have had a transformation which the old schema lacks. A published Standard
+ * Schema does not mark such fields, so any of its changes may be suspect.
+ */
+const findSuspectChanges = (
+  changes: ReadonlyArray<LeafChange>,
   from: ValueCodec,
   to: ValueCodec,
   text: string
-): ReadonlyArray<Change> => {
+): ReadonlyArray<LeafChange> => {
   if (from.isStandard || changes.length === 0) return []
   if (to.isStandard) {
     const value = from.decode(text)
-    if (changes.every(({ before, path }) => (partAt(value, path) ?? before) === before)) return changes
+    if (changes.every(({ before, path }) => (valueAt(value, path) ?? before) === before)) return changes
   }
-  return changes.filter(({ path }) => hasStandIn(from.ast, path))
+  return changes.filter(({ path }) => hasPlaceholder(from.ast, path))
 }
 
-const partAt = (value: unknown, path: ReadonlyArray<string>): unknown =>
-  path.reduce((part, key) => (Predicate.hasProperty(part, key) ? part[key] : undefined), value)
+const valueAt = (value: unknown, path: ReadonlyArray<string>): unknown =>
+  path.reduce((child, key) => (Predicate.hasProperty(child, key) ? child[key] : undefined), value)
 
-/** Throws if a stored part is taken for a decoded one, and encoded to another of its type. That is right only if the codec is new. */
-const refuseRecoded = (changes: ReadonlyArray<Change>, to: ValueCodec, written: string, given: unknown): void => {
-  const ofOneType = changes.filter(({ before, now }) => typeof before === typeof now)
-  if (ofOneType.length === 0) return
+/**
+ * Throws if a stored field would be treated as decoded and then encoded again into a different value of the same type.
+ * That is only correct if the transformation is new, which we cannot tell.
+ */
+const rejectDoubleEncoding = (
+  changes: ReadonlyArray<LeafChange>,
+  to: ValueCodec,
+  written: string,
+  sourceValue: unknown
+): void => {
+  const sameTypeChanges = changes.filter(({ before, now }) => typeof before === typeof now)
+  if (sameTypeChanges.length === 0) return
   const value = to.decode(written)
-  // A schema that only tidies a value, as by trimming it, reads what it has written unchanged.
-  const recoded = ofOneType.find(
-    ({ before, now, path }) => partAt(given, path) === before && partAt(value, path) !== now
+  // A schema that only normalizes a value, for example by trimming it, is harmless. It reads back what it wrote
+  // unchanged.
+  const recoded = sameTypeChanges.find(
+    ({ before, now, path }) => valueAt(sourceValue, path) === before && valueAt(value, path) !== now
   )
-  if (recoded !== undefined) throw unknownForm(recoded)
+  if (recoded !== undefined) throw ambiguousEncodingError(recoded)
 }
 
-const unknownForm = ({ path }: Change): Error =>
+const ambiguousEncodingError = ({ path }: LeafChange): Error =>
   new UnknownCodec(
     `The new schema has a codec for ${path.length === 0 ? "a value" : `'${path.join(".")}'`}, which may be encoded already. Give \`Durable.migrate\` the old definition with its codecs, in the new schema's library`
   )
 
-/** Whether a codec exists, and reads a text without ignoring one of its fields. */
-export const readsWhole = (codec: () => ValueCodec, text: string): boolean =>
-  tryOr(() => hasFieldsOf(JSON.parse(codec().rewrite(codec().decode(text))), JSON.parse(text)), false)
+/** Whether the codec exists and can decode `text` without dropping any field. */
+export const decodesAllFields = (codec: () => ValueCodec, text: string): boolean =>
+  tryOr(() => hasFieldsOf(JSON.parse(codec().encodeLenient(codec().decode(text))), JSON.parse(text)), false)
 
 const hasFieldsOf = (copy: unknown, json: unknown): boolean =>
   !Predicate.isObjectKeyword(json) ||
   Object.entries(json).every(
-    ([key, part]) => part === null || (Predicate.hasProperty(copy, key) && hasFieldsOf(copy[key], part))
+    ([key, child]) => child === null || (Predicate.hasProperty(copy, key) && hasFieldsOf(copy[key], child))
   )

@@ -1,10 +1,13 @@
 /**
- * Places of a payload at which it has codecs of Effect. JSON Schema describes a date only as a text. With these places, a program without
- * the definition can reject a text that is no date.
+ * Records where a payload uses Effect's built-in transformations. JSON Schema describes a date only as a string, so a
+ * tool without the definition needs this extra information to reject a string that is not a date.
  */
 import { Predicate, Record, Schema, type SchemaAST } from "effect"
 
-/** Codecs by their stored names. A name also stands for the codecs with the same transformation, such as `DateFromString`. */
+/**
+ * The keys are stored in journals. Each also covers other schemas with the same transformation, such as
+ * `DateFromString` for `Date`.
+ */
 const codecs = (): Readonly<Record<string, Schema.Top>> => ({
   BigDecimal: Schema.BigDecimal,
   ByteSizeFromString: Schema.ByteSizeFromString,
@@ -29,7 +32,10 @@ const codecs = (): Readonly<Record<string, Schema.Top>> => ({
   Uint8ArrayFromHex: Schema.Uint8ArrayFromHex
 })
 
-/** Outline of the JSON of a payload. It accepts all that the payload does. `null` is a part that it does not describe. */
+/**
+ * A rough description of a payload's JSON, which accepts at least everything that the real schema does. `null` accepts
+ * anything.
+ */
 export type Outline =
   | null
   | { readonly codec: string }
@@ -40,19 +46,19 @@ export type Outline =
   | { readonly items: Outline }
   | { readonly anyOf: ReadonlyArray<Outline> }
 
-/** Returns the outline of a payload; `undefined` if it has no known codec. */
+/** Returns a payload's outline, or `undefined` if the payload uses none of the known codecs. */
 export const outlineOf = (schema: Schema.Top): Outline | undefined => {
-  const outline = describe(Schema.toCodecJson(schema).ast)
+  const outline = toOutline(Schema.toCodecJson(schema).ast)
   return JSON.stringify(outline).includes('{"codec":"') ? outline : undefined
 }
 
-const describe = (ast: SchemaAST.AST): Outline => {
+const toOutline = (ast: SchemaAST.AST): Outline => {
   const { encoding } = ast
   if (encoding !== undefined) {
-    // A middleware may replace a value that cannot be read.
+    // A middleware may recover from a decoding error, so any input could be valid.
     if (encoding.some(({ transformation }) => transformation._tag === "Middleware")) return null
-    const codec = nameOf(ast)
-    return codec === undefined ? describe(encoding.at(-1)!.to) : { codec }
+    const codec = knownCodecName(ast)
+    return codec === undefined ? toOutline(encoding.at(-1)!.to) : { codec }
   }
   switch (ast._tag) {
     case "Null":
@@ -60,39 +66,44 @@ const describe = (ast: SchemaAST.AST): Outline => {
     case "Literal":
       return Predicate.isBigInt(ast.literal) ? null : { literal: ast.literal }
     case "Union":
-      return { anyOf: ast.types.map(describe) }
+      return { anyOf: ast.types.map(toOutline) }
     case "Arrays":
-      if (ast.rest.length === 0) return { elements: ast.elements.map(describe) }
-      return ast.rest.length === 1 && ast.elements.length === 0 ? { items: describe(ast.rest[0]!) } : null
+      if (ast.rest.length === 0) return { elements: ast.elements.map(toOutline) }
+      return ast.rest.length === 1 && ast.elements.length === 0 ? { items: toOutline(ast.rest[0]!) } : null
     case "Objects": {
       const { indexSignatures, propertySignatures } = ast
       const [index] = indexSignatures
       if (propertySignatures.length > 0)
         return {
-          fields: Record.fromIterableWith(propertySignatures, ({ name, type }) => [String(name), describe(type)])
+          fields: Record.fromIterableWith(propertySignatures, ({ name, type }) => [String(name), toOutline(type)])
         }
       const hasAllKeys = index?.parameter._tag === "String" && index.parameter.checks === undefined
-      return hasAllKeys && !index.parameter.encoding ? { values: describe(index.type) } : null
+      return hasAllKeys && !index.parameter.encoding ? { values: toOutline(index.type) } : null
     }
     default:
       return null
   }
 }
 
-/** Returns the name of the codec that has the same type and transformations as a schema, and no other checks. */
-const nameOf = (ast: SchemaAST.AST): string | undefined =>
+/**
+ * Returns the name of the known codec with the same type and transformations as `ast`, provided that `ast` has all its
+ * checks.
+ */
+const knownCodecName = (ast: SchemaAST.AST): string | undefined =>
   Object.entries(codecs()).find(([, codec]) => {
-    const known = Schema.toCodecJson(codec).ast
-    const links = known.encoding!
+    const knownAst = Schema.toCodecJson(codec).ast
+    const links = knownAst.encoding!
     return (
-      known._tag === ast._tag &&
-      (known.checks ?? []).every((check) => ast.checks?.includes(check)) &&
+      knownAst._tag === ast._tag &&
+      (knownAst.checks ?? []).every((check) => ast.checks?.includes(check)) &&
       links.length === ast.encoding?.length &&
       links.every(({ transformation }, index) => transformation === ast.encoding?.[index]?.transformation)
     )
   })?.[0]
 
-/** Returns a schema that checks JSON by an outline. It accepts everything for a codec that only a later release knows. */
+/**
+ * Builds a schema that validates JSON against an outline. Codec names that only a later release knows accept anything.
+ */
 export const schemaOfOutline = (outline: Outline): Schema.Top => {
   if (outline === null) return Schema.Unknown
   if ("codec" in outline) {
@@ -100,7 +111,7 @@ export const schemaOfOutline = (outline: Outline): Schema.Top => {
     return codec === undefined ? Schema.Unknown : Schema.toCodecJson(codec)
   }
   if ("literal" in outline) return outline.literal === null ? Schema.Null : Schema.Literal(outline.literal)
-  const optional = (part: Outline) => Schema.optionalKey(schemaOfOutline(part))
+  const optional = (child: Outline) => Schema.optionalKey(schemaOfOutline(child))
   if ("fields" in outline) return Schema.Struct(Record.map(outline.fields, optional))
   if ("values" in outline) return Schema.Record(Schema.String, schemaOfOutline(outline.values))
   if ("elements" in outline) return Schema.Tuple(outline.elements.map(optional))

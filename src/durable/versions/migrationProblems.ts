@@ -1,8 +1,10 @@
-/** Problems of the migrations of a workflow: versions that do not lead to the present one, and missing cases. */
+/**
+ * Validates a workflow's migrations: they must form a chain that leads to the current version, and must cover every
+ * removed state.
+ */
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyMigration } from "./Migration.ts"
 
-/** Returns all problems of the migrations of a workflow. */
 export const migrationProblems = (graph: Graph, migrations: ReadonlyArray<AnyMigration>): ReadonlyArray<string> =>
   migrations.flatMap((migration, index) => {
     const { from, to } = migration
@@ -25,7 +27,10 @@ export const migrationProblems = (graph: Graph, migrations: ReadonlyArray<AnyMig
     return problems.map((problem) => `the migration from version ${from.version} to ${to.version}: ${problem}`)
   })
 
-/** Returns the problems of the cases. Only the compiler can check whether a changed payload fits. */
+/**
+ * Finds missing and unknown state names in a migration. Only the compiler can check whether a changed payload still
+ * fits.
+ */
 const caseProblems = ({
   cases: { states = {}, undo = {}, undoBranches = {} },
   from,

@@ -5,8 +5,8 @@ import type { Machine } from "../../core/engine/model.ts"
 import { withWork } from "../../core/graph/fromHandlers.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
-import { Reader } from "../versions/CompatibilityCheck.ts"
-import { type EndingOf, Parts } from "../versions/completedParts.ts"
+import { CompatibilityCheck } from "../versions/CompatibilityCheck.ts"
+import { type ChildControlLookup, CompletedParts } from "../versions/completedParts.ts"
 import type { AnyMigration } from "../versions/Migration.ts"
 import { Migrations } from "../versions/Migrations.ts"
 
@@ -18,14 +18,14 @@ export interface WorkflowCode {
   readonly compensates: boolean
   readonly codecs: Codecs
   readonly migrations: Migrations
-  readonly reader: Reader
-  readonly parts: Parts
+  readonly reader: CompatibilityCheck
+  readonly parts: CompletedParts
 }
 
 export const compileCode = (
   { definition, shared, specs }: WorkflowParts,
   given: ReadonlyArray<AnyMigration>,
-  endingOf: EndingOf
+  endingOf: ChildControlLookup
 ): WorkflowCode => {
   const machine = compile(definition, specs, shared)
   const graph = withWork(definition, specs, shared)
@@ -38,7 +38,7 @@ export const compileCode = (
     compensates: machine.compensates || given.length > 0,
     codecs,
     migrations,
-    reader: new Reader(graph, codecs, migrations),
-    parts: new Parts(specs, codecs, migrations, endingOf)
+    reader: new CompatibilityCheck(graph, codecs, migrations),
+    parts: new CompletedParts(specs, codecs, migrations, endingOf)
   }
 }

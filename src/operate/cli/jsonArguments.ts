@@ -16,7 +16,7 @@ export const noJson = (text: string): string =>
 
 /** Decodes the payload of a place, which must exist. Throws an error that describes the mismatch. */
 export const readPayload = ({ places }: Graph, place: string, json: string): unknown =>
-  rememberRawRequest(JSON.parse(json), textCodec(places.find(({ name }) => name === place)!.payload).admit(json))
+  rememberRawRequest(JSON.parse(json), textCodec(places.find(({ name }) => name === place)!.payload).decodeStrict(json))
 
 /** Describes what a schema has thrown, in one line. */
 export const issueOf = (error: unknown): string => {

@@ -5,7 +5,7 @@ import { inputShapeOf } from "../../core/graph/standardSchema/inputShape.ts"
 import type { ForeignSchema } from "../../core/graph/standardSchema/safeCalls.ts"
 import { decodeJson } from "../../core/graph/standardSchema/storedJson.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
-import { standIn } from "../../durable/versions/schemaPlaceholders.ts"
+import { placeholderCheck } from "../../durable/versions/schemaPlaceholders.ts"
 import { examplesOf } from "./sampleValues.ts"
 
 /** Returns the structure of a schema. For a Standard Schema, it is that of its input. */
@@ -15,7 +15,7 @@ export const astOf = (payload: PayloadSchema): SchemaAST.AST => {
   return source === undefined ? (payload as Schema.Top).ast : inputOf(source)
 }
 
-const refinement = standIn()
+const refinement = placeholderCheck()
 
 /** Only values show refinements. If the library refuses a value of the shape, the shape gets a check that stands for them. */
 const inputOf = Function.memoize((source: ForeignSchema): SchemaAST.AST => {

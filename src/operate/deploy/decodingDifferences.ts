@@ -2,13 +2,13 @@
 import { Array, Predicate, Result } from "effect"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
-import { differs, givesEncoded } from "../../durable/versions/schemaPlaceholders.ts"
+import { differsWithinType, yieldsEncodedValues } from "../../durable/versions/schemaPlaceholders.ts"
 import { astOf } from "./astOf.ts"
 import { hasHiddenCodec } from "./hiddenCodecs.ts"
 
 /** Returns the fields of the first text that a schema reads only in part, as when a union chooses a member that lacks them. */
 export const lostFields = (now: PayloadSchema, texts: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const { decode, rewrite } = textCodec(now)
+  const { decode, encodeLenient: rewrite } = textCodec(now)
   const lost = texts.map((text) => Result.try(() => missing(JSON.parse(text), JSON.parse(rewrite(decode(text))), [])))
   return Array.dedupe(Array.getSuccesses(lost).find((paths) => paths.length > 0) ?? [])
 }
@@ -27,12 +27,12 @@ const missing = (json: unknown, copy: unknown, path: ReadonlyArray<string>): Rea
 
 /** Whether a schema has lost or got a codec between values of one type. */
 export const readsOtherwise = (before: PayloadSchema, now: PayloadSchema, texts: ReadonlyArray<string>): boolean => {
-  if (givesEncoded(astOf(before))) return !hasHiddenCodec(now)
-  const [old, { decode, rewrite }] = [textCodec(before), textCodec(now)]
+  if (yieldsEncodedValues(astOf(before))) return !hasHiddenCodec(now)
+  const [old, { decode, encodeLenient: rewrite }] = [textCodec(before), textCodec(now)]
   const readings = texts.map((text) =>
     Result.try(() => {
       const tidy = rewrite(decode(text))
-      return differs(old.decode(tidy), decode(tidy))
+      return differsWithinType(old.decode(tidy), decode(tidy))
     })
   )
   return Array.getSuccesses(readings).includes(true)

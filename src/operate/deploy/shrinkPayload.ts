@@ -132,7 +132,7 @@ const isMadeUp = (text: string): boolean => stock.includes(text) || /^[aA0\s.,:@
 const no = Effect.succeed(false)
 
 const isOf = (codecs: Codecs, place: string, json: unknown): boolean =>
-  Result.isSuccess(Result.try(() => codecs.payload(place).admit(JSON.stringify(json))))
+  Result.isSuccess(Result.try(() => codecs.payload(place).decodeStrict(JSON.stringify(json))))
 
 /** Replaces a value by smaller ones, as long as a condition holds for one of them. */
 const shrink = (value: unknown, holds: (value: unknown) => Effect.Effect<boolean>): Effect.Effect<unknown> =>

@@ -2,7 +2,7 @@
 
 import { Predicate, Schema, SchemaAST } from "effect"
 import { withChanges } from "../../core/base/withChanges.ts"
-import { standIn } from "../../durable/versions/schemaPlaceholders.ts"
+import { placeholderCheck } from "../../durable/versions/schemaPlaceholders.ts"
 
 type AST = SchemaAST.AST
 
@@ -30,7 +30,7 @@ const codecOf = ({ _tag, checks, encoding }: AST): NamedCodec | undefined =>
   )
 
 /** Stands for a function of the program, which may reject any value. */
-const own = standIn()
+const own = placeholderCheck()
 
 /**
  * Returns a function that converts schemas. A conversion by the program becomes the schema of its encoded values, with a check that stands

@@ -9,7 +9,7 @@ import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
 import type { LoadedRun, Step, Visit } from "../../durable/journal/Journal.ts"
-import { type Obstacle, Rehearsal, type Served, serves } from "../../durable/versions/DryRun.ts"
+import { type DeployedWorkflow, DryRun, type Obstacle, supportsVersion } from "../../durable/versions/DryRun.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
 import { astOf } from "./astOf.ts"
@@ -46,19 +46,21 @@ const blank = "\0"
 
 export class MadeUpRuns {
   private readonly published: Published
-  private readonly served: Served
-  private readonly withInput: Rehearsal
-  private readonly withoutInput: Rehearsal
+  private readonly served: DeployedWorkflow
+  private readonly withInput: DryRun
+  private readonly withoutInput: DryRun
 
   /** If no migration leads from the published definition, an empty one is added. It fails at the parts that need a function. */
-  constructor(published: Published, served: Served) {
+  constructor(published: Published, served: DeployedWorkflow) {
     const { graph: from } = published
     // Only authors of migrations need their types, so the cast is safe.
     const empty = { from, to: served.graph, cases: {} } as AnyMigration
     this.published = published
-    this.served = serves(served, from.version) ? served : { ...served, migrations: [...served.migrations, empty] }
-    this.withInput = new Rehearsal(withBlank(this.served, true))
-    this.withoutInput = new Rehearsal(withBlank(this.served, false))
+    this.served = supportsVersion(served, from.version)
+      ? served
+      : { ...served, migrations: [...served.migrations, empty] }
+    this.withInput = new DryRun(withBlank(this.served, true))
+    this.withoutInput = new DryRun(withBlank(this.served, false))
   }
 
   get pieces(): ReadonlyArray<StoredPiece> {
@@ -90,7 +92,7 @@ export class MadeUpRuns {
       now: payloadOf(this.served.graph, this.served.graph.start),
       isConverted: this.migrations.some(({ cases }) => cases.input !== undefined),
       isUndone: false,
-      rehearse: (input) => this.withInput.obstacleOf(this.run({ input }))
+      rehearse: (input) => this.withInput.findObstacle(this.run({ input }))
     }
   }
 
@@ -103,8 +105,8 @@ export class MadeUpRuns {
       isUndone: false,
       rehearse: (payload) =>
         kind === "exit"
-          ? this.withoutInput.obstacleOfCaller(this.visit(name, payload))
-          : this.withoutInput.obstacleOf(this.run({ visit: this.visit(name, payload) }))
+          ? this.withoutInput.findObstacleForParent(this.visit(name, payload))
+          : this.withoutInput.findObstacle(this.run({ visit: this.visit(name, payload) }))
     }
   }
 
@@ -116,7 +118,7 @@ export class MadeUpRuns {
       isConverted: this.converts("signals", name),
       isUndone: false,
       rehearse: (payload) =>
-        this.withoutInput.obstacleOf(this.run({ inbox: [{ n: 0, run: 0, kind: "signal", name, payload, at: 0 }] }))
+        this.withoutInput.findObstacle(this.run({ inbox: [{ n: 0, run: 0, kind: "signal", name, payload, at: 0 }] }))
     }
   }
 
@@ -143,7 +145,7 @@ export class MadeUpRuns {
       now: Object.hasOwn(cells, name) ? schemaOf(cells[name]!) : undefined,
       isConverted: this.converts("cells", name),
       isUndone: false,
-      rehearse: (text) => this.withoutInput.obstacleOf(this.run({ cells: { [name]: text } }))
+      rehearse: (text) => this.withoutInput.findObstacle(this.run({ cells: { [name]: text } }))
     }
   }
 
@@ -155,7 +157,7 @@ export class MadeUpRuns {
       isUndone: true,
       rehearse: (value) => {
         const step: Step = { seq: 0, n: 0, undo: true, state, kind: "target", name: target, value }
-        return this.withoutInput.obstacleOf(this.run({}), [{ step, visit: this.visit(state, "null") }])
+        return this.withoutInput.findObstacle(this.run({}), [{ step, visit: this.visit(state, "null") }])
       }
     }
   }
@@ -167,7 +169,7 @@ export class MadeUpRuns {
     const visit = this.visit(state, payload ?? "null")
     // Without a readable payload, the state accepts any. But a function of a migration needs one: then only the state is reported.
     const isMasked = payload === undefined && this.converts("states", state)
-    const rehearsal = payload === undefined ? new Rehearsal(withBlank(this.served, false, state)) : this.withoutInput
+    const rehearsal = payload === undefined ? new DryRun(withBlank(this.served, false, state)) : this.withoutInput
     const isDone = kind === "branch" && name !== undefined
     const signal = isDone ? this.published.signalled[state]?.[name] : undefined
     const work = this.served.graph.places.find((place) => place.name === this.placeAfter(visit))?.work
@@ -182,14 +184,14 @@ export class MadeUpRuns {
         const step: Step = { seq: 0, n: 0, undo: isUndone, state, ...storedWork([kind, name], text) }
         if (isMasked) return undefined
         const taken = signal === undefined ? [] : [{ signal, part: step }]
-        return rehearsal.obstacleOf(this.run({ visit, parts: [step] }), isUndone ? [{ step, visit }] : [], taken)
+        return rehearsal.findObstacle(this.run({ visit, parts: [step] }), isUndone ? [{ step, visit }] : [], taken)
       }
     }
   }
 
   private placeAfter(visit: Visit): string {
     const { graph, migrations } = this.served
-    const migrated = Result.try(() => new Migrations(graph, migrations, codecsOf(graph)).visit(visit))
+    const migrated = Result.try(() => new Migrations(graph, migrations, codecsOf(graph)).migrateVisit(visit))
     return Result.getOrElse(migrated, () => visit).place
   }
 
@@ -250,7 +252,11 @@ const payloadOf = ({ places }: Graph, name: string): PayloadSchema | undefined =
   places.find((place) => place.name === name)?.payload
 
 /** Adds the blank state to all versions. Without `hasInput`, it is also their start state. The state `open` accepts any payload. */
-const withBlank = ({ graph, migrations, specs }: Served, hasInput: boolean, open?: string): Served => {
+const withBlank = (
+  { graph, migrations, specs }: DeployedWorkflow,
+  hasInput: boolean,
+  open?: string
+): DeployedWorkflow => {
   const extend = (graph: Graph): Graph => ({
     ...graph,
     start: hasInput ? graph.start : blank,

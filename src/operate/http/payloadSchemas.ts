@@ -5,7 +5,7 @@ import type { Graph, GraphEvent } from "../../core/graph/Graph.ts"
 import { withoutRefinements } from "../../core/graph/refinements/refinements.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
-import { masked } from "../../durable/encoding/redaction.ts"
+import { maskRedacted } from "../../durable/encoding/redaction.ts"
 
 /** Names a schema, unless it already has a name. */
 export const named = (name: string, schema: Schema.Top): Schema.Top =>
@@ -29,7 +29,7 @@ const payloadsOf = Function.memoize(({ name: workflow, places }: Graph) => {
 
 /** Returns a schema for display. If it hides something, it has another name. */
 const shownOf = (given: Schema.Top): Schema.Top => {
-  const shown = masked(given)
+  const shown = maskRedacted(given)
   const name = SchemaAST.resolveIdentifier(given.ast)
   return shown === given || name === undefined ? shown : renamed(`${name}Shown`, shown)
 }

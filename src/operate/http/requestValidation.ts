@@ -9,7 +9,7 @@ import { HttpApiError } from "effect/http-api"
 import { rememberRawRequest } from "../../core/graph/rawRequests.ts"
 import { hasRefinements } from "../../core/graph/refinements/refinements.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
-import { readWhole } from "../../durable/encoding/refinementErrors.ts"
+import { decodeExactly } from "../../durable/encoding/refinementErrors.ts"
 
 /** A value in the body of a request. */
 interface Received {
@@ -33,7 +33,7 @@ export const atDoor = <A, E, R>(
   Effect.flatMap(Effect.orElseSucceed(request.json, Function.constNull), (body) => {
     const json = key === undefined ? body : Predicate.hasProperty(body, key) ? body[key] : null
     if (!Schema.isSchema(schema) || !hasRefinements(schema)) return use(rememberRawRequest(json, value))
-    const read = readWhole(schema, json)
+    const read = decodeExactly(schema, json)
     // A rule may have chosen another member of a union than the endpoint has.
     if (Result.isSuccess(read)) return use(rememberRawRequest(json, read.success))
     const { issue } = read.failure

@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { type Graph, hasStream } from "../../core/graph/Graph.ts"
 import { type AnyEntry, findStream, readPage } from "../../durable/client/readStream.ts"
 import { using } from "../../durable/client/service.ts"
-import { eventWriter, longestListed } from "../../durable/encoding/redaction.ts"
+import { eventWriter, maxListedPayloadLength } from "../../durable/encoding/redaction.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { type Html, html } from "./html.ts"
 import type { Asking, Shown } from "./Site.ts"
@@ -70,7 +70,7 @@ const add = (graph: Graph, group: ShownGroup, entry: AnyEntry): void => {
       group.text +
       (typeof payload === "string" ? payload : `${newLine}${event} ${eventWriter(graph)(event, payload)}\n`)
     group.events.add(event)
-    group.text = text.length > longestListed ? `…${text.slice(-longestListed)}` : text
+    group.text = text.length > maxListedPayloadLength ? `…${text.slice(-maxListedPayloadLength)}` : text
   }
 }
 

@@ -2,7 +2,7 @@
 import { Array } from "effect"
 import { expect, it } from "vitest"
 import { templateOf } from "../../../src/durable/encoding/CopyTemplate.ts"
-import { partsIn } from "../../../src/durable/encoding/objectTraversal.ts"
+import { nestedObjects } from "../../../src/durable/encoding/objectTraversal.ts"
 
 const prepared = (value: unknown) => Array.makeBy(10, () => templateOf(value)).at(-1)
 const row = { n: 1 }
@@ -20,10 +20,10 @@ it.each(
   const pairs = template()!
   const [one, other] = [pairs.value, template()!.value]
   expect(one).toStrictEqual(value)
-  const parts = partsIn(value, 9)
-  expect(new Set([...parts, ...partsIn(one, 9), ...partsIn(other, 9)]).size).toBe(3 * parts.length)
+  const parts = nestedObjects(value, 9)
+  expect(new Set([...parts, ...nestedObjects(one, 9), ...nestedObjects(other, 9)]).size).toBe(3 * parts.length)
   pairs.forEach((copy, part) => void paired.set(copy, part))
-  for (const [at, copy] of partsIn(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
+  for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
 })
 
 it.each(

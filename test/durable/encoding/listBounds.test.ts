@@ -8,10 +8,10 @@ import { z } from "zod"
 import * as mini from "zod/mini"
 import { z as z3 } from "zod/v3"
 import { toEffectSchema } from "../../../src/core/graph/standardSchema/convert.ts"
-import { boundsOf } from "../../../src/durable/encoding/lists/listBounds.ts"
+import { listBoundsOf } from "../../../src/durable/encoding/lists/listBounds.ts"
 import { untyped } from "../../support/loose.ts"
 
-const bounds = (schema: unknown) => boundsOf(untyped(toEffectSchema(schema)))
+const bounds = (schema: unknown) => listBoundsOf(untyped(toEffectSchema(schema)))
 const texts = Schema.Array(Schema.String)
 const items = v.array(v.pipe(v.string(), v.maxLength(3), v.trim()))
 const yes = () => true

@@ -1,7 +1,7 @@
 /** `Redacted` values in payloads: no view shows one, wherever it is, and each shows the rest. */
 import { assert, describe, it } from "@effect/vitest"
 import { DateTime, Option, Redacted, Schema } from "effect"
-import { masked } from "../../../src/durable/encoding/redaction.ts"
+import { maskRedacted } from "../../../src/durable/encoding/redaction.ts"
 
 const Secret = Schema.RedactedFromValue(Schema.String.check(Schema.isMinLength(3)))
 const secret = Redacted.make("hunter2")
@@ -62,7 +62,7 @@ const cases: Record<string, readonly [schema: Schema.Codec<unknown, unknown>, va
 
 describe("masked", () => {
   it.each(Object.entries(cases))("hides %s, and can be read", (_, [schema, value, shown]) => {
-    const json = Schema.toCodecJson(masked(schema))
+    const json = Schema.toCodecJson(maskRedacted(schema))
     const encoded = Schema.encodeSync(json)(value)
     assert.deepStrictEqual(encoded, shown as typeof encoded)
     const read = Schema.decodeSync(json)(encoded)
@@ -75,11 +75,11 @@ describe("masked", () => {
 
   it("leaves a schema as it is that has nothing to hide", () => {
     const schema = Schema.Struct({ option: Schema.Option(Schema.Date) })
-    assert.strictEqual(masked(schema), schema)
+    assert.strictEqual(maskRedacted(schema), schema)
   })
 
   it("gives nobody a value that was hidden", () => {
-    const json = Schema.toCodecJson(masked(Login))
+    const json = Schema.toCodecJson(maskRedacted(Login))
     const login = Schema.decodeUnknownSync(json)({ user: "Ada", password: hidden })
     assert.instanceOf(login, Login)
     assert.throws(() => Redacted.value(login.password))

@@ -4,7 +4,7 @@ import * as Durable from "sluice/durable"
 import { expect, it } from "vitest"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { codecsOf } from "../../../src/durable/encoding/codecs.ts"
-import { migratedCells } from "../../../src/durable/encoding/migratedRun.ts"
+import { migratedStoreChanges } from "../../../src/durable/encoding/migratedRun.ts"
 import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
 import * as names from "../../../src/durable/journal/storedNames.ts"
 import { Migrations } from "../../../src/durable/versions/Migrations.ts"
@@ -29,7 +29,7 @@ it("a migrated run has its reserved entries, and does not write them again", () 
   const migration = Durable.migrate(Old, New)
   const migrations = new Migrations(migration.to, [migration], codecsOf(migration.to))
   const before = Object.fromEntries(reserved.map((name) => [name, '{"seq":1}']))
-  const { cells } = migrations.rest({ version: 1, input: "null", cells: before })
+  const { cells } = migrations.migrateInputAndStore({ version: 1, input: "null", cells: before })
   expect(Object.keys(cells)).toEqual(reserved.filter((name) => name !== names.separateStoreEntryName))
-  expect(migratedCells(before, cells, migration.to)).toEqual({ [names.separateStoreEntryName]: null })
+  expect(migratedStoreChanges(before, cells, migration.to)).toEqual({ [names.separateStoreEntryName]: null })
 })

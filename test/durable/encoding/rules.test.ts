@@ -99,7 +99,7 @@ describe("a stored value", () => {
     const stored = codec.encode(value)
     offer()
     expect(codec.decode(stored)).toEqual(value)
-    expect(codec.rewrite(value)).toBe(stored)
+    expect(codec.encodeLenient(value)).toBe(stored)
     expect(() => codec.encode(value)).toThrow()
   })
 

@@ -130,11 +130,11 @@ describe("a stored value", () => {
   const throwing = z3.string().refine((text) => JSON.parse(text))
 
   it("is refused by an async `preprocess` of Zod 3", () => {
-    expect(() => codecOf(z3.preprocess(down, z3.string())).admit('"a"')).toThrow("received promise")
+    expect(() => codecOf(z3.preprocess(down, z3.string())).decodeStrict('"a"')).toThrow("received promise")
   })
 
   it("is checked by Zod 3 as before, after another value has met a Promise", () => {
-    const { admit } = codecOf(
+    const { decodeStrict: admit } = codecOf(
       z3.object({ a: z3.string().refine((a) => (a === "ask" ? down() : a === "ok"), "not ok") })
     )
     expect(() => admit('{"a":"ask"}')).toThrow("The schema is asynchronous")
@@ -144,7 +144,7 @@ describe("a stored value", () => {
 
   it("is checked by a recursive schema of Zod 3 itself, not by copies, if that has no effects", () => {
     const tree: z3.ZodTypeAny = z3.lazy(() => z3.object({ children: tree.array() }))
-    const { admit } = codecOf(tree)
+    const { decodeStrict: admit } = codecOf(tree)
     const parse = vi.spyOn(tree, "_parse")
     admit('{"children":[{"children":[]}]}')
     expect(parse).toHaveBeenCalled()
@@ -152,7 +152,7 @@ describe("a stored value", () => {
 
   it("is checked by the `validate` of a wrapper around Zod 3", () => {
     const wrapper = { ...refined, "~standard": z3.string()["~standard"] }
-    expect(codecOf(wrapper).admit('"a"')).toBe("a")
+    expect(codecOf(wrapper).decodeStrict('"a"')).toBe("a")
   })
 
   // Vitest fails if a rejection is not handled.
@@ -173,7 +173,7 @@ describe("a stored value", () => {
     ["two throws in Zod 3", z3.object({ a: throwing, b: throwing }), { a: "a", b: "b" }],
     ["a throw", type("string").narrow((text) => JSON.parse(text)), "a"]
   ])("is refused by a schema that does not answer at once: %s", (_, schema, value) => {
-    const { admit, encode } = codecOf(schema)
+    const { decodeStrict: admit, encode } = codecOf(schema)
     expect(() => encode(value)).toThrow("The schema is asynchronous, or has thrown: do such checks in a state")
     expect(() => admit(JSON.stringify(value))).toThrow("The schema is asynchronous")
   })

@@ -9,7 +9,7 @@ import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { checkRuns } from "../../../src/durable/versions/checkRuns.ts"
-import type { Served } from "../../../src/durable/versions/DryRun.ts"
+import type { DeployedWorkflow } from "../../../src/durable/versions/DryRun.ts"
 import { define, untyped } from "../../support/loose.ts"
 
 const Sum = Schema.Struct({ sum: Schema.Number })
@@ -205,7 +205,7 @@ const deploy = (table: Table, version: number, cases: object | undefined, isCanc
       if (isCancelled) for (const id of stands) yield* Durable.cancel(old.definition, id)
     }).pipe(Effect.provide(Layer.provide(Durable.client(old.definition), journal)))
 
-    const served: Served = { graph: next.workflow.graph, migrations }
+    const served: DeployedWorkflow = { graph: next.workflow.graph, migrations }
     const { inFlight, stranded } = yield* checkRuns(make(memory), [served])
     expect(inFlight).toBe(stands.length)
     const problems = Object.fromEntries(stranded.map(({ id, problem }) => [id, problem]))

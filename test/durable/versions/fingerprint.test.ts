@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Client } from "../../../src/durable/client/Client.ts"
 import { fingerprintNoteName } from "../../../src/durable/journal/storedNames.ts"
-import { changes, fingerprint } from "../../../src/durable/versions/fingerprint.ts"
+import { describeChanges, fingerprint } from "../../../src/durable/versions/fingerprint.ts"
 import { storedGraphs } from "../../../src/operate/cli/storedGraphs.ts"
 import { storedClient } from "../storedClient.ts"
 
@@ -29,13 +29,13 @@ describe("the fingerprint of a definition", () => {
       .state("Charge", Schema.Struct({ at: Schema.Date, sum: Schema.Number }), ["Done"])
       .store({ total: Schema.Number })
       .signal("Approval", Schema.String)
-    expect(changes(kept(order(charged).start("Charge")), fingerprint(other.start("Charge").graph))).toEqual([])
+    expect(describeChanges(kept(order(charged).start("Charge")), fingerprint(other.start("Charge").graph))).toEqual([])
   })
 
   it("says what has changed", () => {
     const before = kept(order(charged).start("Charge"))
     const sent = order(Schema.Struct({ sum: Schema.String, at: Schema.Date })).state("Send", Schema.Void, ["Charge"])
-    expect(changes(before, fingerprint(sent.start("Send").graph))).toEqual([
+    expect(describeChanges(before, fingerprint(sent.start("Send").graph))).toEqual([
       "it starts at 'Send', not at 'Charge'",
       "the payload of 'Charge' changed",
       "'Send' is new"
@@ -48,7 +48,7 @@ describe("the fingerprint of a definition", () => {
       .exit("Done", Schema.Void)
       .exit("Failed", Schema.Void)
       .start("Charge") {}
-    expect(changes(before, fingerprint(Other.graph))).toEqual([
+    expect(describeChanges(before, fingerprint(Other.graph))).toEqual([
       "'Failed' is new",
       "the targets of 'Charge' changed",
       "the payload of signal 'Approval' changed",
@@ -61,7 +61,7 @@ describe("the fingerprint of a definition", () => {
   it("counts as the same when it says that a signal is dropped, which older releases have not written", () => {
     const { graph } = order(charged).signal("Skip", Schema.Void, { early: "drop" }).start("Charge")
     const older = { ...graph, signals: graph.signals.map(({ early: _, ...signal }) => signal) }
-    expect(changes(kept({ graph: older }), fingerprint(graph))).toEqual([])
+    expect(describeChanges(kept({ graph: older }), fingerprint(graph))).toEqual([])
   })
 
   it.effect("lets a program without the definition check what a user enters", () =>
@@ -116,12 +116,12 @@ describe("the fingerprint of a definition", () => {
       })
     const before = kept(trip(Schema.String, { flight: Schema.String }, Schema.String))
     const now = fingerprint(trip(Schema.Number, { car: Schema.String }, Schema.Number).graph)
-    expect(changes(before, now)).toEqual([
+    expect(describeChanges(before, now)).toEqual([
       "the value of branch 'hotel' of 'Book' changed",
       "the value of each item of 'Pack' changed"
     ])
     // Releases before have written the fingerprint of the definition alone.
-    expect(changes(kept(Trip), now)).toEqual([])
-    expect(changes(now, kept(Trip))).toEqual([])
+    expect(describeChanges(kept(Trip), now)).toEqual([])
+    expect(describeChanges(now, kept(Trip))).toEqual([])
   })
 })

@@ -88,27 +88,27 @@ const message = { n: 1, run: 1, kind: "signal", name: "Approval", payload: '"Ada
 
 describe("a run of an older version", () => {
   it("goes on where the migrations say, one after another", () => {
-    const charging = migrations.run(runAt(1, "Charge", { sum: 3 }))
+    const charging = migrations.migrateRun(runAt(1, "Charge", { sum: 3 }))
     expect(charging).toMatchObject({ version: 3, visit: { seq: 4, place: "Pay", version: 3 }, notes: "notes" })
     expect(codecs.payload("Pay").decode(charging.visit.payload)).toEqual({ sum: 3, currency: "EUR" })
-    const packing = migrations.run(runAt(1, "Pack", at))
+    const packing = migrations.migrateRun(runAt(1, "Pack", at))
     expect(codecs.payload(packing.visit.place).decode(packing.visit.payload)).toEqual({ at })
   })
 
   it("is carried over by itself where it fits, with what its visit remembers", () => {
-    const reserving = migrations.run(runAt(1, "Reserve", { name: "lamp" }))
+    const reserving = migrations.migrateRun(runAt(1, "Reserve", { name: "lamp" }))
     expect(codecs.payload("Reserve").decode(reserving.visit.payload)).toEqual(new Item({ name: "lamp" }))
-    const paying = migrations.run(runAt(2, "Pay", { sum: 3, currency: "EUR" }))
+    const paying = migrations.migrateRun(runAt(2, "Pay", { sum: 3, currency: "EUR" }))
     expect(paying.visit.place).toBe("Pay")
     expect(paying.notes).toBe("notes")
     const present = runAt(3, "Pay", { sum: 3, currency: "EUR" })
-    expect(migrations.run(present)).toBe(present)
+    expect(migrations.migrateRun(present)).toBe(present)
   })
 
   it("has its input and its store in the present version", () => {
     // The one without a name has the deadlines of states that count from their first visits.
     const cells = { total: "3", note: '"fragile"', old: '"gone"', "": '{"Pack":5,"Pack/after/1":6,"Packed":7}' }
-    const migrated = migrations.run(runAt(1, "Pack", at, { cells }))
+    const migrated = migrations.migrateRun(runAt(1, "Pack", at, { cells }))
     expect(codecs.payload("Reserve").decode(migrated.input)).toEqual(new Item({ name: "lamp" }))
     expect(migrated.cells).toEqual({
       total: '{"sum":3}',
@@ -122,12 +122,12 @@ describe("a run of an older version", () => {
       { ...part, undo: false },
       { ...part, n: 1, undo: true }
     ]
-    expect(migrations.run(runAt(1, "Pack", at, { parts })).parts.map(({ n }) => n)).toEqual([0, 1])
+    expect(migrations.migrateRun(runAt(1, "Pack", at, { parts })).parts.map(({ n }) => n)).toEqual([0, 1])
   })
 
   it("says what does not fit", () => {
-    assert.throws(() => migrations.run(runAt(1, "Charge", { sum: "three" })), /sum/)
-    assert.throws(() => migrations.run(runAt(1, "Ship", null)), /'Ship' is not declared/)
+    assert.throws(() => migrations.migrateRun(runAt(1, "Charge", { sum: "three" })), /sum/)
+    assert.throws(() => migrations.migrateRun(runAt(1, "Ship", null)), /'Ship' is not declared/)
   })
 })
 
@@ -135,15 +135,17 @@ describe("a signal", () => {
   it("is read by whichever version it is of", () => {
     const payload = '{"by":"Ada"}'
     const present = { ...message, payload }
-    expect(migrations.message(message)).toEqual(present)
-    expect(migrations.message(present)).toBe(present)
-    expect(migrations.run(runAt(3, "Pay", { sum: 3, currency: "EUR" }, { inbox: [message] })).inbox).toEqual([present])
+    expect(migrations.migrateMessage(message)).toEqual(present)
+    expect(migrations.migrateMessage(present)).toBe(present)
+    expect(migrations.migrateRun(runAt(3, "Pay", { sum: 3, currency: "EUR" }, { inbox: [message] })).inbox).toEqual([
+      present
+    ])
   })
 
   it("is left out when it is gone, and left as it is when nobody can read it", () => {
-    expect(migrations.message({ ...message, name: "Withdrawal" })).toBeUndefined()
+    expect(migrations.migrateMessage({ ...message, name: "Withdrawal" })).toBeUndefined()
     const unreadable = { ...message, payload: "1" }
-    expect(migrations.message(unreadable)).toBe(unreadable)
+    expect(migrations.migrateMessage(unreadable)).toBe(unreadable)
   })
 })
 
@@ -153,12 +155,15 @@ describe("a step that was completed in an older version", () => {
 
   it("has the present payload of its target", () => {
     const paid = { ...step, state: "Pay", name: "Pack", value: JSON.stringify(at) }
-    expect(migrations.part(paid, visitIn(2))).toEqual({ ...paid, name: "Wrap", value: JSON.stringify({ at }) })
+    expect(migrations.migrateStep(paid, visitIn(2))).toEqual({ ...paid, name: "Wrap", value: JSON.stringify({ at }) })
   })
 
   it.effect("is undone by its migration when its state is gone", () =>
     Effect.gen(function* () {
-      const charged = migrations.part({ ...step, state: "Charge", name: "Pack", value: JSON.stringify(at) }, visitIn(1))
+      const charged = migrations.migrateStep(
+        { ...step, state: "Charge", name: "Pack", value: JSON.stringify(at) },
+        visitIn(1)
+      )
       assert("produced" in charged)
       expect(charged.produced).toEqual(at)
       expect(yield* untyped<Effect.Effect<unknown>>(charged.undo(untyped({ payload: at })))).toBe("Pack of 2026")
@@ -200,7 +205,7 @@ describe("a branch that was completed two versions ago", () => {
   it.each(["Book", "Rent"])("of '%s' is undone with the payload of the version whose migration undoes it", (state) => {
     const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
     const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }
-    expect(trips.part(booked, visit)).toMatchObject({ produced: { payload: { euros: 10 }, value: "Ritz" } })
+    expect(trips.migrateStep(booked, visit)).toMatchObject({ produced: { payload: { euros: 10 }, value: "Ritz" } })
   })
 })
 

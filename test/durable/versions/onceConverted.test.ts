@@ -8,7 +8,7 @@ import { z } from "zod"
 import { toEffectSchema } from "../../../src/core/graph/standardSchema/convert.ts"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
 import { checkRuns } from "../../../src/durable/versions/checkRuns.ts"
-import { refit } from "../../../src/durable/versions/convertStoredValue.ts"
+import { convertStoredValue } from "../../../src/durable/versions/convertStoredValue.ts"
 import { astOf } from "../../../src/operate/deploy/astOf.ts"
 import { storedForm } from "../../../src/operate/deploy/storedForm.ts"
 import { untyped } from "../../support/loose.ts"
@@ -198,7 +198,7 @@ it.each<[string, unknown, unknown]>([
 ])("a migration from a published definition leaves %s as it is", (_, given, value) => {
   const schema = untyped<Schema.Top>(toEffectSchema(given))
   const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
-  expect(codec.decode(refit(published, codec, codec.encode(value)))).toEqual(value)
+  expect(codec.decode(convertStoredValue(published, codec, codec.encode(value)))).toEqual(value)
 })
 
 const scaling = { decode: (euros: number) => euros * 100, encode: (cents: number) => cents / 100 }
@@ -215,7 +215,7 @@ it.each<[string, Schema.Top]>([
   ]
 ])("a value keeps its meaning if it gets a codec, and had %s", (_, old) => {
   const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
-  expect(codec.decode(refit(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({ sum: 1200, tax: 1 })
+  expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({ sum: 1200, tax: 1 })
 })
 
 it.each<[string, unknown]>([
@@ -227,8 +227,8 @@ it.each<[string, unknown]>([
   const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
   const text = codec.encode({ sum: 1200, at })
   const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
-  expect(() => refit(old, codec, text)).toThrow("has a codec for 'sum'")
-  expect(() => refit(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
-  expect(refit(old, codec, text, times(100))).toBe(text)
-  expect(refit(codec, codec, text, times(1))).toBe(text)
+  expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
+  expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
+  expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
+  expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
 })

@@ -7,7 +7,7 @@ import { Workflow } from "sluice"
 import type { StandardSchema } from "sluice/types"
 import * as v from "valibot"
 import { z } from "zod"
-import { changes, fingerprint } from "../../../src/durable/versions/fingerprint.ts"
+import { describeChanges, fingerprint } from "../../../src/durable/versions/fingerprint.ts"
 
 type Given = StandardSchema | Schema.Top
 
@@ -17,7 +17,7 @@ const storedOf = (given: Given) => {
   return JSON.parse(JSON.stringify(fingerprint(definition.state("A", schema, ["B"]).exit("B").start("A").graph)))
 }
 
-const changesOf = (before: Given, now: Given) => changes(storedOf(before), storedOf(now))
+const changesOf = (before: Given, now: Given) => describeChanges(storedOf(before), storedOf(now))
 
 const notes = { description: "d", title: "t", examples: [] }
 const noted = <S extends Schema.Top>(schema: S) => schema.annotate(notes) as Schema.Top

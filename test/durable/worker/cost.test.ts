@@ -6,7 +6,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { vi } from "vitest"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { Author, UnwrittenKey } from "../../../src/durable/encoding/pendingStoreChanges.ts"
+import { ChangeAuthor, UnwrittenKey } from "../../../src/durable/encoding/pendingStoreChanges.ts"
 import { growingWork } from "../../support/growingWork.ts"
 import { passing } from "../../support/processes.ts"
 
@@ -248,9 +248,9 @@ describe("at ten times the size", () => {
   it.each(["update", "blind"] as const)("the write of a branch looks at no more changes of the kind %s", (kind) => {
     const looksOf = (size: number) => {
       const key = new UnwrittenKey(Option.some(0))
-      const authors = Array.makeBy(size, () => new Author(Object.assign(new Map(), { changing: () => key })))
+      const authors = Array.makeBy(size, () => new ChangeAuthor(Object.assign(new Map(), { changing: () => key })))
       let looks = 0
-      const counted = (author: Author) => ({
+      const counted = (author: ChangeAuthor) => ({
         kind,
         apply: Option.map(Number),
         get by() {

@@ -26,7 +26,7 @@ const describedInJournal = async (schema: unknown) => {
   const graph = await Effect.runPromise(storedGraph(journal, "Visit", 1))
   return (value: unknown) => {
     try {
-      textCodec(graph!.signals[0]!.payload).admit(JSON.stringify(value))
+      textCodec(graph!.signals[0]!.payload).decodeStrict(JSON.stringify(value))
       return undefined
     } catch (error) {
       return issueOf(error)

@@ -1,46 +1,52 @@
 /**
- * A list in JSON that gets longer in constant time. Engines join two strings without a copy until a character of the result is read. So an
- * append must use only the length and the identity of `text`.
+ * A JSON array that can be appended to in constant time. JavaScript engines concatenate strings lazily, and only copy
+ * them once a character is read. Code on the append path must therefore only use the length and identity of `text`.
  */
-export class ListText {
+export class AppendOnlyJson {
   readonly text: string
-  /** The text without its last bracket. */
-  private readonly open: string
+  /** The JSON without its closing bracket. */
+  private readonly unclosed: string
   private knownBytes: number | undefined
 
-  constructor(text: string, open: string = text.slice(0, -1)) {
+  constructor(text: string, unclosed: string = text.slice(0, -1)) {
     this.text = text
-    this.open = open
+    this.unclosed = unclosed
   }
 
-  /** Size of the items in UTF-8, with their commas. */
+  /** The UTF-8 size of the items and the commas between them. */
   get bytes(): number {
-    this.knownBytes ??= bytesOf(this.open) - 1
+    this.knownBytes ??= utf8Length(this.unclosed) - 1
     return this.knownBytes
   }
 
-  /** Returns this list with the items of another one at its end. */
-  with(items: string): ListText {
-    if (items === noItems) return this
-    const more = (this.text === noItems ? "" : ",") + items.slice(1, -1)
-    const open = this.open + more
-    const longer = new ListText(`${open}]`, open)
-    longer.knownBytes = this.bytes + bytesOf(more)
+  /** Returns a new list with the elements of the JSON array `items` appended. */
+  concat(items: string): AppendOnlyJson {
+    if (items === emptyJsonArray) return this
+    const suffix = (this.text === emptyJsonArray ? "" : ",") + items.slice(1, -1)
+    const unclosed = this.unclosed + suffix
+    const longer = new AppendOnlyJson(`${unclosed}]`, unclosed)
+    longer.knownBytes = this.bytes + utf8Length(suffix)
     return longer
   }
 
-  /** Returns the items that this list has after those of another one; `undefined` if it differs in any other way. */
-  beyond({ open, text }: ListText): string | undefined {
-    if (this.text === text) return noItems
-    // A comma after whole items is not within an item.
-    const continues = this.text[open.length] === "," && this.text.slice(0, open.length) === open
-    return continues ? detached(`[${this.text.slice(open.length + 1)}`) : undefined
+  /**
+   * Returns the items that were appended to the given list to make this one, or `undefined` if the lists differ in any
+   * other way.
+   */
+  itemsAfter({ unclosed, text }: AppendOnlyJson): string | undefined {
+    if (this.text === text) return emptyJsonArray
+    // The shared prefix consists of complete items, so a comma right after it must be a separator.
+    const continues = this.text[unclosed.length] === "," && this.text.slice(0, unclosed.length) === unclosed
+    return continues ? copyString(`[${this.text.slice(unclosed.length + 1)}`) : undefined
   }
 }
 
-export const noItems = "[]"
+export const emptyJsonArray = "[]"
 
-const bytesOf = (text: string): number => new TextEncoder().encode(text).length
+const utf8Length = (text: string): number => new TextEncoder().encode(text).length
 
-/** A slice keeps its whole string alive, and a journal in memory would keep one for each append. */
-const detached = (text: string): string => JSON.parse(JSON.stringify(text))
+/**
+ * Copies a substring. A slice keeps its whole parent string alive, so an in-memory journal would retain the full list
+ * for every append.
+ */
+const copyString = (text: string): string => JSON.parse(JSON.stringify(text))

@@ -1,119 +1,132 @@
 /**
- * Recognises the schemas that judge a list only by its length and by each item alone. New items of such a list can be checked without the
- * others. Any form that is not known here gets the whole list, which is slower and always right.
+ * Recognises list schemas that only check the list's length and each item on its own, so that appended items can be
+ * validated without the rest. Any schema that is not recognised validates the whole list, which is slower but always
+ * correct.
  */
 import { Predicate, Result, type Schema, SchemaAST } from "effect"
 import { getSourceSchema } from "../../../core/graph/standardSchema/convert.ts"
 import type { ForeignSchema } from "../../../core/graph/standardSchema/safeCalls.ts"
 
-/** Smallest and largest number of items. */
-export interface Bounds {
-  readonly least: number
-  readonly most: number
+/** The minimum and maximum number of items in a list. */
+export interface ListBounds {
+  readonly min: number
+  readonly max: number
 }
 
-/** Returns the bounds of a list; `undefined` if the schema is no list, or has to see all items together. */
-export const boundsOf = (schema: Schema.Top): Bounds | undefined => {
+/**
+ * Returns a list schema's length limits, or `undefined` if the schema is not a list or must see all its items together.
+ */
+export const listBoundsOf = (schema: Schema.Top): ListBounds | undefined => {
   const source = getSourceSchema(schema)
-  if (source === undefined) return ofEffect(schema.ast)
-  const read = { zod: "_zod" in source ? ofZod : ofZod3, valibot: ofValibot, arktype: ofArkType }[
+  if (source === undefined) return effectBounds(schema.ast)
+  const read = { zod: "_zod" in source ? zodBounds : zod3Bounds, valibot: valibotBounds, arktype: arkTypeBounds }[
     source["~standard"].vendor
   ]
   const bounds = Result.getOrUndefined(Result.try(() => read?.(source)))
-  return together([bounds, ...(schema.ast.checks ?? []).map(ofEffectCheck)])
+  return intersectBounds([bounds, ...(schema.ast.checks ?? []).map(effectCheckBounds)])
 }
 
-const between = (least: unknown = 0, most: unknown = Number.POSITIVE_INFINITY): Bounds | undefined =>
-  typeof least === "number" && typeof most === "number" ? { least, most } : undefined
+const between = (min: unknown = 0, max: unknown = Number.POSITIVE_INFINITY): ListBounds | undefined =>
+  typeof min === "number" && typeof max === "number" ? { min, max } : undefined
 
-const together = (all: ReadonlyArray<Bounds | undefined>): Bounds | undefined =>
+const intersectBounds = (all: ReadonlyArray<ListBounds | undefined>): ListBounds | undefined =>
   all.reduce(
-    (one, other) => one && other && between(Math.max(one.least, other.least), Math.min(one.most, other.most)),
+    (left, right) => left && right && between(Math.max(left.min, right.min), Math.min(left.max, right.max)),
     between()
   )
 
-/** Reads a member of a schema. No library declares the types of these. */
-const at = (node: unknown, ...path: ReadonlyArray<string>): unknown =>
+/** Reads a nested property of a schema's internals, for which the libraries publish no types. */
+const getPath = (node: unknown, ...path: ReadonlyArray<string>): unknown =>
   path.reduce((part, name) => (Predicate.hasProperty(part, name) ? part[name] : undefined), node)
 
-const listAt = (node: unknown, name: string): ReadonlyArray<unknown> => [at(node, name) ?? []].flat()
+const getList = (node: unknown, name: string): ReadonlyArray<unknown> => [getPath(node, name) ?? []].flat()
 
-const ofEffect = (ast: SchemaAST.AST): Bounds | undefined => {
-  if (!SchemaAST.isArrays(ast) || ast.encoding !== undefined || at(ast, "encodingChecks") !== undefined)
+const effectBounds = (ast: SchemaAST.AST): ListBounds | undefined => {
+  if (!SchemaAST.isArrays(ast) || ast.encoding !== undefined || getPath(ast, "encodingChecks") !== undefined)
     return undefined
   const { checks = [], elements, rest } = ast
   if (rest.length !== 1 || elements.some((element) => element !== rest[0])) return undefined
-  return together([between(elements.length), ...checks.map(ofEffectCheck)])
+  return intersectBounds([between(elements.length), ...checks.map(effectCheckBounds)])
 }
 
-const ofEffectCheck = ({ annotations }: SchemaAST.Check<unknown>): Bounds | undefined => {
-  const given = (name: string) => at(annotations, "representation", "payload", name) ?? null
+const effectCheckBounds = ({ annotations }: SchemaAST.Check<unknown>): ListBounds | undefined => {
+  const readOption = (name: string) => getPath(annotations, "representation", "payload", name) ?? null
   return {
-    "effect/schema/isMinLength": between(given("minLength")),
-    "effect/schema/isMaxLength": between(0, given("maxLength")),
-    "effect/schema/isBetweenLength": between(given("minimum"), given("maximum"))
-  }[String(at(annotations, "representation", "id"))]
+    "effect/schema/isMinLength": between(readOption("minLength")),
+    "effect/schema/isMaxLength": between(0, readOption("maxLength")),
+    "effect/schema/isBetweenLength": between(readOption("minimum"), readOption("maximum"))
+  }[String(getPath(annotations, "representation", "id"))]
 }
 
-const ofZod = (schema: unknown): Bounds | undefined => {
-  const def = at(schema, "_zod", "def")
-  const type = String(at(def, "type"))
-  const checks = listAt(def, "checks").map((check) => {
-    const given = (name: string) => at(check, "_zod", "def", name) ?? null
-    return { min_length: between(given("minimum")), max_length: between(0, given("maximum")) }[String(given("check"))]
+const zodBounds = (schema: unknown): ListBounds | undefined => {
+  const def = getPath(schema, "_zod", "def")
+  const type = String(getPath(def, "type"))
+  const checks = getList(def, "checks").map((check) => {
+    const readOption = (name: string) => getPath(check, "_zod", "def", name) ?? null
+    return { min_length: between(readOption("minimum")), max_length: between(0, readOption("maximum")) }[
+      String(readOption("check"))
+    ]
   })
-  if (type === "array") return together(checks)
+  if (type === "array") return intersectBounds(checks)
   const isWrapper = /^(readonly|default|prefault|optional|nullable)$/.test(type)
-  return isWrapper ? together([ofZod(at(def, "innerType")), ...checks]) : undefined
+  return isWrapper ? intersectBounds([zodBounds(getPath(def, "innerType")), ...checks]) : undefined
 }
 
-const ofZod3 = (schema: unknown): Bounds | undefined => {
-  const def = at(schema, "_def")
-  const type = String(at(def, "typeName"))
-  if (/^Zod(Readonly|Default|Optional|Nullable)$/.test(type)) return ofZod3(at(def, "innerType"))
-  if (type !== "ZodArray" || at(def, "exactLength") !== null) return undefined
-  return between(at(def, "minLength", "value"), at(def, "maxLength", "value"))
+const zod3Bounds = (schema: unknown): ListBounds | undefined => {
+  const def = getPath(schema, "_def")
+  const type = String(getPath(def, "typeName"))
+  if (/^Zod(Readonly|Default|Optional|Nullable)$/.test(type)) return zod3Bounds(getPath(def, "innerType"))
+  if (type !== "ZodArray" || getPath(def, "exactLength") !== null) return undefined
+  return between(getPath(def, "minLength", "value"), getPath(def, "maxLength", "value"))
 }
 
-const ofValibot = (schema: ForeignSchema): Bounds | undefined =>
-  ofPipe("~run" in schema ? [schema] : hiddenPipe(schema))
+const valibotBounds = (schema: ForeignSchema): ListBounds | undefined =>
+  valibotPipeBounds("~run" in schema ? [schema] : recoverValibotPipe(schema))
 
-const ofPipe = (pipe: ReadonlyArray<unknown>): Bounds | undefined => {
+const valibotPipeBounds = (pipe: ReadonlyArray<unknown>): ListBounds | undefined => {
   const [first, ...actions] = pipe
-  if (at(first, "pipe") !== undefined) return ofPipe([...listAt(first, "pipe"), ...actions])
-  if (at(first, "fallback") !== undefined) return undefined
-  const type = String(at(first, "type"))
-  if (/^(optional|nullable|nullish)$/.test(type)) return ofPipe([at(first, "wrapped"), ...actions])
-  return type === "array" ? together(actions.map(ofAction)) : undefined
+  if (getPath(first, "pipe") !== undefined) return valibotPipeBounds([...getList(first, "pipe"), ...actions])
+  if (getPath(first, "fallback") !== undefined) return undefined
+  const type = String(getPath(first, "type"))
+  if (/^(optional|nullable|nullish)$/.test(type)) return valibotPipeBounds([getPath(first, "wrapped"), ...actions])
+  return type === "array" ? intersectBounds(actions.map(valibotActionBounds)) : undefined
 }
 
-const ofAction = (action: unknown): Bounds | undefined => {
-  if (at(action, "kind") === "metadata") return between()
-  const length = at(action, "requirement") ?? null
+const valibotActionBounds = (action: unknown): ListBounds | undefined => {
+  if (getPath(action, "kind") === "metadata") return between()
+  const length = getPath(action, "requirement") ?? null
   return { min_length: between(length), max_length: between(0, length), non_empty: between(1), readonly: between() }[
-    String(at(action, "type"))
+    String(getPath(action, "type"))
   ]
 }
 
-/** Returns the steps of the schema within `toStandardJsonSchema`. The converter shows each one with the part of the document that it fills. */
-const hiddenPipe = ({ "~standard": { jsonSchema } }: ForeignSchema): ReadonlyArray<unknown> => {
-  const shown: Array<unknown> = []
-  const show = (step: unknown) => void shown.push(step)
-  const libraryOptions = { errorMode: "ignore", typeMode: "ignore", overrideSchema: show, overrideAction: show }
+/**
+ * Recovers the pipe of a Valibot schema that `toStandardJsonSchema` has wrapped. The JSON Schema converter passes each
+ * step to our override hooks, and we keep those that describe the root.
+ */
+const recoverValibotPipe = ({ "~standard": { jsonSchema } }: ForeignSchema): ReadonlyArray<unknown> => {
+  const visitedSteps: Array<unknown> = []
+  const collectStep = (step: unknown) => void visitedSteps.push(step)
+  const libraryOptions = {
+    errorMode: "ignore",
+    typeMode: "ignore",
+    overrideSchema: collectStep,
+    overrideAction: collectStep
+  }
   const root = jsonSchema?.input({ target: "draft-07", libraryOptions })
-  return shown
-    .filter((step) => at(step, "jsonSchema") === root)
-    .map((step) => at(step, "valibotSchema") ?? at(step, "valibotAction"))
+  return visitedSteps
+    .filter((step) => getPath(step, "jsonSchema") === root)
+    .map((step) => getPath(step, "valibotSchema") ?? getPath(step, "valibotAction"))
 }
 
-const ofArkType = (schema: unknown): Bounds | undefined => {
-  const inner = at(schema, "internal", "inner")
-  const structure = at(inner, "structure", "inner")
+const arkTypeBounds = (schema: unknown): ListBounds | undefined => {
+  const inner = getPath(schema, "internal", "inner")
+  const structure = getPath(inner, "structure", "inner")
   const isPlain =
     hasOnly(inner, ["proto", "structure", "minLength", "maxLength"]) &&
     hasOnly(structure, ["sequence"]) &&
-    hasOnly(at(structure, "sequence", "inner"), ["variadic", "minVariadicLength"])
-  return isPlain ? between(at(inner, "minLength", "rule"), at(inner, "maxLength", "rule")) : undefined
+    hasOnly(getPath(structure, "sequence", "inner"), ["variadic", "minVariadicLength"])
+  return isPlain ? between(getPath(inner, "minLength", "rule"), getPath(inner, "maxLength", "rule")) : undefined
 }
 
 const hasOnly = (node: unknown, names: ReadonlyArray<string>): boolean =>

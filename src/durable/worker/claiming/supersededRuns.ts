@@ -29,7 +29,9 @@ export const catchUp = (
   return Effect.map(host.journal.list({ ...filter, statuses: ["done"] }, undefined, 1, true), ([newest]) => {
     if (newest === undefined || newest.key < run.key || newest.queue !== run.queue) return undefined
     // The newer run may be of a version that this process cannot read.
-    const input = Result.getOrUndefined(Result.try(() => migrations.rest({ ...newest, cells: {} }).input))
+    const input = Result.getOrUndefined(
+      Result.try(() => migrations.migrateInputAndStore({ ...newest, cells: {} }).input)
+    )
     if (input === undefined) return undefined
     const at = host.now()
     const next = { place: graph.start, payload: input, at, version: graph.version }

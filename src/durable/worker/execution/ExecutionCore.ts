@@ -6,7 +6,7 @@ import type { Run } from "../../../core/engine/run/Run.ts"
 import type { EarlierVisits } from "../../encoding/earlierVisits.ts"
 import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
-import type { AcceptedValues } from "../../encoding/ValidatedValues.ts"
+import type { ValidatedValues } from "../../encoding/ValidatedValues.ts"
 import type { Change, LoadedRun, StatusRecord, Step } from "../../journal/Journal.ts"
 import type { Host } from "../WorkerHost.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
@@ -22,7 +22,7 @@ export interface ExecutionCore extends RunJournal {
   /** Visits that the run may repeat, because a retry has taken it, or its parent, back to an earlier state. */
   readonly earlier: EarlierVisits | undefined
   readonly cells: StoreBuffer
-  readonly accepted: AcceptedValues
+  readonly accepted: ValidatedValues
   readonly encoder: RunEncoder
   /** Each write replaces this object, so a helper must not keep it. */
   readonly pending: PendingChange

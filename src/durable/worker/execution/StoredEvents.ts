@@ -18,7 +18,7 @@ export class KeptEvents extends ExecutionHelper {
   private encode(event: string, payload: unknown): string | undefined {
     const { execution, host } = this
     try {
-      return execution.encoder.value(eventEntryName(event), payload)
+      return execution.encoder.encodeStoreValue(eventEntryName(event), payload)
     } catch (error) {
       const { id, workflow } = execution.run
       const problem = `Event '${event}' of run '${id}' (workflow '${workflow}') was not stored, and the run continues`
@@ -32,12 +32,12 @@ export class KeptEvents extends ExecutionHelper {
   get writeEvents(): Effect.Effect<void> {
     return Effect.suspend(() => {
       const { cells, isLeft, key, seq } = this.execution
-      const events = cells.unwritten
+      const events = cells.unwrittenEvents
       const texts = isLeft ? {} : writeEvents(events)
       if (Record.isEmptyRecord(texts)) return Effect.void
       return Effect.map(this.host.commit({ run: key, seq, cells: texts }), (committed) => {
         // If the result is `Lost`, an earlier transition has written the events.
-        if (committed === "Written") cells.forget(events)
+        if (committed === "Written") cells.markEventsWritten(events)
       })
     })
   }

@@ -6,7 +6,7 @@ import { Effect, Semaphore } from "effect"
 import { formatChildId, type Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { CompensatedCall, CompletedStep, DropReason, Run, Undo } from "../../../core/engine/model.ts"
 import { compensationKey } from "../../../core/engine/storedNames.ts"
-import { type CalleeStep, writeCalleeStep, writeUnsettledStep } from "../../encoding/childSteps.ts"
+import { type ChildStep, writeChildStep, writeUnsettledStep } from "../../encoding/childSteps.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
 import {
   finalStepMarker,
@@ -26,7 +26,7 @@ interface Parts {
   isRecovered(name: string): boolean
 }
 
-interface Kept extends Pick<CalleeStep, "path" | "workKey" | "work"> {
+interface Kept extends Pick<ChildStep, "path" | "workKey" | "work"> {
   readonly run: Run
   /** Name of the part. It is the same for a step that is repeated. */
   readonly name: string
@@ -55,7 +55,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
   }
 
   /** Notes a step that an earlier process has left. */
-  recover(part: string, { callee, name, path, workKey }: CalleeStep, branch: Named | undefined): void {
+  recover(part: string, { callee, name, path, workKey }: ChildStep, branch: Named | undefined): void {
     this.leftWork.set(
       part,
       callee === undefined ? `the work with the key '${workKey}'` : `the steps of run '${name}' of workflow '${callee}'`
@@ -171,7 +171,7 @@ export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
   private partOf(step: CompletedStep): Part {
     // Unwritten steps are kept, and have a key.
     const { key, name, run, ...place } = this.kept.get(step)!
-    const { isWhole, value } = writeCalleeStep(step, run, place, this.host.options.payloadLimit)
+    const { isWhole, value } = writeChildStep(step, run, place, this.host.options.payloadLimit)
     if (!isWhole) this.incomplete.add(step)
     return this.part(key!, name, value)
   }

@@ -2,10 +2,10 @@
 
 import { Effect } from "effect"
 import type { CompletedStep } from "../../../core/engine/model.ts"
-import { calledRunOf } from "../../encoding/childSteps.ts"
+import { durableChildCallOf } from "../../encoding/childSteps.ts"
 import type { Step } from "../../journal/Journal.ts"
 import { workflowOf } from "../../records/parts.ts"
-import { unconvertedIn } from "../../versions/deletedMigrations.ts"
+import { loadMissingMigrationCheck } from "../../versions/deletedMigrations.ts"
 import type { ExecutionCore } from "../execution/ExecutionCore.ts"
 import type { Host } from "../WorkerHost.ts"
 
@@ -17,7 +17,7 @@ export const stepsToUndo = ({ host, key, run }: ExecutionCore): Effect.Effect<Re
   const { journal } = host
   const { graph, parts } = host.code
   return Effect.gen(function* () {
-    const unconverted = yield* host.waitFor(unconvertedIn(journal, graph, host.options.migrations))
+    const unconverted = yield* host.waitFor(loadMissingMigrationCheck(journal, graph, host.options.migrations))
     const read = (part: Step) =>
       unconverted !== undefined || parts.needsVisit(part)
         ? Effect.map(host.waitFor(journal.visits(key, part.seq, 1)), ([visit]) =>
@@ -41,9 +41,9 @@ export const terminateCallees = (host: Host, key: number, keepsRollbacks = false
   const { parts } = host.code
   const all = Effect.gen(function* () {
     const steps = yield* host.waitFor(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER))
-    for (const step of steps.flatMap(calledRunOf)) {
+    for (const step of steps.flatMap(durableChildCallOf)) {
       const callee = keepsRollbacks ? yield* host.waitFor(journal.find(workflowOf(step), step.name, true)) : undefined
-      if (callee?.status !== "undoing") yield* parts.endingOfRun(step).terminate(step.name)
+      if (callee?.status !== "undoing") yield* parts.childControlFor(step).terminate(step.name)
     }
   })
   // The context of the Layer has the services that callees need.

@@ -38,7 +38,7 @@ export class StoreWrites extends ExecutionHelper<{ inbox: Inbox }> {
     const problems = changes.flatMap(({ mixed }) => mixed.map(isDerived))
     const texts: Record<string, string | null> = {}
     for (const [name, value] of values) {
-      const text = Result.try(() => (Option.isSome(value) ? encoder.value(name, value.value) : null))
+      const text = Result.try(() => (Option.isSome(value) ? encoder.encodeStoreValue(name, value.value) : null))
       if (Result.isSuccess(text)) texts[name] = text.success
       else {
         // The join may still replace the value. If not, the transition fails.
@@ -48,8 +48,8 @@ export class StoreWrites extends ExecutionHelper<{ inbox: Inbox }> {
         )
       }
     }
-    cells.keep(values)
-    cells.noteChanges(values.keys(), false, seq)
+    cells.markWritten(values)
+    cells.recordHandlerChanges(values.keys(), false, seq)
     const written = this.write({
       parts: waiting.flatMap(({ result }) => result.parts ?? []),
       settled: waiting.flatMap(({ result }) => result.settled ?? []),
