@@ -185,6 +185,17 @@ describe("the editor", () => {
     expect(await page.getByRole("textbox").textContent()).toContain("Four carriers")
   })
 
+  it("clears the previous run when it returns to an example that does not compile", async () => {
+    await click(page, "Race")
+    await replaceProgram(page, brokenSource("Race"))
+    await openExample("Approval")
+    await waitForRun(page, "Waiting in Review")
+    await click(page, "Race")
+    await waitForCompiler(page, "1 error")
+    expect(await textOf("#run-status")).toBe("Not started")
+    expect(await page.locator("#panels svg, #panels button").count()).toBe(0)
+  })
+
   it("shows a name's type and documentation on hover", async () => {
     await openExample("Race")
     await page.getByRole("textbox").getByText("atLeast", { exact: true }).hover()

@@ -5,7 +5,7 @@ import { EditorView } from "@codemirror/view"
 import { byId, element } from "./dom.ts"
 import { editorExtensions } from "./editor.ts"
 import type { BuildInfo, Example, Problem } from "./protocol.ts"
-import { startRun } from "./results.ts"
+import { clearRun, startRun } from "./results.ts"
 import { type AskCompiler, loadWorkers } from "./workers.ts"
 
 /** The build replaces this name with its value. */
@@ -96,13 +96,17 @@ const open = (example: Example, draft?: EditorState): void => {
   editor.setState(draft ?? EditorState.create({ doc: example.source, extensions }))
   showProblems([])
   showChecking()
+  lastRun = undefined
+  workers.then(({ runner }) => clearRun(runner), showFailure)
   // An unchanged example is known to compile, so it need not wait for the check. The first check takes seconds.
   if (draft === undefined) run().catch(showFailure)
 }
 
 const tabs = new Map(
   examples.map((example) => {
-    const onclick = (): void => open(example, example === currentExample ? editor.state : drafts.get(example))
+    const onclick = (): void => {
+      if (example !== currentExample) open(example, drafts.get(example))
+    }
     return [example, element("button", { onclick }, example.title)]
   })
 )

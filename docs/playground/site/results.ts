@@ -34,8 +34,14 @@ const show = (message: FromRunner, runner: Runner): void => {
   }
 }
 
-export const startRun = (runner: Runner, code: string): void => {
+export const clearRun = (runner: Runner): void => {
+  runner.stop()
   for (const id of ["signals", "diagram", "timeline", "output"]) byId(id).replaceChildren()
+  showEnd("Not started")
+}
+
+export const startRun = (runner: Runner, code: string): void => {
+  clearRun(runner)
   byId("run-status").textContent = "Starting…"
   byId("stop").toggleAttribute("disabled", false)
   byId("stop").onclick = () => {
