@@ -7,7 +7,7 @@ import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import type { RunJournal, Visit } from "../model.ts"
 import { branchRecord, stateWorkRecord } from "../storedNames.ts"
 import type { Frame } from "../undo/frame.ts"
-import { afterFailure } from "../undo/undoFailedWork.ts"
+import { undoFailedWork } from "../undo/undoFailedWork.ts"
 
 /**
  * Runs `work`, and `undo` if it fails. If the run parked during that undo, the recorded failure is replayed instead of
@@ -24,7 +24,7 @@ export const runOrReplayFailure = (
   const recordedCause = takeRecordedFailure(journal, name)
   if (recordedCause !== undefined && named === undefined) run.attempt = Math.max(run.attempt, journal.visit.notes.begun)
   return Effect.onExitPrimitive(recordedCause === undefined ? work() : Effect.failCause(recordedCause), (exit) =>
-    afterFailure(exit, (cause) => {
+    undoFailedWork(exit, (cause) => {
       if (named !== undefined) run.timing.recordBranchFailure(named)
       const pendingUndo = undo(cause)
       return pendingUndo === undefined || recordedCause !== undefined

@@ -1,4 +1,6 @@
-/** The branches of a split and the items of a forEach in one form, so that other code need not tell the two apart. */
+/**
+ * Gives the branches of a `split` and the items of a `forEach` a common shape, so that other code can treat them alike.
+ */
 import type {
   BranchCall,
   BranchSignal,
@@ -11,16 +13,19 @@ import type {
 
 export type BranchSpec = Pick<ForEachWork, "compensation" | "each" | "journal" | "policies">
 
-/** Returns the branch with a name; `undefined` if there is none. All items of a forEach have one spec. */
+/**
+ * Returns the spec of the named branch, if there is one. For a `forEach`, all items share one spec, so `name` is
+ * ignored.
+ */
 export const branchSpec = (work: Work | undefined, name: string): BranchSpec | undefined => {
   if (work?._tag !== "split") return work?._tag === "forEach" ? work : undefined
-  // A branch may be called `constructor`.
-  const own = <A>(cases: Cases<A>) => (Object.hasOwn(cases, name) ? cases[name] : undefined)
-  const [each, policies = []] = [own(work.branches), own(work.policies)]
-  return each && { each, policies, compensation: own(work.compensations), journal: own(work.journal) }
+  // Check own properties only, because a branch may be named `constructor`.
+  const lookUp = <A>(cases: Cases<A>) => (Object.hasOwn(cases, name) ? cases[name] : undefined)
+  const [each, policies = []] = [lookUp(work.branches), lookUp(work.policies)]
+  return each && { each, policies, compensation: lookUp(work.compensations), journal: lookUp(work.journal) }
 }
 
-/** Returns all branches, or only the one with a name. */
+/** Returns the specs of all branches, or only the named one. */
 export const branchSpecs = (work: Work, name?: string): ReadonlyArray<BranchSpec> => {
   if (work._tag !== "split") return work._tag === "forEach" ? [work] : []
   return (name === undefined ? Object.keys(work.branches) : [name]).flatMap((name) => branchSpec(work, name) ?? [])
@@ -31,8 +36,10 @@ export const isCall = (work: BranchWork): work is BranchCall => typeof work !== 
 export const signalOf = ({ each }: BranchSpec): BranchSignal | undefined =>
   typeof each !== "function" && each._tag === "signal" ? each : undefined
 
-/** Workflows that a state or its branches call. With the name of a branch of a split, only the workflow of that branch. */
-export const calleesOf = (work: Work, name?: string): ReadonlyArray<ChildWorkflow> =>
+/**
+ * Returns the child workflows that a state or its branches call. Pass `name` to look at just one branch of a `split`.
+ */
+export const childWorkflowsOf = (work: Work, name?: string): ReadonlyArray<ChildWorkflow> =>
   work._tag === "call"
     ? [work.callee]
     : branchSpecs(work, name).flatMap(({ each }) => (isCall(each) ? [each.callee] : []))

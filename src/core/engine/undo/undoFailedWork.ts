@@ -1,10 +1,12 @@
 import { Cause, Effect, Exit } from "effect"
 
 /**
- * Undoes work that has failed. Interrupted work is left to the code that has interrupted it. A cause may have both reasons although nothing
- * has interrupted the work, as that of a race has if one side fails and the other one was cancelled. A catch or a retry handles that cause.
+ * Calls `undo` if the work failed. Interrupted work is left for the code that interrupted it to undo.
+ *
+ * A cause can contain both a failure and an interruption even though this fiber was not interrupted, as when one side
+ * of a race fails and the other is cancelled. A catch or retry will handle such a cause, so we undo in that case too.
  */
-export const afterFailure = (
+export const undoFailedWork = (
   exit: Exit.Exit<unknown, unknown>,
   undo: (cause: Cause.Cause<unknown>) => Effect.Effect<void> | undefined
 ): Effect.Effect<void> | undefined => {
@@ -14,6 +16,6 @@ export const afterFailure = (
   if (!Cause.hasFails(cause)) return undefined
   return Effect.flatMap(
     Effect.exit(Effect.interruptible(Effect.void)),
-    (pending) => (Exit.isSuccess(pending) ? undo(cause) : undefined) ?? Effect.void
+    (interruptCheck) => (Exit.isSuccess(interruptCheck) ? undo(cause) : undefined) ?? Effect.void
   )
 }

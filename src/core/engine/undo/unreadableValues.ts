@@ -1,4 +1,7 @@
-/** Values of a step that a journal cannot give back. Only a compensation that reads one fails, so a refund by `run.workKey` still works. */
+/**
+ * Stands in for step values that cannot be read back from the journal. A compensation only fails if it actually reads
+ * such a value, so a refund that just uses `run.workKey` still works.
+ */
 import { Result } from "effect"
 
 export class Unreadable {
@@ -9,13 +12,13 @@ export class Unreadable {
   }
 }
 
-export const orUnreadable = (read: () => unknown): unknown =>
+export const readOrMarkUnreadable = (read: () => unknown): unknown =>
   Result.getOrElse(Result.try(read), (error) => new Unreadable(error))
 
-export const unlessUnreadable = (value: unknown): unknown => (value instanceof Unreadable ? undefined : value)
+export const undefinedIfUnreadable = (value: unknown): unknown => (value instanceof Unreadable ? undefined : value)
 
-/** Makes the unreadable properties of an object throw their errors. */
-export const failingOnRead = <A extends object>(object: A): A => {
+/** Replaces each `Unreadable` property with a getter that throws the original error. */
+export const throwOnUnreadableAccess = <A extends object>(object: A): A => {
   for (const [name, value] of Object.entries(object)) {
     if (!(value instanceof Unreadable)) continue
     const get = () => {

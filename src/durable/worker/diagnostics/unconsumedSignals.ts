@@ -3,8 +3,12 @@ import { Effect } from "effect"
 import { count } from "../../../core/base/displayText.ts"
 import { escapeControlChars } from "../../../core/base/escapeControlChars.ts"
 import type { Run } from "../../../core/engine/model.ts"
-import { isSettled, mayLoseSignals, warnOfUnjoined } from "../../../core/engine/signals/unconsumedBranchSignals.ts"
-import { warnOfLeftOver } from "../../../core/engine/signals/unconsumedSignals.ts"
+import {
+  areBranchSignalsSettled,
+  mayLoseSignals,
+  warnAboutUnjoinedSignals
+} from "../../../core/engine/signals/unconsumedBranchSignals.ts"
+import { logUnconsumedSignals } from "../../../core/engine/signals/unconsumedSignals.ts"
 import { isDoneByWork } from "../../encoding/storedBranches.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { formerId } from "../../journal/signalWithStart.ts"
@@ -18,8 +22,9 @@ export const reportLeftOver = (host: Host, run: LoadedRun, executed?: Run): Effe
   return Effect.flatMap(host.waitFor(host.journal.inbox([key])), (inbox) => {
     // The sender of a request gets `NotWaiting`.
     const signals = inbox.filter(({ kind, name }) => kind === "signal" && !machine.signalsWithReply.has(name))
-    const unjoined = executed !== undefined && isSettled(executed) ? Effect.void : reportUnjoined(host, run)
-    return Effect.andThen(warnOfLeftOver(workflow, id, signals) ?? Effect.void, unjoined)
+    const unjoined =
+      executed !== undefined && areBranchSignalsSettled(executed) ? Effect.void : reportUnjoined(host, run)
+    return Effect.andThen(logUnconsumedSignals(workflow, id, signals) ?? Effect.void, unjoined)
   })
 }
 
@@ -33,7 +38,7 @@ const reportUnjoined = (host: Host, { id, key, workflow }: LoadedRun): Effect.Ef
     if (ended === undefined) return
     const { place: state } = ended.visit
     const branches = ended.parts.filter(isDoneByWork).map(({ name }) => name)
-    yield* warnOfUnjoined({ id, state, workflow }, specs.get(state)?.work, branches) ?? Effect.void
+    yield* warnAboutUnjoinedSignals({ id, state, workflow }, specs.get(state)?.work, branches) ?? Effect.void
   })
 }
 
