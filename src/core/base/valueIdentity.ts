@@ -140,10 +140,7 @@ const bufferIdentity = (bytes: Uint8Array): string => {
   return hash(hash(`string "data":${data.digest},string "type":string "Buffer"`))
 }
 
-/**
- * A Uint8Array is hashed like an object whose keys are its indexes, so they are visited in string order: 0, 1, 10, 11,
- * 2.
- */
+/** A Uint8Array is hashed like an object with its indexes as keys, so they are sorted as strings: 0, 1, 10, 11, 2. */
 const uint8ArrayIdentity = (bytes: Uint8Array): string => {
   const hasher = new StringHasher()
   const add = (index: number, key: string): void => {
