@@ -37,8 +37,8 @@ export class Copy {
 type ReusableCopies = Copy | ((original: object) => object | undefined)
 
 /**
- * Makes a copy. If `reusable` is given, the copy shares those collection elements, and the result is `undefined` if any
- * of them has been modified or is missing.
+ * Makes a copy of the template's value. If `reusable` is given, its collection elements are used instead of new copies,
+ * and the result is `undefined` if any of them has been modified or is missing.
  */
 type CopyTemplate = (reusable?: ReusableCopies) => Copy | undefined
 
@@ -63,31 +63,32 @@ const buildTemplate = (value: object): CopyTemplate | undefined => {
   }
 
   /**
-   * Returns a function that copies the members and passes them to `make`. `inRows` is true for collection elements and
-   * anything inside them, which can be reused.
+   * Returns a function that copies a container's members and passes the copies to `make`. `inRows` is true for the
+   * elements of a collection and anything inside them, whose existing copies may be reused.
    */
   const containerCopier = (originals: Members, inRows: boolean, make: (copies: Members) => unknown) => {
     const sources = originals.map((original) => sourceOf(original, inRows))
     return (copying: Copying): unknown => {
       const reusable = inRows ? copying.reusable : undefined
-      const made = sources.slice()
-      for (let index = 0; index < made.length; index++) {
-        const source = made[index]
-        if (typeof source === "function") made[index] = source(copying)
-        else if (reusable === undefined && isObject(source)) made[index] = { ...source }
+      const memberCopies = sources.slice()
+      for (let index = 0; index < memberCopies.length; index++) {
+        const source = memberCopies[index]
+        if (typeof source === "function") memberCopies[index] = source(copying)
+        else if (reusable === undefined && isObject(source)) memberCopies[index] = { ...source }
       }
       const copies =
         typeof reusable === "function"
           ? originals.map((original) => (isObject(original) ? reusable(original) : original))
-          : (reusable?.groups[copying.groups.length]?.copies ?? made)
-      copying.isChanged ||= copies !== made && !haveSameContents(copies, made)
+          : (reusable?.groups[copying.groups.length]?.copies ?? memberCopies)
+      copying.isChanged ||= copies !== memberCopies && !haveSameContents(copies, memberCopies)
       copying.groups.push({ copies, originals })
       return make(copies)
     }
   }
 
   /**
-   * Returns a primitive as it is, a flat object to be spread for each copy, or a function that copies anything else.
+   * Decides how a member will be copied. Returns a primitive unchanged, a flat object to spread for each copy, or
+   * otherwise a function that makes the copy.
    */
   const sourceOf = (original: unknown, inRow: boolean): unknown => {
     if (!isObject(original)) return typeof original === "function" ? reject() : original

@@ -20,8 +20,8 @@ import { declareEntry, declareOwnEntry, type Entries } from "./declareRecord.ts"
 import type { OnceRecord } from "./once.ts"
 
 /**
- * What chose a transition if the state's own work did not. `aside` means a `catch`, or a signal or timer handler with
- * its own idempotency key. `moved` means an operator or a migration.
+ * What moved a run out of a state, if not the state's main handler. `aside` means a `catch`, or a signal or timer
+ * handler with its own idempotency key. `moved` means an operator or a migration.
  */
 export type DepartureKind = "aside" | "moved"
 
@@ -34,7 +34,10 @@ const departureEntry = declareOwnEntry<[seq: number, how: DepartureKind, to?: nu
 export const writeDeparture = (run: number, seq: number, how: DepartureKind, to?: number): Entries =>
   to === undefined ? departureEntry.write(run, seq, how) : departureEntry.write(run, seq, how, to)
 
-/** Reads what made the run leave visit `seq`. `cells` must be the store as of the start of the next visit. */
+/**
+ * Reads whether a `catch`, an operator or the like moved the run out of visit `seq`. `cells` must be the store as of
+ * the start of the next visit.
+ */
 export const readDeparture = (
   key: number,
   seq: number,
@@ -118,18 +121,18 @@ export const separateStoreEntry = declareEntry<SeparateStore | undefined>(separa
 export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly seq: number
   /**
-   * The generations that ended during the visit. A generation ends when its work is undone, and the next one gets a new
+   * Records which work was undone and restarted during the visit, since each restart (a new "generation") has a new
    * idempotency key.
    */
   readonly lives?: EndedGenerations | undefined
   /**
-   * Whether the state's own work chose the transition, or still had a step to undo when the run ended. Only set if
-   * `lives` is.
+   * Whether the state's handler finished and chose the transition, or still had a step to undo when the run ended. Only
+   * set if `lives` is.
    */
   readonly isComplete?: boolean
-  /** The names of the units of work that were undone after the visit had ended. */
+  /** The work (such as the state itself or a branch) that a later rollback has undone, by name. */
   readonly undone?: ReadonlyArray<string> | undefined
-  /** The names of the units of work that have a compensation. Only set if `lives` is. */
+  /** The work (such as the state itself or a branch) that has a compensation, by name. Only set if `lives` is. */
   readonly compensated?: ReadonlyArray<string> | undefined
   /**
    * The signal whose handler received the visit's idempotency key: its message number if it is still in the inbox, and

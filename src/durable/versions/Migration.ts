@@ -4,10 +4,7 @@ import type { Graph, HasGraph } from "../../core/graph/Graph.ts"
 import type { MigrationArguments, MigrationCases, MigrationServices, Successor } from "../../core/types/Migration.ts"
 import type { AnyDefinition, VersionOf, WorkflowName } from "../../core/types/Table.ts"
 
-/**
- * A migration of runs from version `From` to version `To`. `R` is the services needed by its compensations for old
- * steps.
- */
+/** A migration of runs from version `From` to version `To`. `R` lists the services that its compensations need. */
 export interface Migration<out Name extends string, out From extends number, out To extends number, out R> {
   readonly from: Graph & { readonly name: Name; readonly version: From }
   readonly to: Graph & { readonly name: Name; readonly version: To }

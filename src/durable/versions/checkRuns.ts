@@ -25,7 +25,7 @@ import { readFingerprint } from "./fingerprint.ts"
 export type { DeployedWorkflow }
 
 /** A run that the check has flagged, and why. */
-export interface Stranded {
+export interface FlaggedRun {
   readonly workflow: string
   readonly id: string
   readonly version: number
@@ -39,10 +39,10 @@ export interface Stranded {
  * How many runs are in flight, which of them have a problem (`stranded`), and which could not be fully checked
  * (`notLookedAt`).
  */
-export interface Checked {
+export interface RunCheckResult {
   readonly inFlight: number
-  readonly stranded: ReadonlyArray<Stranded>
-  readonly notLookedAt: ReadonlyArray<Stranded>
+  readonly stranded: ReadonlyArray<FlaggedRun>
+  readonly notLookedAt: ReadonlyArray<FlaggedRun>
 }
 
 /** Checks the runs in flight of one workflow, or of all workflows, without changing them. */
@@ -50,7 +50,7 @@ export const checkRuns = (
   journal: Journal,
   served: ReadonlyArray<DeployedWorkflow>,
   workflow?: string
-): Effect.Effect<Checked, JournalUnavailable> =>
+): Effect.Effect<RunCheckResult, JournalUnavailable> =>
   Effect.gen(function* () {
     const check = new RunsCheck(journal, served)
     let inFlight = 0
@@ -83,8 +83,8 @@ const needsOwnCompensation = (steps: ReadonlyArray<StepInVisit>): boolean =>
   steps.some(({ step }) => step.kind !== "run")
 
 class RunsCheck {
-  readonly stranded: Array<Stranded> = []
-  readonly notLookedAt: Array<Stranded> = []
+  readonly stranded: Array<FlaggedRun> = []
+  readonly notLookedAt: Array<FlaggedRun> = []
   private readonly journal: Journal
   private readonly served: ReadonlyArray<DeployedWorkflow & { readonly dryRun: DryRun }>
 
@@ -96,14 +96,14 @@ class RunsCheck {
   add(run: LoadedRun): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
       const { id, version, visit, workflow } = run
-      const report = (list: Array<Stranded>, problem: string, more?: Pick<Stranded, "only">): void =>
+      const report = (list: Array<FlaggedRun>, problem: string, more?: Pick<FlaggedRun, "only">): void =>
         void list.push({ workflow, id, version, state: visit.place, problem, ...more })
-      const serving = findWorkflowFor(this.served, workflow, version)
-      if (serving === undefined) return report(this.stranded, `the module exports no workflow '${workflow}'`)
+      const deployed = findWorkflowFor(this.served, workflow, version)
+      if (deployed === undefined) return report(this.stranded, `the module exports no workflow '${workflow}'`)
       if (isEncoded(run.input) || isEncoded(visit.payload)) return report(this.notLookedAt, encodedDataProblem)
       const steps = yield* this.stepsOf(run)
       const { perhaps, taken } = yield* this.readBranchSignals(run)
-      const obstacle = serving.dryRun.findObstacle(run, steps, taken)
+      const obstacle = deployed.dryRun.findObstacle(run, steps, taken)
       if (obstacle?.to === "continue") return report(this.stranded, describeDecodeError(obstacle.error))
       const childProblem = yield* this.findChildOutcomeProblem(run, steps)
       if (childProblem !== undefined) return report(this.stranded, childProblem)
@@ -118,12 +118,12 @@ class RunsCheck {
         const error = yield* this.findMissingMigration(runWithSteps)
         if (error !== undefined) return report(this.stranded, describeDecodeError(error), { only: "rollback" })
       }
-      if (serving.specs === undefined && needsOwnCompensation(steps))
+      if (deployed.specs === undefined && needsOwnCompensation(steps))
         return report(this.notLookedAt, `its compensations: ${exportHandlersAdvice}`)
-      if (serving.specs === undefined && taken.length > 0)
+      if (deployed.specs === undefined && taken.length > 0)
         return report(this.notLookedAt, `the signals of its branches: ${exportHandlersAdvice}`)
       if (undoProblems[0] !== undefined) return report(this.notLookedAt, undoProblems[0].problem)
-      if (perhaps.length > 0 && serving.dryRun.findObstacle(run, [], perhaps) !== undefined)
+      if (perhaps.length > 0 && deployed.dryRun.findObstacle(run, [], perhaps) !== undefined)
         report(
           this.notLookedAt,
           "one of its branches is gone, and an earlier release has not stored whether it took a signal"
@@ -133,9 +133,9 @@ class RunsCheck {
 
   /** Returns an error if one of the run's steps needs a migration that has been deleted. */
   private findMissingMigration({ run, steps }: EndedChild): Effect.Effect<Error | undefined, JournalUnavailable> {
-    const serving = findWorkflowFor(this.served, run.workflow, run.version)
-    if (serving === undefined || steps.length === 0) return Effect.undefined
-    return Effect.map(loadMissingMigrationCheck(this.journal, serving.graph, serving.migrations), (errorOf) =>
+    const deployed = findWorkflowFor(this.served, run.workflow, run.version)
+    if (deployed === undefined || steps.length === 0) return Effect.undefined
+    return Effect.map(loadMissingMigrationCheck(this.journal, deployed.graph, deployed.migrations), (errorOf) =>
       steps.flatMap(({ step, visit }) => errorOf?.(step, visit) ?? []).at(0)
     )
   }
@@ -192,14 +192,14 @@ class RunsCheck {
       problem: `its ended child run of '${run.workflow}': ${reason}`,
       isCertain
     })
-    const serving = findWorkflowFor(this.served, run.workflow, run.version)
-    if (serving === undefined) return steps.length === 0 ? undefined : childProblem(exportHandlersAdvice)
+    const deployed = findWorkflowFor(this.served, run.workflow, run.version)
+    if (deployed === undefined) return steps.length === 0 ? undefined : childProblem(exportHandlersAdvice)
     // A rollback decodes a child run even if it has no steps to undo, unless its exit is final.
-    if (serving.graph.places.some(({ final, name }) => final && name === run.visit.place)) return undefined
+    if (deployed.graph.places.some(({ final, name }) => final && name === run.visit.place)) return undefined
     if (isEncoded(run.input) || isEncoded(run.visit.payload)) return childProblem(encodedDataProblem)
-    const obstacle = serving.dryRun.findObstacle(run, steps)
+    const obstacle = deployed.dryRun.findObstacle(run, steps)
     if (obstacle !== undefined) return childProblem(describeDecodeError(obstacle.error), true)
-    return serving.specs === undefined && needsOwnCompensation(steps) ? childProblem(exportHandlersAdvice) : undefined
+    return deployed.specs === undefined && needsOwnCompensation(steps) ? childProblem(exportHandlersAdvice) : undefined
   }
 
   private stepsOf({ key }: LoadedRun): Effect.Effect<ReadonlyArray<StepInVisit>, JournalUnavailable> {

@@ -11,8 +11,9 @@ import { type EncodeMode, encodeAsNew, encodeAsValidated, type ValueCodec } from
 import { differsWithinType, hasPlaceholder, yieldsEncodedValues } from "./schemaPlaceholders.ts"
 
 /**
- * Enforces the new schema's refinements only if the old one had none. Otherwise the value may already have passed them,
- * which we cannot check because published schemas omit their code.
+ * Chooses whether to enforce the new schema's refinements on a migrated value. They are skipped if the old schema had
+ * any, because they may be the same ones, which the value has already passed. We cannot compare them, because published
+ * schemas omit their code.
  */
 const encodeModeAfter = (old: ValueCodec): EncodeMode => (old.hasRefinements() ? encodeAsValidated : encodeAsNew)
 
@@ -58,8 +59,8 @@ export const convertStoredValue = (
 }
 
 /**
- * Whether the new schema may be missing a transformation too: it leaves some of the encoded data as it is, and
- * transforms none into another value of the same type.
+ * Detects a value that may still be encoded although it looks decoded. That is the case if the new schema returns at
+ * least one field with its stored type, and changes the value of no such field.
  */
 const mayLackCodec = (encoded: unknown, read: unknown): boolean =>
   !differsWithinType(encoded, read) && hasSameTypedLeaf(encoded, read)
