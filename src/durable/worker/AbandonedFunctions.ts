@@ -1,30 +1,33 @@
 /**
- * Async functions that runs with a slot have left behind. Such a function still works. After a timeout or a cancellation, its run keeps the
- * slot, and ends only when the Promise has settled. A lost race or a handler does not delay the run: its result or reply is awaited.
+ * Keeps a run's concurrency slot until its aborted async functions have really finished.
+ *
+ * A Promise cannot be interrupted, so a function keeps working after a timeout or a cancellation. If its run ended
+ * right away, the next run with the same tag would overlap with it and break the concurrency limit. A function that was
+ * aborted by a lost race or by a handler does not delay the run, because someone is waiting for the run's result or
+ * reply.
  */
 import { Effect } from "effect"
 import type { Run } from "../../core/engine/model.ts"
 
-/** Longest time for which a function holds the slot after it was aborted, in milliseconds. A Promise may never settle. */
-const longest = 30_000
+/** How long an aborted function may hold its run's slot. There must be a limit, because a Promise may never settle. */
+const maxHoldMillis = 30_000
 
-/** Time after which a run logs what it waits for, in milliseconds. A function that obeys its signal has ended by then. */
-const quiet = 1_000
+/** A function that honours its `abortSignal` ends within this time. If it takes longer, the run logs a warning. */
+const warnAfterMillis = 1_000
 
-interface Left {
+interface AbandonedFunction {
   readonly run: number
   readonly state: string
   readonly settled: Promise<unknown>
-  /** Time at which the function no longer holds the slot, in milliseconds since the epoch. */
+  /** When the function stops holding the slot even if it has not finished, in epoch milliseconds. */
   readonly until: number
-  /** Whether the run has had a timeout since. */
+  /** True if the run has had a timeout since the function was abandoned, so the run must wait for the function. */
   isHeld: boolean
 }
 
-export class LeftFunctions {
+export class AbandonedFunctions {
   private readonly now: () => number
-  /** The oldest comes first. */
-  private readonly all = new Set<Left>()
+  private readonly all = new Set<AbandonedFunction>()
 
   constructor(now: () => number) {
     this.now = now
@@ -32,47 +35,56 @@ export class LeftFunctions {
 
   add(run: number, state: string, promise: Promise<unknown>): void {
     const now = this.now()
-    // The run of such a function may have ended in another process.
+    // Drop expired entries. Their runs may have ended in another process, so nothing else would remove them.
     for (const old of this.all) {
       if (old.until > now) break
       this.all.delete(old)
     }
-    const remove = () => this.all.delete(left)
-    const left: Left = { run, state, settled: promise.then(remove, remove), until: now + longest, isHeld: false }
-    this.all.add(left)
+    const remove = () => this.all.delete(abandoned)
+    const abandoned: AbandonedFunction = {
+      run,
+      state,
+      settled: promise.then(remove, remove),
+      until: now + maxHoldMillis,
+      isHeld: false
+    }
+    this.all.add(abandoned)
   }
 
-  /** Lets the functions that a run has left so far hold its slot. */
+  /** Makes the run wait, before it ends, for all the functions that it has abandoned so far. */
   hold(run: number): void {
-    for (const left of this.all) left.isHeld ||= left.run === run
+    for (const abandoned of this.all) abandoned.isHeld ||= abandoned.run === run
   }
 
-  /** Waits once for the functions that hold the slot of a run; `undefined` if it has none. If the run is cancelled, all of them do. */
+  /**
+   * Waits for the abandoned functions that hold a run's slot, and forgets them. For a cancelled run, that is all of
+   * them. Returns `undefined` if there are none.
+   */
   waitFor(
     key: number,
     { id, workflow }: Pick<Run, "id" | "workflow">,
     isCancelled: boolean
   ): Effect.Effect<void> | undefined {
     if (this.all.size === 0) return undefined
-    const own = [...this.all].filter(
-      (left) => left.run === key && this.all.delete(left) && (isCancelled || left.isHeld)
+    const holdingSlot = [...this.all].filter(
+      (abandoned) => abandoned.run === key && this.all.delete(abandoned) && (isCancelled || abandoned.isHeld)
     )
-    const last = own.at(-1)
+    const last = holdingSlot.at(-1)
     if (last === undefined) return undefined
-    const settled = Effect.asVoid(Effect.promise(() => Promise.all(own.map((left) => left.settled))))
-    const within = (millis: number, orElse: Effect.Effect<void>) =>
+    const settled = Effect.asVoid(Effect.promise(() => Promise.all(holdingSlot.map((abandoned) => abandoned.settled))))
+    const waitAtMost = (millis: number, orElse: Effect.Effect<void>) =>
       Effect.timeoutOrElse(settled, { duration: Math.max(0, millis), orElse: () => orElse })
     const run = `Run '${id}' of workflow '${workflow}'`
-    const states = [...new Set(own.map(({ state }) => `'${state}'`))].join(", ")
+    const states = [...new Set(holdingSlot.map(({ state }) => `'${state}'`))].join(", ")
     const waiting = Effect.logWarning(
-      `${run} keeps its slot until an aborted function of state ${states} has ended, for up to ${longest / 1000} seconds: pass \`abortSignal\` to what that function awaits`
+      `${run} keeps its slot until an aborted function of state ${states} has ended, for up to ${maxHoldMillis / 1000} seconds: pass \`abortSignal\` to what that function awaits`
     )
     const givingUp = Effect.logWarning(
       `${run} gives up its slot, although an aborted function of state ${states} has not ended. The next run may work beside that function: pass \`abortSignal\` to what it awaits`
     )
-    const left = last.until - this.now()
-    return left <= quiet
-      ? within(left, givingUp)
-      : within(quiet, Effect.andThen(waiting, within(left - quiet, givingUp)))
+    const remainingMillis = last.until - this.now()
+    return remainingMillis <= warnAfterMillis
+      ? waitAtMost(remainingMillis, givingUp)
+      : waitAtMost(warnAfterMillis, Effect.andThen(waiting, waitAtMost(remainingMillis - warnAfterMillis, givingUp)))
   }
 }

@@ -1,4 +1,4 @@
-/** The code of a workflow in this process, compiled for durable runs. */
+/** Bundles what a worker derives once from a workflow's code: its state machine, codecs and migrations. */
 import type { WorkflowParts } from "../../core/builder/Implementation.ts"
 import { compile } from "../../core/engine/compile.ts"
 import type { Machine } from "../../core/engine/model.ts"
@@ -10,11 +10,13 @@ import { type ChildControlLookup, CompletedParts } from "../versions/completedPa
 import type { AnyMigration } from "../versions/Migration.ts"
 import { Migrations } from "../versions/Migrations.ts"
 
-export interface WorkflowCode {
-  /** The definition with the handlers of its states. */
+export interface CompiledWorkflow {
   readonly graph: Graph
   readonly machine: Machine
-  /** Whether a run may have steps to undo: the present code has compensations, or there are older versions. */
+  /**
+   * Whether a run may have steps to undo. True if the current code has compensations, or if an older version might have
+   * had some.
+   */
   readonly compensates: boolean
   readonly codecs: Codecs
   readonly migrations: Migrations
@@ -22,20 +24,20 @@ export interface WorkflowCode {
   readonly parts: CompletedParts
 }
 
-export const compileCode = (
+export const compileWorkflow = (
   { definition, shared, specs }: WorkflowParts,
-  given: ReadonlyArray<AnyMigration>,
+  declaredMigrations: ReadonlyArray<AnyMigration>,
   endingOf: ChildControlLookup
-): WorkflowCode => {
+): CompiledWorkflow => {
   const machine = compile(definition, specs, shared)
   const graph = withWork(definition, specs, shared)
   const codecs = codecsOf(definition)
-  const migrations = new Migrations(definition, given, codecs, specs)
+  const migrations = new Migrations(definition, declaredMigrations, codecs, specs)
   return {
     graph,
-    // An older version of the code may have had compensations. The journal has the steps to undo.
+    // Always enable rollbacks, because the journal may hold steps to undo from an older deploy that had compensations.
     machine: { ...machine, compensates: true },
-    compensates: machine.compensates || given.length > 0,
+    compensates: machine.compensates || declaredMigrations.length > 0,
     codecs,
     migrations,
     reader: new CompatibilityCheck(graph, codecs, migrations),

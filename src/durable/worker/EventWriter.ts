@@ -1,30 +1,29 @@
-/** Writes the events that runs keep. It writes those of all runs together, and each run at most once a second. */
+/**
+ * Batches the journal writes for stored events, so that a run that emits many events is written at most once a second.
+ */
 import { Effect, Latch } from "effect"
 
-/** A run with events to write. */
-interface Emitting {
+interface RunWithEvents {
   readonly writeEvents: Effect.Effect<void>
 }
 
 export class EventWriter {
-  private readonly runs = new Set<Emitting>()
+  private readonly runs = new Set<RunWithEvents>()
   private readonly emitted = Latch.makeUnsafe()
 
-  /** Schedules the writing of a run's events, within a second. */
-  add(run: Emitting): void {
+  add(run: RunWithEvents): void {
     this.runs.add(run)
     this.emitted.openUnsafe()
   }
 
-  /** Writes the events of added runs, in a loop without end. */
-  readonly write: Effect.Effect<never> = Effect.gen({ self: this }, function* () {
+  readonly writeLoop: Effect.Effect<never> = Effect.gen({ self: this }, function* () {
     while (true) {
       yield* this.emitted.await
       yield* Effect.sleep("1 second")
       this.emitted.closeUnsafe()
       const runs = [...this.runs]
       this.runs.clear()
-      // The journal combines concurrent changes into one transaction.
+      // Write all runs concurrently, so that the journal combines them into one transaction.
       yield* Effect.forEach(runs, ({ writeEvents }) => writeEvents, { concurrency: "unbounded", discard: true })
     }
   })

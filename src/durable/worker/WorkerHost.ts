@@ -1,4 +1,7 @@
-/** The parts of a worker that the execution of one run needs. */
+/**
+ * What the execution of a single run needs from its `Worker`. It is an interface so that the two do not import each
+ * other.
+ */
 
 import type { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
@@ -6,75 +9,82 @@ import type { Hooks } from "../../core/engine/model.ts"
 import type { TelemetryConfig } from "../../core/engine/telemetry/RunTelemetry.ts"
 import type { GraphSignal } from "../../core/graph/Graph.ts"
 import type { Change, Committed, Journal, Message } from "../journal/Journal.ts"
-import type { LeftFunctions } from "./AbandonedFunctions.ts"
-import type { WorkflowCode } from "./CompiledWorkflow.ts"
+import type { AbandonedFunctions } from "./AbandonedFunctions.ts"
+import type { CompiledWorkflow } from "./CompiledWorkflow.ts"
 import type { SlotReservations } from "./claiming/SlotReservations.ts"
 import type { EventWriter } from "./EventWriter.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Invocation } from "./serverless/Invocation.ts"
 
-/** A run that this process executes. `seq` rises with each transition. */
+/**
+ * A run that this process is executing. `seq` is the number of its current visit, and increases with each transition.
+ */
 export interface RunInVisit {
   readonly key: number
   readonly seq: number
   readonly run: { readonly id: string }
 }
 
-export interface Host {
+export interface WorkerHost {
   readonly clock: Clock.Clock
   readonly journal: Journal
-  readonly code: WorkflowCode
+  readonly code: CompiledWorkflow
   readonly options: WorkerOptions
   readonly eventWriter: EventWriter
-  /** `undefined` if the workflow has no limit of concurrency. */
-  readonly leftFunctions: LeftFunctions | undefined
-  /** Whether the process is about to end, so that no visit may start. */
-  readonly isStopping: boolean
-  /** The call of `work` for which the worker lives; `undefined` in a process that stays. */
+  /** `undefined` if none of the workflow's tags has a concurrency limit. */
+  readonly abandonedFunctions: AbandonedFunctions | undefined
+  /** True once the process is shutting down. Runs must not start another state after that. */
+  readonly isShuttingDown: boolean
+  /** The `Durable.work` call that created this worker, or `undefined` in a long-running process. */
   readonly invocation: Invocation | undefined
-  /** Observers of a run. */
   watchOf(id: string): TelemetryConfig | undefined
-  /** Milliseconds since the epoch. */
+  /** The current time in epoch milliseconds. */
   now(): number
-  /** Runs an Effect in a fiber of its own, with the services of the Layer. */
+  /** Runs an Effect in a new fiber, with the services of the worker's Layer. */
   fork(effect: Effect.Effect<unknown>): void
-  /** Executes an operation on the journal, and repeats it while the journal is not available. */
+  /** Runs a journal operation, and retries it for as long as the journal is unavailable. */
   waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
-  /** Writes a change as soon as the journal is available. */
   commit(change: Change): Effect.Effect<Committed>
-  /** Does the same, and continues with the result. If the change has to wait, `watching` receives that. */
+  /**
+   * Like `commit`, but passes the result to `then`. The `watching` hook is told if the write has to wait for the
+   * journal.
+   */
   commitThen<A>(
     change: Change,
     watching: Pick<Hooks, "stalled"> | undefined,
     then: (committed: Committed) => Effect.Effect<A>
   ): Effect.Effect<A>
-  /** Writes a change in whichever visit the run has by then. */
+  /** Writes a change to the run's current visit, and retries if a transition moves the run on in the meantime. */
   commitInVisit(run: RunInVisit, change: Omit<Change, "run" | "seq">): Effect.Effect<Committed>
-  /** Starts a search for due runs of this workflow at `at`, or earlier. Default: now. */
+  /** Makes sure that the worker polls for due runs no later than `at`, which defaults to now. */
   wake(at?: number): void
-  /** Waits for the end of the transactions that have sent a run a message so far. */
-  whenSent(run: number): Effect.Effect<void>
-  /** Reads all messages that a run has not taken. */
-  inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>>
-  /** Writes that a run does not take a signal. */
-  refuse(run: RunInVisit, message: number): void
+  /** Waits until all currently open transactions that have sent the run a message have committed or rolled back. */
+  awaitOpenSends(run: number): Effect.Effect<void>
+  readInbox(run: number): Effect.Effect<ReadonlyArray<Message>>
+  /** Marks a signal as consumed without handling it, so that its sender stops waiting for a reply. */
+  rejectSignal(run: RunInVisit, message: number): void
   readonly intake: {
-    /** Keys of the runs that are loaded with all their signals next time. The signal for which they wait is not among the first ones. */
-    readonly whole: Set<number>
-    readonly unreadable: {
+    /**
+     * The keys of runs that must be loaded with all their signals next time, because the signal they wait for is not in
+     * the first batch.
+     */
+    readonly needsAllSignals: Set<number>
+    readonly undecodable: {
       setAside(run: RunInVisit, message: Message, signal: GraphSignal, error: unknown): void
       readonly checkAll: Effect.Effect<void, JournalUnavailable>
     }
   }
   readonly active: {
-    /** Called whenever a run may have come to rest. */
+    /** Called whenever a run may have become idle. */
     changed(): void
   }
-  /** Whether an executing run may be a poison run, and has made no progress in this process yet. */
+  /** Whether the run is suspected of crashing its earlier processes, and has not made any progress in this one yet. */
   isSuspect(run: number): boolean
   readonly slots: SlotReservations
-  /** Notes whether a run only waits for durable children or for a shared rate, and needs no slot. */
+  /**
+   * Records whether a run can do without its slot, because it only waits for durable children or a shared rate limit.
+   */
   setQueued(run: number, isQueued: boolean): void
-  /** Lets another run execute while one only waits. */
+  /** Frees the run's slot for another run until `waiting` ends. */
   whileIdle<A, E>(run: number, waiting: Effect.Effect<A, E>): Effect.Effect<A, E>
 }

@@ -1,6 +1,4 @@
-/**
- * Options of `Durable.layer`: their defaults and their problems.
- */
+/** Validates the options of `Durable.layer`, and fills in their defaults. */
 import { Context, Duration, Record } from "effect"
 import { countProblems, durationProblems } from "../../core/base/numericValidation.ts"
 import { defaultPayloadLimitBytes } from "../journal/payloadLimit.ts"
@@ -8,27 +6,29 @@ import type { AnyMigration } from "../versions/Migration.ts"
 import type { DurableOptions } from "./DurableOptions.ts"
 import type { Keep } from "./maintenance/retention.ts"
 
-/** Options of a worker. */
 export interface WorkerOptions {
-  /** Largest number of runs that execute at once. */
   readonly concurrency: number
-  /** Whether a run keeps its slot while its branches wait for durable children. */
+  /**
+   * Whether a parent keeps its slot while its branches wait for durable children. True if `concurrency` was set
+   * explicitly.
+   */
   readonly countsParents: boolean
-  /** Time that runs have to end their present steps when the process stops. Default: `ShutdownTime`. */
-  readonly stopWithin: Duration.Duration | undefined
-  /** Largest number of recoveries of a run in one visit. A run with more is blocked. */
+  /** How long running steps may take to finish on shutdown. If `undefined`, `ShutdownTime` decides. */
+  readonly shutdownTimeout: Duration.Duration | undefined
   readonly maxRecoveries: number
   readonly migrations: ReadonlyArray<AnyMigration>
   readonly keep: Keep
-  /** Number of visits that a run keeps; `undefined` for all. */
+  /** How many recent visits each run keeps in its history, or `undefined` to keep all of them. */
   readonly visits: number | undefined
-  /** Largest size of a payload or of a value of the store, in bytes. */
+  /** The maximum size of a payload or store value, in bytes. */
   readonly payloadLimit: number
-  /** Whether the next state receives its payload as it was stored, not as the last state returned it. */
   readonly readBack: boolean
 }
 
-/** Returns the time that steps have to end, for a worker that stops now and has no `shutdownTimeout` of its own. */
+/**
+ * Provides the shutdown timeout for workers that have no `shutdownTimeout` option. The function is called when the
+ * shutdown begins.
+ */
 export const ShutdownTime: Context.Reference<() => Duration.Duration> = Context.Reference<() => Duration.Duration>(
   "sluice/ShutdownTime",
   { defaultValue: () => () => Duration.seconds(30) }
@@ -48,11 +48,10 @@ export const optionProblems = ({
   ...durationProblems("shutdownTimeout", shutdownTimeout),
   ...durationProblems("stopWithin", stopWithin),
   ...countProblems("`keep.visits`", visits ?? 1, 1),
-  ...Object.entries(keep).flatMap(([status, kept]) => durationProblems(`\`keep.${status}\``, kept ?? 0))
+  ...Object.entries(keep).flatMap(([status, retention]) => durationProblems(`\`keep.${status}\``, retention ?? 0))
 ]
 
-/** Returns the options of a worker, with defaults for missing ones. */
-export const settingsOf = ({
+export const resolveOptions = ({
   concurrency,
   keep = {},
   maxRecoveries = 10,
@@ -66,7 +65,7 @@ export const settingsOf = ({
   return {
     ...{ concurrency: concurrency ?? 1000, countsParents: concurrency !== undefined },
     ...{ maxRecoveries, migrations, payloadLimit, readBack, visits: keep.visits },
-    stopWithin: shutdownTimeout === undefined ? undefined : Duration.fromInputUnsafe(shutdownTimeout),
-    keep: Record.map({ cancelled, done, failed, undone }, (kept) => Duration.fromInputUnsafe(kept))
+    shutdownTimeout: shutdownTimeout === undefined ? undefined : Duration.fromInputUnsafe(shutdownTimeout),
+    keep: Record.map({ cancelled, done, failed, undone }, (retention) => Duration.fromInputUnsafe(retention))
   }
 }

@@ -1,45 +1,44 @@
 /**
- * Suspects: runs that may be poison runs. Their process has died repeatedly during their present visit. Most suspects only executed beside
- * the poison run. So suspects start one after the other, and the harmless ones are not blocked.
+ * Isolates poison runs, which crash every process that executes them. A run is a suspect if its process has crashed
+ * repeatedly in its current state. Most suspects were merely running at the same time as the culprit, so we start them
+ * one after another, and only the culprit ends up blocked.
  */
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { hasToQueue } from "../../journal/runStatus.ts"
 
-/** Number of process deaths after which a run is a suspect. */
-const deaths = 2
+const crashesUntilSuspect = 2
 
-/** Time of the trial of a suspect, in milliseconds. A suspect that still executes after it is not considered the cause. */
-const trial = 10_000
+/** A suspect that has been running for this long without a crash is assumed to be harmless. */
+const trialMillis = 10_000
 
-/** Returns the reason for blocking a run whose process has died too often. */
 export const describePoison = ({ recoveries, visit }: LoadedRun): string =>
   `Poison run: its process died ${recoveries} times in state '${visit.place}'. Fix the handler, then retry the run`
 
 export class PoisonRuns {
-  /** Start times of the suspects that execute now, by run key. */
+  /** When each currently executing suspect was started, by run key. */
   private readonly active = new Map<number, number>()
-  /** Keys of the suspects that have to wait. */
-  private readonly later = new Set<number>()
+  private readonly waiting = new Set<number>()
 
   /**
-   * Splits the taken runs into those that may start and those that have to wait. The suspects with the fewest deaths start first. A run
-   * with more than `most` deaths is not a suspect: it will be blocked. A run that has to queue is none either: no handler is called for it.
+   * Splits claimed runs into those that may start and those that must wait. Suspects with the fewest crashes go first.
+   * Runs that are about to be blocked or queued are not held back, because no handler is called for them.
    */
   admit(
     runs: ReadonlyArray<LoadedRun>,
     now: number,
-    most: number
+    maxRecoveries: number
   ): readonly [begin: ReadonlyArray<LoadedRun>, wait: ReadonlyArray<LoadedRun>] {
-    const isSuspect = (run: LoadedRun) => run.recoveries >= deaths && run.recoveries <= most && !hasToQueue(run, now)
+    const isSuspect = (run: LoadedRun) =>
+      run.recoveries >= crashesUntilSuspect && run.recoveries <= maxRecoveries && !hasToQueue(run, now)
     if (!runs.some(isSuspect)) return [runs, []]
-    const room = this.room(now)
-    const suspects = runs.filter(isSuspect).sort((one, other) => one.recoveries - other.recoveries)
-    for (const { key } of suspects.slice(0, room)) {
+    const capacity = this.capacityAt(now)
+    const suspects = runs.filter(isSuspect).sort((a, b) => a.recoveries - b.recoveries)
+    for (const { key } of suspects.slice(0, capacity)) {
       this.active.set(key, now)
-      this.later.delete(key)
+      this.waiting.delete(key)
     }
-    const wait = suspects.slice(room)
-    for (const { key } of wait) this.later.add(key)
+    const wait = suspects.slice(capacity)
+    for (const { key } of wait) this.waiting.add(key)
     return [runs.filter((run) => !wait.includes(run)), wait]
   }
 
@@ -47,25 +46,28 @@ export class PoisonRuns {
     return this.active.has(key)
   }
 
-  /** Removes a suspect that has made progress, or that only waits. Returns whether the run was a suspect. */
+  /** Clears a suspect that has made progress or is only waiting. Returns whether the run was a suspect. */
   clear(key: number): boolean {
     return this.active.delete(key)
   }
 
-  /** Takes the key of the next waiting suspect, if one may start. Another process may have taken that run meanwhile. */
+  /**
+   * Removes and returns the key of the next waiting suspect, if one may start now. Another process may already have
+   * claimed that run.
+   */
   takeNext(now: number): number | undefined {
-    const [next] = this.later
-    if (next === undefined || this.room(now) === 0) return undefined
-    this.later.delete(next)
+    const [next] = this.waiting
+    if (next === undefined || this.capacityAt(now) === 0) return undefined
+    this.waiting.delete(next)
     return next
   }
 
   /**
-   * Number of suspects that may start. Those on trial are at most as many as those that have survived theirs, or one. So of suspects with
-   * long steps, 1 starts at once, 1 after 10 seconds, 2 after 20, and 4 after 30.
+   * Returns how many more suspects may start. We test as many at a time as have already survived their trial, and at
+   * least one. So with long steps, 1 starts immediately, 1 after 10 seconds, 2 after 20, and 4 after 30.
    */
-  private room(now: number): number {
-    const tried = [...this.active.values()].filter((began) => now - began < trial).length
-    return Math.max(0, Math.max(1, this.active.size - tried) - tried)
+  private capacityAt(now: number): number {
+    const onTrial = [...this.active.values()].filter((startedAt) => now - startedAt < trialMillis).length
+    return Math.max(0, Math.max(1, this.active.size - onTrial) - onTrial)
   }
 }

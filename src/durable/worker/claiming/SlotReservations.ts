@@ -13,8 +13,8 @@ export class SlotReservations {
   private readonly onFreed: () => void
 
   /**
-   * `countUnused` returns the number of slots in which no run executes. `onFreed` is called when a reservation ends
-   * that had left no slot free.
+   * `countUnused` returns the number of slots in which no run is executing. `onFreed` is called when the end of a
+   * reservation frees a slot in a full worker.
    */
   constructor(countUnused: () => number, onFreed: () => void) {
     this.countUnused = countUnused
@@ -40,8 +40,8 @@ export class SlotReservations {
   }
 
   /**
-   * Whether the worker executes more runs than it has slots. Most polls find nothing, so if the answer depends on a
-   * reservation, this waits for the journal's reply.
+   * Whether the worker is executing more runs than it has slots. If the answer depends on a reservation, this waits for
+   * that to end, because most polls find no runs.
    */
   get isOverbooked(): Effect.Effect<boolean> {
     return Effect.suspend(() =>

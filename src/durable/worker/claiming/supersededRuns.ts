@@ -1,34 +1,41 @@
 /**
- * Runs with `latest` that a newer run has overtaken while they waited for their start. Their input is outdated, so they begin with that of
- * the newer run. For example, a sync with the price 10 is planned for noon, and one with 12 is done at eleven: the first one gets 12.
+ * Gives a delayed run with `latest` the input of a newer run that finished first, because its own input is out of date.
+ * For example, a price sync with the value 10 is scheduled for noon, and one with the value 12 finishes at eleven. The
+ * noon run then also uses 12.
  */
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Change, LoadedRun } from "../../journal/Journal.ts"
 import { plannedStart } from "../../journal/runStatus.ts"
 import { limitsOf, sameQueueFilter } from "../../journal/tagLimits.ts"
-import type { WorkflowCode } from "../CompiledWorkflow.ts"
+import type { CompiledWorkflow } from "../CompiledWorkflow.ts"
 import { statusRecord } from "../execution/nextStatus.ts"
-import type { Host } from "../WorkerHost.ts"
+import type { WorkerHost } from "../WorkerHost.ts"
 
-/** Whether a run with `latest` has its turn after it has waited for the time of its start. */
-export const mayBeOvertaken = ({ graph }: WorkflowCode, run: LoadedRun): boolean =>
+/**
+ * Whether the run uses `latest` and is only now starting after a scheduled delay, so a newer run may have finished
+ * first.
+ */
+export const mayBeSuperseded = ({ graph }: CompiledWorkflow, run: LoadedRun): boolean =>
   run.isFirst &&
   run.status === "running" &&
   run.visit.seq === 0 &&
   plannedStart(run) !== undefined &&
   limitsOf(graph.tags)?.keepsOrder === true
 
-/** Returns the change that restarts a run with the input of the newest run that has overtaken it; `undefined` if there is none. */
-export const catchUp = (
-  host: Pick<Host, "code" | "journal" | "now">,
+/**
+ * Returns the change that restarts a run with the input of the newest finished run, or `undefined` if no newer run has
+ * finished.
+ */
+export const adoptNewestInput = (
+  host: Pick<WorkerHost, "code" | "journal" | "now">,
   run: LoadedRun
 ): Effect.Effect<Omit<Change, "run" | "seq"> | undefined, JournalUnavailable> => {
   const { graph, migrations } = host.code
   const filter = sameQueueFilter(limitsOf(graph.tags)!, run)
   return Effect.map(host.journal.list({ ...filter, statuses: ["done"] }, undefined, 1, true), ([newest]) => {
     if (newest === undefined || newest.key < run.key || newest.queue !== run.queue) return undefined
-    // The newer run may be of a version that this process cannot read.
+    // Ignore a newer run whose version this process cannot decode.
     const input = Result.getOrUndefined(
       Result.try(() => migrations.migrateInputAndStore({ ...newest, cells: {} }).input)
     )

@@ -1,30 +1,35 @@
-/** Runs that have not left a stopping worker in time. */
+/** Deals with runs that are still executing after the shutdown timeout has expired and they have been interrupted. */
 import { Duration, Effect, Option } from "effect"
 import type { ActiveRuns } from "../ActiveRuns.ts"
 import type { Execution } from "../execution/Execution.ts"
 import type { Invocation } from "../serverless/Invocation.ts"
 
-/** Time in which an aborted function can still end, so that its result is stored, in milliseconds. */
-const grace = 250
+/** How long an aborted function gets to finish, so that its result can still be stored. */
+const graceMillis = 250
 
-/** Time after which the worker logs the runs that it still waits for, in milliseconds. */
-const patience = 3_000
+const warnAfterMillis = 3_000
 
 /**
- * Waits until a worker is `quiet`. Runs that wait for a Promise go to the next process, because a Promise may never settle. Finalizers and
- * uninterruptible Effects finish: they need the services of the Layer.
+ * Waits until the worker has released all its runs. A run that waits for a Promise is handed to the next process,
+ * because the Promise may never settle. Finalizers and uninterruptible Effects are awaited, because they need the
+ * Layer's services.
  */
 export const awaitStragglers = Effect.fnUntraced(function* (
   active: ActiveRuns,
-  quiet: Effect.Effect<void>,
+  allReleased: Effect.Effect<void>,
   invocation: Invocation | undefined
 ): Effect.fn.Return<void> {
-  let wait = Math.min(grace, (invocation?.timeout ?? Number.POSITIVE_INFINITY) / 20)
-  for (let waited = 0; Option.isNone(yield* Effect.timeoutOption(quiet, wait)); wait = waited) {
+  let waitMillis = Math.min(graceMillis, (invocation?.timeout ?? Number.POSITIVE_INFINITY) / 20)
+  for (
+    let waitedMillis = 0;
+    Option.isNone(yield* Effect.timeoutOption(allReleased, waitMillis));
+    waitMillis = waitedMillis
+  ) {
     const hung = [...active.all.values()].filter(({ promises }) => promises.open.size > 0)
     yield* Effect.forEach(hung, abandon, { concurrency: "unbounded", discard: true })
-    if (waited < patience && waited + wait >= patience) yield* Effect.forEach([...active.all.values()], warnOfDelay)
-    waited += wait
+    if (waitedMillis < warnAfterMillis && waitedMillis + waitMillis >= warnAfterMillis)
+      yield* Effect.forEach([...active.all.values()], warnOfDelay)
+    waitedMillis += waitMillis
   }
 })
 
@@ -37,7 +42,7 @@ const abandon = (execution: Execution): Effect.Effect<void> => {
   const warning = Effect.logWarning(
     `Run '${id}' of workflow '${workflow}' is left to the next process, although ${pending}. Compensated work stays in \`toUndo\` until a repetition succeeds`
   )
-  // Work in its grace period must not outlive the services of the Layer.
+  // Interrupt work that is still in its grace period, so that it does not outlive the Layer's services.
   const cutOff = Effect.forEach(open, (work) => work.cutOff, { concurrency: "unbounded", discard: true })
   return Effect.andThen(Effect.andThen(warning, execution.abandon()), cutOff)
 }
@@ -47,7 +52,10 @@ const warnOfDelay = ({ run: { id, state, workflow } }: Execution): Effect.Effect
     `Workflow '${workflow}' cannot stop yet: run '${id}' is in a finalizer, a write or an uninterruptible Effect of state '${state}'. It stops when that has ended`
   )
 
-/** Warns of the steps that have had almost the whole call. One that began later may end in the next call. */
+/**
+ * Warns about steps that took almost the whole `Durable.work` call without finishing. A step that started later may
+ * still finish in the next call.
+ */
 export const warnOfLongSteps = (
   workflow: string,
   active: ActiveRuns,

@@ -1,4 +1,7 @@
-/** Log lines for signals that a durable run has accepted and never takes. They outlast the retention of the run. */
+/**
+ * Logs the signals that a durable run accepted but never handled, so that a trace of them remains after the run is
+ * deleted.
+ */
 import { Effect } from "effect"
 import { count } from "../../../core/base/displayText.ts"
 import { escapeControlChars } from "../../../core/base/escapeControlChars.ts"
@@ -12,15 +15,18 @@ import { logUnconsumedSignals } from "../../../core/engine/signals/unconsumedSig
 import { isDoneByWork } from "../../encoding/storedBranches.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { formerId } from "../../journal/signalWithStart.ts"
-import type { Host } from "../WorkerHost.ts"
+import type { WorkerHost } from "../WorkerHost.ts"
 
-/** Logs the signals of a run whose end is written. The last ones may not have come to this process, so it reads the journal. */
-export const reportLeftOver = (host: Host, run: LoadedRun, executed?: Run): Effect.Effect<void> => {
+/**
+ * Logs the signals that an ended run never consumed. Reads them from the journal, because the latest may not have
+ * reached this process.
+ */
+export const reportUnconsumedSignals = (host: WorkerHost, run: LoadedRun, executed?: Run): Effect.Effect<void> => {
   const { id, key, workflow } = run
   const { graph, machine } = host.code
   if (graph.signals.length === 0) return Effect.void
   return Effect.flatMap(host.waitFor(host.journal.inbox([key])), (inbox) => {
-    // The sender of a request gets `NotWaiting`.
+    // Leave out requests, because their senders already find out by getting `NotWaiting`.
     const signals = inbox.filter(({ kind, name }) => kind === "signal" && !machine.signalsWithReply.has(name))
     const unjoined =
       executed !== undefined && areBranchSignalsSettled(executed) ? Effect.void : reportUnjoined(host, run)
@@ -28,13 +34,13 @@ export const reportLeftOver = (host: Host, run: LoadedRun, executed?: Run): Effe
   })
 }
 
-const reportUnjoined = (host: Host, { id, key, workflow }: LoadedRun): Effect.Effect<void> => {
+const reportUnjoined = (host: WorkerHost, { id, key, workflow }: LoadedRun): Effect.Effect<void> => {
   const { specs } = host.code.machine
   if (![...specs.values()].some(({ work }) => mayLoseSignals(work))) return Effect.void
   const find = (id: string) => host.waitFor(host.journal.find(workflow, id, true))
   return Effect.gen(function* () {
-    const present = yield* find(id)
-    const ended = present?.key === key ? present : yield* find(formerId(id, key))
+    const runWithId = yield* find(id)
+    const ended = runWithId?.key === key ? runWithId : yield* find(formerId(id, key))
     if (ended === undefined) return
     const { place: state } = ended.visit
     const branches = ended.parts.filter(isDoneByWork).map(({ name }) => name)
@@ -42,8 +48,7 @@ const reportUnjoined = (host: Host, { id, key, workflow }: LoadedRun): Effect.Ef
   })
 }
 
-/** Logs that a run has dropped signals which its migration removes. */
-export const warnOfRemoved = ({ id, workflow }: LoadedRun, signals: number): Effect.Effect<void> =>
+export const warnOfRemovedSignals = ({ id, workflow }: LoadedRun, signalCount: number): Effect.Effect<void> =>
   Effect.logWarning(
-    `Run '${escapeControlChars(id)}' of workflow '${workflow}' has dropped ${count(signals, "signal")} that it had accepted: a migration has removed their name. Check what their senders still expect`
+    `Run '${escapeControlChars(id)}' of workflow '${workflow}' has dropped ${count(signalCount, "signal")} that it had accepted: a migration has removed their name. Check what their senders still expect`
   )

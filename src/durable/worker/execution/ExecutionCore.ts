@@ -1,4 +1,6 @@
-/** What the helpers of an `Execution` see of it. They cannot import that class, because it imports them. */
+/**
+ * The view of an `Execution` that its helper classes get. They cannot import the class itself, because it imports them.
+ */
 import type { Effect } from "effect"
 import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { RunJournal } from "../../../core/engine/model.ts"
@@ -8,34 +10,40 @@ import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { ValidatedValues } from "../../encoding/ValidatedValues.ts"
 import type { Change, LoadedRun, StatusRecord, Step } from "../../journal/Journal.ts"
-import type { Host } from "../WorkerHost.ts"
+import type { WorkerHost } from "../WorkerHost.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { PendingChange } from "./PendingChange.ts"
-import type { Stop } from "./StopController.ts"
+import type { StopController } from "./StopController.ts"
 
 export interface ExecutionCore extends RunJournal {
-  readonly host: Host
+  readonly host: WorkerHost
   readonly key: number
   readonly loaded: LoadedRun
   readonly run: Run
   readonly visit: CurrentVisit
-  /** Visits that the run may repeat, because a retry has taken it, or its parent, back to an earlier state. */
+  /**
+   * Past visits whose work the run may be repeating, because `Durable.retry` sent it or its parent back to an earlier
+   * state.
+   */
   readonly earlier: EarlierVisits | undefined
   readonly cells: StoreBuffer
   readonly accepted: ValidatedValues
   readonly encoder: RunEncoder
-  /** Each write replaces this object, so a helper must not keep it. */
+  /** Every journal write replaces this object, so helpers must not hold on to it. */
   readonly pending: PendingChange
-  readonly stop: Stop
-  readonly isLeft: boolean
-  readonly continuing: StatusRecord
+  readonly stop: StopController
+  readonly isReleased: boolean
+  readonly continuingStatus: StatusRecord
   readonly writeMetadata: Effect.Effect<void>
-  write(change: Happened, branch?: Named): Effect.Effect<void>
+  write(change: PartialChange, branch?: Named): Effect.Effect<void>
 }
 
-/** A class that does one job for an execution. `Others` has the other helpers that it uses, such as `{ inbox: Inbox }`. */
+/**
+ * Base class for helpers that each do one job for an `Execution`. `Others` lists the other helpers it needs, such as
+ * `{ inbox: Inbox }`.
+ */
 export abstract class ExecutionHelper<Others = object> {
-  protected readonly host: Host
+  protected readonly host: WorkerHost
   protected readonly execution: Readonly<Others> & ExecutionCore
 
   constructor(execution: Others & ExecutionCore) {
@@ -44,18 +52,27 @@ export abstract class ExecutionHelper<Others = object> {
   }
 }
 
-/** The part of a change that callers of `write` provide. The execution adds the rest. */
-export type Happened = Pick<Change, "next" | "standing" | "taken" | "parts" | "settled" | "cells" | "isFinal"> & {
-  readonly forgotten?: Forgotten | undefined
-  /** Whether the run fails if its store cannot be written, as it does at a transition. */
+/** The fields of a journal change that callers of `write` provide. The `Execution` fills in the rest. */
+export type PartialChange = Pick<Change, "next" | "standing" | "taken" | "parts" | "settled" | "cells" | "isFinal"> & {
+  readonly finalized?: FinalizedSteps | undefined
+  /**
+   * If true, a store value that cannot be serialized fails the run, as it would at a transition, instead of being
+   * dropped.
+   */
   readonly needsStore?: boolean
 }
 
-/** Steps that the journal has to forget, because the run enters a final state or exit. */
-export interface Forgotten {
-  /** Number of the visit to that state or exit. */
+/**
+ * Completed steps that can no longer be undone because the run enters a final state or exit. The journal deletes their
+ * undo records.
+ */
+export interface FinalizedSteps {
+  /** The number of the run's visit to the final state or exit. */
   readonly seq: number
   readonly steps: ReadonlyArray<Step>
-  /** Whether the run enters it only now, so that an earlier cancellation prevents that. */
+  /**
+   * True if the run enters the final state with this very write, so a cancellation that arrived earlier must still
+   * prevent it.
+   */
   readonly isEntering: boolean
 }

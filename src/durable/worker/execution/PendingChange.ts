@@ -1,26 +1,30 @@
 /**
- * What the next write of a run must have, whatever that write is for. A write takes all of it, and a refused write gives all of it back.
- * For example, a handler answers a request while a branch ends: the write of the branch also takes the signal, and stores the reply.
+ * Collects updates that must be included in a run's next journal write, whatever that write is for. For example, if a
+ * handler answers a request just as a branch ends, the branch's write also consumes the signal and stores the reply. If
+ * the journal rejects the write, all the updates become pending again.
  */
 import type { Part, PartKey } from "../../journal/Journal.ts"
 
-type Texts = Record<string, string | null>
+type EncodedEntries = Record<string, string | null>
 
-/** Signals and timers that are handled while the run stays in its state. */
+/** The results of signal and timer handlers that let the run stay in its state. */
 interface Handled {
   readonly taken: Array<number>
   readonly replies: Array<Part>
-  readonly cells: Texts
-  /** Whether a handler was called, so that the notes of the visit may have changed. */
+  readonly cells: EncodedEntries
+  /** True if a handler was called. The write must then include the checkpoint, which the handler may have changed. */
   hasCall: boolean
 }
 
 export class PendingChange {
   handled: Handled | undefined
-  /** Keys of the parts to remove. */
+  /** The keys of the journal parts that the next write deletes. */
   settled: ReadonlyArray<PartKey> | undefined
-  /** Records of the children that have final steps. They stay pending through each write that the journal may refuse. */
-  finalCalls: Texts | undefined
+  /**
+   * Entries that mark child workflows as having steps that can no longer be undone. They stay pending across writes
+   * that the journal might reject.
+   */
+  finalCalls: EncodedEntries | undefined
 
   addHandled({ cells, hasCall, replies, taken }: Handled): void {
     this.handled ??= { taken: [], replies: [], cells: {}, hasCall }
@@ -30,25 +34,26 @@ export class PendingChange {
     this.handled.hasCall ||= hasCall
   }
 
-  /** Removes a part. Even with an unused key, the journal takes that for progress, and counts the recoveries of the run anew. */
+  /**
+   * Deletes a journal part with the next write. The journal treats that as progress and resets the run's recovery
+   * count, even if no such part exists.
+   */
   settle({ n, seq }: PartKey): void {
-    this.settled = joined(this.settled, [{ seq, n }])
+    this.settled = concatOptional(this.settled, [{ seq, n }])
   }
 
-  /** Adds what has become pending while the journal was refusing this change. */
-  followedBy(later: PendingChange): this {
+  mergeWith(later: PendingChange): this {
     if (later.handled !== undefined) this.addHandled(later.handled)
-    this.settled = joined(this.settled, later.settled)
+    this.settled = concatOptional(this.settled, later.settled)
     this.finalCalls = later.finalCalls
     return this
   }
 }
 
-/** Joins two lists. Each of them may be missing, and most are. */
-export const joined = <A>(
-  one: ReadonlyArray<A> | undefined,
-  other: ReadonlyArray<A> | undefined
+export const concatOptional = <A>(
+  first: ReadonlyArray<A> | undefined,
+  second: ReadonlyArray<A> | undefined
 ): ReadonlyArray<A> | undefined => {
-  if (other === undefined || other.length === 0) return one
-  return one === undefined ? other : [...one, ...other]
+  if (second === undefined || second.length === 0) return first
+  return first === undefined ? second : [...first, ...second]
 }

@@ -1,30 +1,33 @@
-/** Early end of an execution, before its run parks or ends. */
+/**
+ * Stops the execution of a run early, and remembers why. The cause may be a shutdown, the loss of the run to another
+ * process, or a command to pause, cancel or terminate it. The reason decides what is written to the journal afterwards.
+ */
 import { type Cause, Effect, type Fiber, Latch } from "effect"
 import type { Undecided } from "../../../core/engine/parking/checkpointData.ts"
 import type { AnyEffect } from "../../../core/graph/HandlerSpec.ts"
 
-const reasons = { cancel: "cancelled", terminate: "terminated", pause: "paused" } as const
+const reasonByCommand = { cancel: "cancelled", terminate: "terminated", pause: "paused" } as const
 
-const undoEnded = "An operator has ended the rollback: continue it by `undoAgain`, or undo by hand and call `resolve`"
+const rollbackEndedMessage =
+  "An operator has ended the rollback: continue it by `undoAgain`, or undo by hand and call `resolve`"
 
-export class Stop {
-  /** Reason for the stop: the process stops, another process owns the run, or a message says so. `undefined` while the run continues. */
+export class StopController {
+  /**
+   * Why the run is stopping, or `undefined` if it is not. `suspended` means that this process hands the run back to the
+   * journal, and `lost` that another process already owns it.
+   */
   reason: "suspended" | "lost" | "paused" | "cancelled" | "terminated" | undefined
-  /** Fiber that executes the run, once it has started. */
   fiber: Fiber.Fiber<unknown, unknown> | undefined
-  /** What an operator has to decide, if the run is left for that. */
+  /** Set if the run is stopping because an operator has to make a decision. */
   blockedFor: { readonly reason: string; readonly undecided: Undecided } | undefined
-  /** Failure for which the run is about to be blocked, under `onFailure: "block"`. */
+  /** The failure that is about to block the run, if its workflow has `onFailure: "block"`. */
   failure: Cause.Cause<unknown> | undefined
-  /** Opened when the run is left to another process. It is created at its first use. */
-  private leaving: Latch.Latch | undefined
-  /** The same for a termination. */
-  private ending: Latch.Latch | undefined
-  /** Whether a termination has cut off a compensation, or has kept one from starting. */
-  hasEndedUndo = false
+  private releasedLatch: Latch.Latch | undefined
+  private terminatedLatch: Latch.Latch | undefined
+  /** True if a termination has interrupted a compensation, or prevented one from starting. */
+  hasInterruptedUndo = false
 
-  /** Whether the run was cancelled or terminated. */
-  get isToEnd(): boolean {
+  get isCancelledOrTerminated(): boolean {
     return this.reason === "cancelled" || this.reason === "terminated"
   }
 
@@ -32,52 +35,58 @@ export class Stop {
     return this.reason === "suspended" || this.reason === "lost"
   }
 
-  /** Obeys a message. A cancellation or termination interrupts the run. A run that has to pause ends its visit first. */
-  obey(kind: keyof typeof reasons): void {
-    // A run that has to end does not pause first, and nothing takes a termination back.
-    if (this.reason === "terminated" || (kind === "pause" && this.isToEnd)) return
-    this.reason = reasons[kind]
+  /** Cancelling or terminating interrupts the run immediately. Pausing lets it finish its current state first. */
+  handleCommand(kind: keyof typeof reasonByCommand): void {
+    // Nothing overrides a termination, and a pause does not override a cancellation.
+    if (this.reason === "terminated" || (kind === "pause" && this.isCancelledOrTerminated)) return
+    this.reason = reasonByCommand[kind]
     if (kind !== "pause") this.fiber?.interruptUnsafe()
-    if (kind === "terminate") this.ending?.openUnsafe()
-  }
-
-  /** Interrupts the run, because another process will continue it, or does so already. In the second case, nothing more is written. */
-  leave(why: "suspended" | "lost"): void {
-    if (this.reason !== "lost") this.reason = why
-    // In the other order, the run would continue past its compensations before it is interrupted.
-    this.fiber?.interruptUnsafe()
-    this.leaving?.openUnsafe()
-  }
-
-  /** Executes a compensation, which fails as soon as the run is terminated. So its step stays to be undone, as after any other failure. */
-  unlessTerminated(undo: () => AnyEffect): AnyEffect {
-    const ended = Effect.suspend(() => {
-      this.hasEndedUndo = true
-      return Effect.fail(new Error(undoEnded))
-    })
-    if (this.reason === "terminated") return ended
-    const terminated = this.whenTerminated
-    return Effect.raceFirst(undo(), Effect.andThen(terminated, ended))
-  }
-
-  get whenTerminated(): Effect.Effect<void> {
-    this.ending ??= Latch.makeUnsafe(this.reason === "terminated")
-    return this.ending.await
+    if (kind === "terminate") this.terminatedLatch?.openUnsafe()
   }
 
   /**
-   * Leaves the run to an operator, unless it ends anyway. The visit stops as if its process did. A failure would reach the policies of the
-   * state, and its rollback would undo the steps around work that may have taken effect.
+   * Interrupts the run so that another process can continue it. With `lost`, another process already owns it, so
+   * nothing more is written.
    */
-  block(reason: string, undecided: Undecided): void {
-    if (this.isToEnd || this.isSuspended) return
-    this.blockedFor = { reason, undecided }
-    this.leave("suspended")
+  release(reason: "suspended" | "lost"): void {
+    if (this.reason !== "lost") this.reason = reason
+    // Interrupt before opening the latch. Otherwise the run would skip past its compensations before the interruption
+    // reached it.
+    this.fiber?.interruptUnsafe()
+    this.releasedLatch?.openUnsafe()
   }
 
-  /** Executes a compensation, or a wait, as long as the run is not left to another process. */
-  whileKept<A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> {
-    this.leaving ??= Latch.makeUnsafe()
-    return Effect.raceFirst(effect, Effect.andThen(this.leaving.await, Effect.interrupt))
+  /**
+   * Runs a compensation, but fails it as soon as the run is terminated. As with any failed compensation, the step stays
+   * on the list to undo.
+   */
+  unlessTerminated(undo: () => AnyEffect): AnyEffect {
+    const failAsTerminated = Effect.suspend(() => {
+      this.hasInterruptedUndo = true
+      return Effect.fail(new Error(rollbackEndedMessage))
+    })
+    if (this.reason === "terminated") return failAsTerminated
+    const terminated = this.whenTerminated
+    return Effect.raceFirst(undo(), Effect.andThen(terminated, failAsTerminated))
+  }
+
+  get whenTerminated(): Effect.Effect<void> {
+    this.terminatedLatch ??= Latch.makeUnsafe(this.reason === "terminated")
+    return this.terminatedLatch.await
+  }
+
+  /**
+   * Blocks the run until an operator decides, unless it is already stopping. The run is suspended rather than failed,
+   * because a failure would trigger retries, catches and a rollback around work that may have taken effect.
+   */
+  block(reason: string, undecided: Undecided): void {
+    if (this.isCancelledOrTerminated || this.isSuspended) return
+    this.blockedFor = { reason, undecided }
+    this.release("suspended")
+  }
+
+  whileOwned<A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> {
+    this.releasedLatch ??= Latch.makeUnsafe()
+    return Effect.raceFirst(effect, Effect.andThen(this.releasedLatch.await, Effect.interrupt))
   }
 }

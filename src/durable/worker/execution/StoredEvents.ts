@@ -1,4 +1,7 @@
-/** Events that a durable run keeps in its journal, while this process executes it. */
+/**
+ * Stores the latest value of each event that a workflow declares with `keep`, so that other processes can read it from
+ * the journal.
+ */
 import { Effect, Record } from "effect"
 import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
 import { warnOnce } from "../../../core/engine/warnOnce.ts"
@@ -6,11 +9,11 @@ import { writeEvents } from "../../encoding/runStore.ts"
 import { eventEntryName } from "../../journal/storedNames.ts"
 import { ExecutionHelper } from "./ExecutionCore.ts"
 
-export class KeptEvents extends ExecutionHelper {
+export class StoredEvents extends ExecutionHelper {
   emitted(state: string, event: string, payload: unknown): void {
-    const { cells, isLeft, run } = this.execution
-    // Work that continues after the end of its state emits no events.
-    if (isLeft || state !== run.state) return
+    const { cells, isReleased, run } = this.execution
+    // Ignore events from work that is still running after the run was released or has left the work's state.
+    if (isReleased || state !== run.state) return
     cells.keepEvent(eventEntryName(event), () => this.encode(event, payload))
     this.host.eventWriter.add(this)
   }
@@ -28,15 +31,14 @@ export class KeptEvents extends ExecutionHelper {
     }
   }
 
-  /** Writes the last events that the run keeps, if they are not written yet. */
   get writeEvents(): Effect.Effect<void> {
     return Effect.suspend(() => {
-      const { cells, isLeft, key, seq } = this.execution
+      const { cells, isReleased, key, seq } = this.execution
       const events = cells.unwrittenEvents
-      const texts = isLeft ? {} : writeEvents(events)
-      if (Record.isEmptyRecord(texts)) return Effect.void
-      return Effect.map(this.host.commit({ run: key, seq, cells: texts }), (committed) => {
-        // If the result is `Lost`, an earlier transition has written the events.
+      const entries = isReleased ? {} : writeEvents(events)
+      if (Record.isEmptyRecord(entries)) return Effect.void
+      return Effect.map(this.host.commit({ run: key, seq, cells: entries }), (committed) => {
+        // `Lost` needs no handling here: it means that a transition came first, and has already written these events.
         if (committed === "Written") cells.markEventsWritten(events)
       })
     })

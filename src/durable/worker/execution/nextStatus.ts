@@ -1,4 +1,4 @@
-/** Status that a durable run has next: after a transition, in a wait, or at its end. */
+/** Computes the status record that is written for a durable run after a transition, when it waits, or when it ends. */
 import { Cause } from "effect"
 import { CompensationFailed } from "../../../core/base/Errors.ts"
 import type { EndedStatus, RunStatus } from "../../../core/base/status.ts"
@@ -7,54 +7,55 @@ import { checkpointStartingAt } from "../../../core/engine/parking/checkpointDat
 import { instantOf } from "../../../core/engine/time.ts"
 import type { StatusRecord } from "../../journal/Journal.ts"
 
-export const statusRecord = (status: RunStatus, since: number, rest: Partial<StatusRecord> = {}): StatusRecord => {
-  const wakeAt = Number.isFinite(rest.wakeAt) ? rest.wakeAt : undefined
-  return { waitsFor: [], notes: undefined, reason: undefined, ...rest, status, since, wakeAt }
+export const statusRecord = (status: RunStatus, since: number, fields: Partial<StatusRecord> = {}): StatusRecord => {
+  const wakeAt = Number.isFinite(fields.wakeAt) ? fields.wakeAt : undefined
+  return { waitsFor: [], notes: undefined, reason: undefined, ...fields, status, since, wakeAt }
 }
 
-/** Circumstances of a transition. */
-interface Leaving {
-  /** Time of the transition, in milliseconds since the epoch. */
+interface TransitionContext {
+  /** The time of the transition, in epoch milliseconds. */
   readonly at: number
-  /** Time at which the run times out. */
+  /** When the whole run times out, in epoch milliseconds. */
   readonly deadline: number | undefined
   readonly isPaused: boolean
-  /** Whether the process is about to end. */
-  readonly isStopping: boolean
+  readonly isShuttingDown: boolean
 }
 
-/** Status of a run after a transition to a node; `undefined` if it continues there at once. */
-export const statusAfter = (
+/** Returns the run's status after a transition, or `undefined` if it simply keeps running in the next state. */
+export const statusAfterTransition = (
   { edges, policySignals, rollsBack }: Node,
   { after }: Transition,
-  { at, deadline, isPaused, isStopping }: Leaving
+  { at, deadline, isPaused, isShuttingDown }: TransitionContext
 ): StatusRecord | undefined => {
   const wakeAt = after === undefined ? at : instantOf(after, at)
   if (wakeAt > at) {
-    const notes = checkpointStartingAt(wakeAt)
+    const checkpoint = checkpointStartingAt(wakeAt)
     return isPaused
-      ? statusRecord("paused", at, { notes })
+      ? statusRecord("paused", at, { notes: checkpoint })
       : statusRecord("waiting", at, {
-          notes,
+          notes: checkpoint,
           wakeAt: Math.min(wakeAt, deadline ?? wakeAt),
           waitsFor: [...policySignals]
         })
   }
   if (edges === undefined) return statusRecord(rollsBack ? "undoing" : "done", at)
   if (isPaused) return statusRecord("paused", at)
-  return isStopping ? statusRecord("running", at, { wakeAt: at }) : undefined
+  return isShuttingDown ? statusRecord("running", at, { wakeAt: at }) : undefined
 }
 
-/** Status of a run that has ended with a cause. `isAtExit` says whether it had arrived at an exit, `isToEnd` whether it was cancelled. */
-export const statusOfFailure = (cause: Cause.Cause<unknown>, isAtExit: boolean, isToEnd: boolean): EndedStatus => {
+/** Returns the final status of a run that failed or was interrupted with `cause`. */
+export const statusAfterFailure = (
+  cause: Cause.Cause<unknown>,
+  isAtExit: boolean,
+  isCancelled: boolean
+): EndedStatus => {
   if (cause.reasons.some(isCompensationFailed)) return "failed"
-  // A run that had failed before it was cancelled has the status `failed`.
-  if (isToEnd && Cause.hasInterrupts(cause) && !Cause.hasFails(cause)) return "cancelled"
-  // A completed run is undone because its caller is undone.
+  // A run that failed before it was cancelled still counts as `failed`.
+  if (isCancelled && Cause.hasInterrupts(cause) && !Cause.hasFails(cause)) return "cancelled"
+  // A run that had reached an exit only gets here because its parent rolled it back.
   return isAtExit ? "undone" : "failed"
 }
 
-/** Whether a run has failed because a compensation did. */
 export const isCompensationFailed = (reason: Cause.Reason<unknown>): boolean =>
   (Cause.isFailReason(reason) && reason.error instanceof CompensationFailed) ||
   (Cause.isDieReason(reason) && reason.defect instanceof CompensationFailed)

@@ -1,4 +1,10 @@
-/** Notes of the present visit of a durable run. The retries, the poll and the timeouts of its state continue from them after a restart. */
+/**
+ * Remembers how far a state's retries, polls, timeouts and timers have got, so that they continue after a restart
+ * instead of starting over. The journal stores this as JSON in the run's `notes` field.
+ *
+ * Progress is stored per layer. Layer 0 is the state's work, and the policies around it count outwards from 1. A deploy
+ * may reorder the policies, so stored layers are matched to the current ones by name.
+ */
 import { Duration, Effect, Function, Record } from "effect"
 import type { Limit } from "../../../core/base/numericValidation.ts"
 import type { FirstCall, KeyHolder } from "../../../core/engine/idempotency/idempotencyKeys.ts"
@@ -34,38 +40,44 @@ export class Checkpoint implements VisitCheckpoint {
   firstCall: FirstCall | undefined
   calling: string | undefined
   readonly durations: Set<string>
-  /** Last deadline of the work, in milliseconds since the epoch. It stays when the work is interrupted, for a restart of the visit. */
+  /**
+   * The work's latest deadline, in epoch milliseconds. Unlike `limits`, it survives an interruption, so that a restart
+   * keeps the deadline.
+   */
   private deadline: number | undefined
-  /** Whether timeouts start again, because they cannot be matched to the timeouts that had started. */
+  /**
+   * True if a deploy changed several timeouts so that they cannot be matched to the stored ones. They then start over.
+   */
   readonly restartsTimeouts: boolean
   private readonly layers: Layers
   private timers: ReadonlyArray<TimerIdentity>
-  readonly left = new Map<number, AbandonedAttempts>()
+  readonly abandonedAttempts = new Map<number, AbandonedAttempts>()
 
-  /** Reads notes for the present layers of the policies. Notes of a removed policy are dropped. */
-  constructor(notes: CheckpointData, { layers, timers }: Pick<Node, "layers" | "timers">) {
-    const { layers: noted, limits, over = {} } = notes
-    const { layerNow, restartsTimeouts } = noted === undefined ? byPosition : compareLayers(noted, layers, limits)
+  /** Maps a stored checkpoint onto the state's current policies. The progress of a removed policy is dropped. */
+  constructor(stored: CheckpointData, { layers, timers }: Pick<Node, "layers" | "timers">) {
+    const { layers: storedLayers, limits, over = {} } = stored
+    const { toCurrentLayer, restartsTimeouts } =
+      storedLayers === undefined ? byPosition : matchLayers(storedLayers, layers, limits)
     this.restartsTimeouts = restartsTimeouts
     this.layers = layers
-    this.timers = notes.timers ?? timers
-    this.heard = notes.heard
-    this.alarm = notes.alarm
-    this.keyHolder = keyHolderOf(notes)
-    this.firstCall = notes.firstCall
-    this.calling = pendingTimerOf(notes)
-    this.durations = new Set(notes.durations)
-    this.attempt = notes.attempt
-    this.begun = notes.begun
-    this.parts = notes.parts
-    this.over = new Map(Object.entries(over).map(([part, layer]) => [Number(part), layerNow(layer) ?? workLayer]))
-    this.limits = numbered(limits, layerNow)
-    this.tries = numbered(notes.tries, layerNow)
+    this.timers = stored.timers ?? timers
+    this.heard = stored.heard
+    this.alarm = stored.alarm
+    this.keyHolder = keyHolderOf(stored)
+    this.firstCall = stored.firstCall
+    this.calling = pendingTimerOf(stored)
+    this.durations = new Set(stored.durations)
+    this.attempt = stored.attempt
+    this.begun = stored.begun
+    this.parts = stored.parts
+    this.over = new Map(Object.entries(over).map(([part, layer]) => [Number(part), toCurrentLayer(layer) ?? workLayer]))
+    this.limits = remapLayers(limits, toCurrentLayer)
+    this.tries = remapLayers(stored.tries, toCurrentLayer)
   }
 
   get data(): CheckpointData {
     const { attempt, begun, limits, over, parts, tries } = this
-    // Infinite limits need not be stored, and JSON cannot represent them.
+    // JSON cannot represent `Infinity`, and a limit that never expires does not need to be stored.
     const ends = [...limits].filter(([, end]) => Number.isFinite(end))
     return {
       attempt,
@@ -74,14 +86,17 @@ export class Checkpoint implements VisitCheckpoint {
       over: Object.fromEntries(over),
       limits: Object.fromEntries(ends),
       tries: Object.fromEntries(tries),
-      ...this.ofCalls,
+      ...this.handlerProgress,
       ...(this.calling !== undefined && timerCallFields(this.calling)),
       ...(this.layers.size === 0 ? {} : { layers: Object.fromEntries(this.layers) })
     }
   }
 
-  /** Notes of the calls for signals and timers, which hold for all attempts. */
-  get ofCalls(): Partial<CheckpointData> {
+  /**
+   * The fields that describe signal and timer handlers. Unlike the other fields, they carry over from one attempt to
+   * the next.
+   */
+  get handlerProgress(): Partial<CheckpointData> {
     const { alarm, durations, firstCall, heard, keyHolder } = this
     const calls: Partial<CheckpointData> = {
       ...(heard && { heard }),
@@ -90,18 +105,21 @@ export class Checkpoint implements VisitCheckpoint {
       ...(keyHolder && { keyHolder }),
       ...(firstCall && { firstCall })
     }
-    const hasTimes = Object.keys(calls).length > 0 || this.deadline !== undefined || this.limits.has(workLayer)
-    return hasTimes && this.timers.length > 0 ? { ...calls, timers: this.timers } : calls
+    const hasTimerState = Object.keys(calls).length > 0 || this.deadline !== undefined || this.limits.has(workLayer)
+    return hasTimerState && this.timers.length > 0 ? { ...calls, timers: this.timers } : calls
   }
 
-  /** Returns the notes from which another process restarts the visit: those that the journal has, with the calls and times since. */
+  /**
+   * Returns the checkpoint from which another process would restart the state: the `written` one, updated with the
+   * handler calls and deadlines since then.
+   */
   forRestart(written: CheckpointData): CheckpointData {
-    const { [startLayer]: _, [workLayer]: before, ...others } = written.limits
-    const own = { [startLayer]: this.begins, [workLayer]: this.deadline ?? before }
-    const limits = Record.filter(own as Record<string, number | undefined>, (end): end is number =>
+    const { [startLayer]: _, [workLayer]: writtenDeadline, ...others } = written.limits
+    const latest = { [startLayer]: this.begins, [workLayer]: this.deadline ?? writtenDeadline }
+    const limits = Record.filter(latest as Record<string, number | undefined>, (end): end is number =>
       Number.isFinite(end)
     )
-    return { ...written, ...this.ofCalls, limits: { ...others, ...limits } }
+    return { ...written, ...this.handlerProgress, limits: { ...others, ...limits } }
   }
 
   setDeadline(until: number): boolean {
@@ -121,7 +139,6 @@ export class Checkpoint implements VisitCheckpoint {
     else this.durations.delete(name)
   }
 
-  /** Postpones the visit until an instant. */
   postpone(until: number): void {
     this.limits.set(startLayer, until)
   }
@@ -130,98 +147,106 @@ export class Checkpoint implements VisitCheckpoint {
     return this.limits.has(startLayer)
   }
 
-  /** Whether the visit has to continue now, at its time or at one of its deadlines. Otherwise it was woken too early. */
+  /**
+   * Whether the state should continue now, because its delay or one of its deadlines has passed. If so, this clears the
+   * delay.
+   */
   isDue(now: number): boolean {
     const isDue = !this.isPostponed || this.end <= now
     if (isDue) this.limits.delete(startLayer)
     return isDue
   }
 
-  /** End of the earliest time limit, in milliseconds since the epoch. */
+  /** When the earliest time limit expires, in epoch milliseconds. */
   get end(): number {
     return Math.min(...this.limits.values())
   }
 
-  /** Time of the next timer of the visit, in milliseconds since the epoch. */
-  get hearsAt(): number {
+  /** When the state's next `.after` timer fires, in epoch milliseconds. */
+  get nextTimerAt(): number {
     const times = Object.values(this.heard?.times ?? {})
     return Math.min(...times.map(({ at }) => at ?? Number.POSITIVE_INFINITY))
   }
 
-  /** Whether a deploy has brought a timer whose time is not noted yet. */
+  /** Whether a deploy has added a timer that has no stored firing time yet. */
   get hasNewTimer(): boolean {
     const { heard, timers } = this
     return heard !== undefined && timers.some(({ name }) => name !== waitDeadlineName && !(name in heard.times))
   }
 
-  /** Start of a postponed visit, in milliseconds since the epoch; `undefined` if the visit is not postponed. */
+  /** When the state's delayed work starts, in epoch milliseconds, or `undefined` if it is not delayed. */
   get begins(): number | undefined {
     return this.limits.get(startLayer)
   }
 
-  /** Notes that a part of the visit is unfinished work. */
-  giveUp(part: number): void {
+  /** Records that the work stored under this part number was interrupted or failed, so its outcome is unknown. */
+  markUnfinished(part: number): void {
     this.over.set(part, workLayer)
   }
 
-  /** Returns the frame of the attempts of a retry that ended before the visit restarted. */
-  leftBy(layer: number): AbandonedAttempts {
-    const left = this.left.get(layer) ?? new AbandonedAttempts()
-    this.left.set(layer, left)
-    return left
+  /**
+   * Returns the group that holds a retry policy's failed attempts from before the restart, so that they can be undone
+   * together.
+   */
+  abandonedAttemptsAt(layer: number): AbandonedAttempts {
+    const abandonedAttempts = this.abandonedAttempts.get(layer) ?? new AbandonedAttempts()
+    this.abandonedAttempts.set(layer, abandonedAttempts)
+    return abandonedAttempts
   }
 
-  /** Deletes the notes of a layer as soon as the layer has ended. If the layer has left a wait to the journal, its notes stay. */
-  whileParked(layer: number, effect: AnyEffect): AnyEffect {
+  /**
+   * Runs the policy at `layer`, and deletes its progress when it ends. The progress is kept if the policy only parked
+   * the run.
+   */
+  clearUnlessParked(layer: number, effect: AnyEffect): AnyEffect {
     return Effect.onExitPrimitive(effect, (exit) => {
       if (exit._tag === "Failure" || !(exit.value instanceof Parked)) this.forget(layer)
       return undefined
     })
   }
 
-  /** Deletes the notes of a layer and of all layers within it, so that they start again. */
+  /** Deletes the progress of the policy at `layer` and of everything it wraps, so that they start over. */
   private forget(layer: number): void {
     if (this.calling === waitDeadlineName) this.calling = undefined
-    for (const notes of [this.limits, this.tries]) {
-      for (const inner of notes.keys()) if (inner <= layer) notes.delete(inner)
+    for (const progress of [this.limits, this.tries]) {
+      for (const inner of progress.keys()) if (inner <= layer) progress.delete(inner)
     }
   }
 }
 
-/** Converts notes by layer from JSON, which has layers as texts. */
-const numbered = <A>(
-  notes: Readonly<Record<string, A>>,
-  layerNow: (layer: number) => number | undefined
+const remapLayers = <A>(
+  byLayer: Readonly<Record<string, A>>,
+  toCurrentLayer: (layer: number) => number | undefined
 ): Map<number, A> => {
   const all = new Map<number, A>()
-  for (const [layer, noted] of Object.entries(notes)) {
-    const now = layerNow(Number(layer))
-    if (now !== undefined) all.set(now, noted)
+  for (const [layer, value] of Object.entries(byLayer)) {
+    const currentLayer = toCurrentLayer(Number(layer))
+    if (currentLayer !== undefined) all.set(currentLayer, value)
   }
   return all
 }
 
-/** Mapping for notes that name no policies: each layer keeps its number. */
-const byPosition = { restartsTimeouts: false, layerNow: Function.identity<number> }
+/** For checkpoints that do not name their policies, we assume that every policy is still at the same layer. */
+const byPosition = { restartsTimeouts: false, toCurrentLayer: Function.identity<number> }
 
 /**
- * Finds the present layers of policies by their former names. If one timeout with a limit in `limits` is gone, and one timeout is new, they
- * are the same timeout. A deploy has changed its duration.
+ * Matches stored policies to current ones by name. If exactly one running timeout has disappeared and exactly one is
+ * new, we assume that a deploy changed its duration, and treat them as the same timeout.
  */
-const compareLayers = (
-  before: NonNullable<CheckpointData["layers"]>,
-  now: Layers,
+const matchLayers = (
+  stored: NonNullable<CheckpointData["layers"]>,
+  current: Layers,
   limits: CheckpointData["limits"]
 ) => {
-  const names = new Map(Object.entries(before).map(([name, layer]) => [layer, name]))
-  const gone = Object.entries(before).filter(([name, layer]) => !now.has(name) && limits[layer] !== undefined)
-  const added = [...now].filter(([name]) => !Object.hasOwn(before, name) && name.startsWith(timeoutPolicyName()))
-  const isSame = gone.length === 1 && added.length === 1
+  const names = new Map(Object.entries(stored).map(([name, layer]) => [layer, name]))
+  const removed = Object.entries(stored).filter(([name, layer]) => !current.has(name) && limits[layer] !== undefined)
+  const added = [...current].filter(([name]) => !Object.hasOwn(stored, name) && name.startsWith(timeoutPolicyName()))
+  const isSame = removed.length === 1 && added.length === 1
   return {
-    restartsTimeouts: !isSame && gone.length > 0 && added.length > 0,
-    layerNow: (layer: number): number | undefined => {
+    restartsTimeouts: !isSame && removed.length > 0 && added.length > 0,
+    toCurrentLayer: (layer: number): number | undefined => {
       if (layer <= workLayer) return layer
-      return isSame && layer === gone[0]![1] ? added[0]![1] : now.get(names.get(layer) ?? "")
+      return isSame && layer === removed[0]![1] ? added[0]![1] : current.get(names.get(layer) ?? "")
     }
   }
 }

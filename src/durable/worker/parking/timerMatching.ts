@@ -1,7 +1,14 @@
 /**
- * Which stored timer of a visit is which `.after` of the present code. A timer is known by its limit, and takes its instant, its calls and its
- * keys to wherever a deploy moves it. If the other timers have the positions of stored ones, their limits have changed. Any others are new.
- * From [3, 7] days to [7, 3], both have moved. To [4, 7], the first has another limit. To [1, 3, 7], the first is new.
+ * Matches the timers stored for a waiting run to the `.after` timers of the current code, which a deploy may have
+ * changed.
+ *
+ * A timer is identified by its duration, and keeps its firing time, call count and idempotency keys if it moves. If the
+ * unmatched timers are in the same positions as stored ones, we assume that their durations changed. Any others are
+ * new. For example, starting from timers of [3, 7] days:
+ *
+ * - [7, 3]: both timers have moved.
+ * - [4, 7]: the first timer has a new duration.
+ * - [1, 3, 7]: the first timer is new.
  */
 import { Array, Record } from "effect"
 import type { Node } from "../../../core/engine/model.ts"
@@ -24,138 +31,159 @@ import { pendingTimerOf } from "../../records/legacyCheckpoints.ts"
 type State = Pick<Node, "timers" | "isWait">
 
 /**
- * Returns notes for the present timers. If a function that has acted may be called again under another key, the timers are `inDoubt`, and
- * the notes stay those of the former timers.
+ * Rewrites a checkpoint for the state's current timers. If a handler that may already have acted could be called again
+ * with a different idempotency key, returns `isAmbiguous` and leaves the stored timers as they were.
  */
-export const forPresentTimers = (
-  notes: CheckpointData,
+export const matchStoredTimers = (
+  checkpoint: CheckpointData,
   state: State,
   enteredAt: number
-): { readonly notes: CheckpointData; readonly inDoubt: boolean } => {
-  const present = state.timers
-  const stored = notes.timers?.length ? notes.timers : unlisted(notes, state)
-  if (stored.length === 0) return { notes, inDoubt: false }
-  const keepPlaces = stored.some((timer) => wasCalled(notes, timer)) && areRescaled(stored, present)
-  const formerOf: ReadonlyArray<TimerIdentity | undefined> = keepPlaces ? stored : pairs(stored, present)
-  const gone = stored.filter((timer) => !formerOf.includes(timer))
-  const inDoubt =
-    (formerOf.includes(undefined) && gone.some((timer) => mayHaveActed(notes, timer))) ||
-    present.some((timer, index) => losesKeyOfVisit(notes, formerOf[index], timer))
-  // An empty list keeps the present timers out of the notes of an earlier release.
-  if (inDoubt) return { notes: { ...notes, timers: notes.timers ?? [] }, inDoubt }
+): { readonly notes: CheckpointData; readonly isAmbiguous: boolean } => {
+  const current = state.timers
+  const stored = checkpoint.timers?.length ? checkpoint.timers : inferLegacyTimers(checkpoint, state)
+  if (stored.length === 0) return { notes: checkpoint, isAmbiguous: false }
+  const matchByPosition = stored.some((timer) => wasCalled(checkpoint, timer)) && areRescaled(stored, current)
+  const storedMatches: ReadonlyArray<TimerIdentity | undefined> = matchByPosition ? stored : pairTimers(stored, current)
+  const removed = stored.filter((timer) => !storedMatches.includes(timer))
+  const isAmbiguous =
+    (storedMatches.includes(undefined) && removed.some((timer) => mayHaveActed(checkpoint, timer))) ||
+    current.some((timer, index) => changesFirstCallKey(checkpoint, storedMatches[index], timer))
+  // If an earlier release stored no `timers`, use an empty list, or the current timers would be saved as if they were
+  // the old ones.
+  if (isAmbiguous) return { notes: { ...checkpoint, timers: checkpoint.timers ?? [] }, isAmbiguous }
 
-  const since = notes.heard?.since ?? notes.began ?? enteredAt
-  const isWaiting = notes.limits[startLayer] === undefined
+  const since = checkpoint.heard?.since ?? checkpoint.began ?? enteredAt
+  const isWaiting = checkpoint.limits[startLayer] === undefined
   const keys = new Set(stored.map(keyOf))
   const times = new Map<string, StoredTimer>()
   const names = new Map<string, string>()
-  const timers = present.map(({ limit, name }, index): TimerIdentity => {
-    const former = formerOf[index]
-    const time = former && timeOf(notes, former)
+  const timers = current.map(({ limit, name }, index): TimerIdentity => {
+    const former = storedMatches[index]
+    const time = former && progressOf(checkpoint, former)
     const staysDeadline = name === waitDeadlineName && former?.name === name
     if (former !== undefined) names.set(former.name, name)
-    // Until its first call, a timer follows a new limit. The deadline of a wait does not.
-    if (time !== undefined && (staysDeadline || former!.limit === limit || wasCalled(notes, former!)))
+    // A timer that has not fired yet is rescheduled if its duration changed. The deadline of a wait always keeps its
+    // stored time.
+    if (time !== undefined && (staysDeadline || former!.limit === limit || wasCalled(checkpoint, former!)))
       times.set(name, time)
-    const key = former === undefined ? claim(keys, limit) : keyOf(former)
-    const isUnset = name === waitDeadlineName && !times.has(name) && isWaiting && notes.attempt === 0
+    const key = former === undefined ? claimKeyName(keys, limit) : keyOf(former)
+    const isUnset = name === waitDeadlineName && !times.has(name) && isWaiting && checkpoint.attempt === 0
     const from = isUnset ? (staysDeadline ? former.since : since) : undefined
     return { limit, name, ...(key !== name && { key }), ...(from !== undefined && { since: from }) }
   })
 
   const deadline = times.get(waitDeadlineName)
   times.delete(waitDeadlineName)
-  const { alarm: _, ...rest } = notes
+  const { alarm: _, ...rest } = checkpoint
   const hadDeadline = stored[0]!.name === waitDeadlineName
   const isSameDeadline = names.get(waitDeadlineName) === waitDeadlineName
-  const limits = hadDeadline && !isSameDeadline ? Record.remove(notes.limits, String(workLayer)) : notes.limits
+  const limits =
+    hadDeadline && !isSameDeadline ? Record.remove(checkpoint.limits, String(workLayer)) : checkpoint.limits
   const matched: CheckpointData = {
     ...rest,
-    ...timerCallFields(names.get(pendingTimerOf(notes) ?? "")),
+    ...timerCallFields(names.get(pendingTimerOf(checkpoint) ?? "")),
     ...(deadline !== undefined && deadline.calls > 0 && { alarm: deadline }),
     timers,
     limits: !isSameDeadline && isWaiting && deadline?.at ? { ...limits, [workLayer]: deadline.at } : limits,
-    heard: notes.heard || times.size > 0 ? { since, times: Object.fromEntries(times) } : undefined,
-    durations: (notes.durations ?? []).flatMap((name) => names.get(name) ?? [])
+    heard: checkpoint.heard || times.size > 0 ? { since, times: Object.fromEntries(times) } : undefined,
+    durations: (checkpoint.durations ?? []).flatMap((name) => names.get(name) ?? [])
   }
-  return { notes: matched, inDoubt }
+  return { notes: matched, isAmbiguous }
 }
 
-/** Whether the longest limit has changed, and neither the number nor the order of the timers. From [3, 7] to [1, 3], the 3 is another timer. */
-const areRescaled = (stored: ReadonlyArray<TimerIdentity>, present: ReadonlyArray<TimerIdentity>): boolean => {
+/**
+ * Whether a deploy changed the longest duration but kept the number and order of the timers. From [3, 7] to [1, 3]
+ * days, the old 3 became the 1.
+ */
+const areRescaled = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray<TimerIdentity>): boolean => {
   const limitsOf = (timers: ReadonlyArray<TimerIdentity>) => timers.map(({ limit }) => Number.parseFloat(limit))
-  const ranksOf = (limits: Array<number>) => limits.map((one) => limits.filter((other) => other < one).length).join()
-  const [before, now] = [limitsOf(stored), limitsOf(present)]
+  const ranksOf = (limits: Array<number>) =>
+    limits.map((limit) => limits.filter((other) => other < limit).length).join()
+  const [before, now] = [limitsOf(stored), limitsOf(current)]
   if ([...before, ...now].some(Number.isNaN)) return false
   return Math.max(...before) !== Math.max(...now) && ranksOf(before) === ranksOf(now)
 }
 
-/** Returns the stored timer of each present one. Timers with equal limits, or computed ones, are only known while their number stays. */
-const pairs = (stored: ReadonlyArray<TimerIdentity>, present: ReadonlyArray<TimerIdentity>) => {
-  const like = (timers: ReadonlyArray<TimerIdentity>, { limit }: TimerIdentity) =>
+/**
+ * Returns the matching stored timer for each current one. Timers with equal or computed durations only match if there
+ * are still as many of them.
+ */
+const pairTimers = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray<TimerIdentity>) => {
+  const withSameLimit = (timers: ReadonlyArray<TimerIdentity>, { limit }: TimerIdentity) =>
     timers.filter((other) => other.limit === limit)
-  const known = present.map((timer) => {
-    const [before, now] = [like(stored, timer), like(present, timer)]
+  const matches = current.map((timer) => {
+    const [before, now] = [withSameLimit(stored, timer), withSameLimit(current, timer)]
     return before.length === now.length ? before[now.indexOf(timer)] : undefined
   })
-  const areInPlace = stored.length === present.length && known.every((one, at) => one || !known.includes(stored[at]))
-  return areInPlace ? known.map((one, at) => one ?? stored[at]) : known
+  const areInPlace =
+    stored.length === current.length && matches.every((match, at) => match || !matches.includes(stored[at]))
+  return areInPlace ? matches.map((match, at) => match ?? stored[at]) : matches
 }
 
-/** Returns the timers of notes that earlier releases have written. These have neither the limit of the deadline, nor the order. */
-const unlisted = (notes: CheckpointData, { timers, isWait }: State): ReadonlyArray<TimerIdentity> => {
-  const stored = Object.keys(notes.heard?.times ?? {})
-  const present = timers.flatMap(({ name }) => (name === waitDeadlineName ? [] : name))
-  const isSameNumber = stored.length === present.length
-  const gone = Array.difference(stored, present)
-  // An object sorts its keys that are numbers. So the shortest new limit replaces the shortest stored one.
-  const added = Object.keys(Object.fromEntries(Array.difference(present, stored).map((name) => [name, name])))
-  const names = isSameNumber ? present.map((name) => gone[added.indexOf(name)] ?? name) : stored
-  const heard = names.map((name) => ({ name, limit: baseTimerName(name) }))
+/**
+ * Reconstructs the timers for a checkpoint from an earlier release, which stored neither their order nor the duration
+ * of the wait's deadline.
+ */
+const inferLegacyTimers = (checkpoint: CheckpointData, { timers, isWait }: State): ReadonlyArray<TimerIdentity> => {
+  const stored = Object.keys(checkpoint.heard?.times ?? {})
+  const current = timers.flatMap(({ name }) => (name === waitDeadlineName ? [] : name))
+  const isSameNumber = stored.length === current.length
+  const removed = Array.difference(stored, current)
+  // JavaScript sorts numeric object keys, so this pairs the shortest new duration with the shortest removed one.
+  const added = Object.keys(Object.fromEntries(Array.difference(current, stored).map((name) => [name, name])))
+  const names = isSameNumber ? current.map((name) => removed[added.indexOf(name)] ?? name) : stored
+  const afterTimers = names.map((name) => ({ name, limit: baseTimerName(name) }))
   const mayBeComputed = !isSameNumber && stored.includes(computedTimerName) && timers[0]?.limit === computedTimerName
   const deadline = { name: waitDeadlineName, limit: mayBeComputed ? computedTimerName : "" }
-  const isNoted = isWait && (timeOf(notes, deadline) !== undefined || notes.isExpiring === true)
-  // No deadline is noted between two attempts.
-  const isPresumed = isSameNumber && stored.length > 0 && timers.length > present.length
-  return isNoted || isPresumed ? [deadline, ...heard] : heard
+  const hasStoredDeadline = isWait && (progressOf(checkpoint, deadline) !== undefined || checkpoint.isExpiring === true)
+  // The wait's deadline is not stored between two attempts, so assume that there was one if the state has one now.
+  const isPresumed = isSameNumber && stored.length > 0 && timers.length > current.length
+  return hasStoredDeadline || isPresumed ? [deadline, ...afterTimers] : afterTimers
 }
 
 const keyOf = ({ key, name }: TimerIdentity): string => key ?? name
 
-/** Returns a name for the keys of a new timer that no other one has. */
-const claim = (keys: Set<string>, limit: string): string => {
+/** Picks a name for a new timer's idempotency keys that no other timer uses, and adds it to `keys`. */
+const claimKeyName = (keys: Set<string>, limit: string): string => {
   let key = limit
   for (let count = 2; keys.has(key); count++) key = `${duplicateTimerPrefix(limit)}${count}`
   keys.add(key)
   return key
 }
 
-const timeOf = ({ alarm, heard, limits }: CheckpointData, { name }: TimerIdentity): StoredTimer | undefined => {
+const progressOf = ({ alarm, heard, limits }: CheckpointData, { name }: TimerIdentity): StoredTimer | undefined => {
   if (name !== waitDeadlineName) return heard?.times[name]
   const at = limits[workLayer]
   return alarm ?? (at === undefined ? undefined : { at, calls: 0 })
 }
 
-const wasCalled = (notes: CheckpointData, timer: TimerIdentity): boolean => {
-  const { firstCall } = notes
+const wasCalled = (checkpoint: CheckpointData, timer: TimerIdentity): boolean => {
+  const { firstCall } = checkpoint
   const hasFirstCall = timer.name === waitDeadlineName && keyOf(timer) === waitDeadlineName && firstCall !== undefined
   return (
-    (timeOf(notes, timer)?.calls ?? 0) > 0 ||
-    pendingTimerOf(notes) === timer.name ||
+    (progressOf(checkpoint, timer)?.calls ?? 0) > 0 ||
+    pendingTimerOf(checkpoint) === timer.name ||
     (hasFirstCall && firstCall.signal === undefined)
   )
 }
 
-const mayHaveActed = (notes: CheckpointData, timer: TimerIdentity): boolean =>
-  timeOf(notes, timer)?.isPlain ? pendingTimerOf(notes) === timer.name : wasCalled(notes, timer)
+const mayHaveActed = (checkpoint: CheckpointData, timer: TimerIdentity): boolean =>
+  progressOf(checkpoint, timer)?.isPlain ? pendingTimerOf(checkpoint) === timer.name : wasCalled(checkpoint, timer)
 
-/** Whether a timer has moved during its first call, which has the key of the visit only while the timer is the deadline of its wait. */
-const losesKeyOfVisit = (notes: CheckpointData, former: TimerIdentity | undefined, { name }: TimerIdentity): boolean =>
+/**
+ * Whether a deploy moved a timer to or from the wait's deadline during its first call. That changes the call's
+ * idempotency key, because only the deadline uses the state's own key.
+ */
+const changesFirstCallKey = (
+  checkpoint: CheckpointData,
+  former: TimerIdentity | undefined,
+  { name }: TimerIdentity
+): boolean =>
   former !== undefined &&
   keyOf(former) === waitDeadlineName &&
   (former.name === waitDeadlineName) !== (name === waitDeadlineName) &&
-  wasCalled(notes, former) &&
-  !timeOf(notes, former)?.calls
+  wasCalled(checkpoint, former) &&
+  !progressOf(checkpoint, former)?.calls
 
 export const describeMovedTimer = (state: string): string =>
   `an \`.after\` of state '${state}' has been called, and a deploy has moved or replaced it, so it may be called again under a new idempotency key. Deploy the former timers of the state again, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``

@@ -1,67 +1,66 @@
-/** One call of `work`, as the workers and jobs that start within it see it. */
+/**
+ * Describes one call of `Durable.work`. The workers and scheduled jobs that start during the call register here, so
+ * that the call can drive them and stop them before its timeout.
+ */
 import { Context, type Effect } from "effect"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 
-/** A worker that lives for one call. */
 export interface InvocationWorker {
-  /** Whether its runs only wait, and it knows of none that is due. */
-  readonly isResting: () => boolean
-  /** Waits until it may be resting. */
-  readonly whenResting: Effect.Effect<void>
-  /** Begins no further step, and interrupts those that have not ended in time. */
+  /** Whether all of the worker's runs are waiting, and it knows of no due runs. */
+  readonly isIdle: () => boolean
+  /** Completes when the worker may have become idle. Check `isIdle` afterwards. */
+  readonly whenIdle: Effect.Effect<void>
   readonly stop: Effect.Effect<void>
-  /** Deletes some of the runs and visits whose retention is over. */
-  readonly tidy: Effect.Effect<Tidied, JournalUnavailable>
-  /** Time at which its next run is due. Infinite if there is none, like all times here. */
+  /** Deletes a batch of the runs and visits whose retention has expired. */
+  readonly cleanUp: Effect.Effect<CleanupResult, JournalUnavailable>
+  /** When the worker's next run is due, in epoch milliseconds, or `Infinity` if there is none. */
   readonly nextDue: Effect.Effect<number, JournalUnavailable>
 }
 
-export interface Tidied {
-  /** Whether runs were deleted. There may be more of them, and their callees are no longer needed. */
+export interface CleanupResult {
+  /** True if runs were deleted. Another round may then find more, including their children. */
   readonly hasDeleted: boolean
-  /** Time of the next deletion. */
+  /** When the next deletion is due, in epoch milliseconds, or `Infinity` if there is none. */
   readonly next: number
 }
 
-/** A job of a scheduler that lives for one call. */
 export interface InvocationJob {
-  /** Takes ticks while the workers are busy, until it is interrupted. */
+  /** Keeps processing the job's ticks while the workers are busy, until it is interrupted. */
   readonly ticks: Effect.Effect<never>
-  /** Records the end of its run, and takes its due ticks. Returns whether that has made a run due. */
+  /** Records whether the job's last run has ended, and processes its due ticks. Returns whether that made a run due. */
   readonly advance: Effect.Effect<boolean, JournalUnavailable>
-  /** Time at which it has to advance again. */
+  /** When `advance` next has to be called, in epoch milliseconds, or `Infinity` if never. */
   readonly next: () => number
 }
 
 export interface Invocation {
   readonly workers: Array<InvocationWorker>
   readonly jobs: Array<InvocationJob>
-  /** Start of the call, in milliseconds since the epoch. */
+  /** When the call started, in epoch milliseconds. */
   readonly began: number
-  /** Longest time of the call, in milliseconds. */
+  /** How long the call may take, in milliseconds. */
   readonly timeout: number
 }
 
-/** Time after which no step begins. */
-export const lastBegin = ({ began, timeout }: Invocation): number => began + timeout / 2
+/** No new step starts after this time, which is halfway through the call's timeout. */
+export const lastStepStart = ({ began, timeout }: Invocation): number => began + timeout / 2
 
-/** Time at which steps are interrupted. The rest of the call is for writing that. */
-export const lastEnd = ({ began, timeout }: Invocation): number => began + 0.9 * timeout
+/** Running steps are interrupted at this time, which leaves the last tenth of the timeout for writing their status. */
+export const interruptionTime = ({ began, timeout }: Invocation): number => began + 0.9 * timeout
 
-/** The call of `work` that builds a Layer; `undefined` in a process that stays. */
+/** The `Durable.work` call that is building the Layer, or `undefined` in a long-running process. */
 export const Invocation: Context.Reference<Invocation | undefined> = Context.Reference<Invocation | undefined>(
   "sluice/Invocation",
   { defaultValue: () => undefined }
 )
 
-/** Name of the workflow whose durable run a fiber belongs to. */
+/** The name of the workflow whose durable run the current fiber belongs to, if any. */
 export const WithinRun: Context.Reference<string | undefined> = Context.Reference<string | undefined>(
   "sluice/WithinRun",
   { defaultValue: () => undefined }
 )
 
-/** Throws `InvalidOptions` for a call of `work`, if there are any problems. */
-export const refuse = (...problems: ReadonlyArray<string>): void => {
+export const rejectWorkOptions = (...problems: ReadonlyArray<string>): void => {
   if (problems.length > 0) throw new InvalidOptions({ of: "Durable.work", problems })
 }

@@ -1,6 +1,7 @@
 /**
- * Steps of the callees in memory of a durable run. The journal has each as a part of the present visit, before the callee does further
- * work. A process that restarts the visit undoes the steps that no callee completes again.
+ * Stores the completed steps of in-memory child workflows in their durable parent's journal, so that they can be undone
+ * after a crash. Each step is written before the child does any more work. If the parent's state restarts, it undoes
+ * the stored steps that the child does not complete again.
  */
 import { Effect, Semaphore } from "effect"
 import { formatChildId, type Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
@@ -15,10 +16,10 @@ import {
   usedPartCountName
 } from "../../journal/storedNames.ts"
 import { ExecutionHelper } from "../execution/ExecutionCore.ts"
-import { workOf } from "./RecoveredParts.ts"
+import { stepName } from "./RecoveredParts.ts"
 import type { UnsettledWork } from "./UnsettledWork.ts"
 
-/** What this file needs of `VisitParts`, which imports it. */
+/** The members of `VisitParts` that this class needs. We cannot import that class, because it imports this file. */
 interface Parts {
   readonly unsettled: UnsettledWork
   newKey(): PartKey
@@ -26,160 +27,177 @@ interface Parts {
   isRecovered(name: string): boolean
 }
 
-interface Kept extends Pick<ChildStep, "path" | "workKey" | "work"> {
+interface TrackedStep extends Pick<ChildStep, "path" | "workKey" | "work"> {
   readonly run: Run
-  /** Name of the part. It is the same for a step that is repeated. */
+  /** The name of the step's journal part. A repeated step gets the same name, which is how it is recognised. */
   readonly name: string
   key: PartKey | undefined
 }
 
 const completedKinds = ["target", "branch"] as const
 
-export class CalleeSteps extends ExecutionHelper<{ parts: Parts }> {
-  /** Steps that this process undoes from its memory. */
-  private readonly kept = new Map<CompletedStep, Kept>()
+export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
+  /** The steps that this process holds in memory, and can undo without reading the journal. */
+  private readonly tracked = new Map<CompletedStep, TrackedStep>()
   private readonly unwritten = new Set<CompletedStep>()
   private dropped: Array<PartKey> = []
   private readonly oneAtATime = Semaphore.makeUnsafe(1).withPermits(1)
-  private writes = 0
-  /** Calls of which earlier processes have left steps. */
-  private readonly left = new Set<string>()
-  /** How a warning names these steps, by the name of their part. */
-  private readonly leftWork = new Map<string, string>()
-  /** Steps with values that the journal could not store. */
+  private writesInFlight = 0
+  private readonly callsWithRecoveredSteps = new Set<string>()
+  /**
+   * A description of each step left by an earlier process, for use in warnings. Keyed by the name of its journal part.
+   */
+  private readonly recoveredDescriptions = new Map<string, string>()
+  /** Steps whose values could not be stored in full, so only this process can undo them. */
   private readonly incomplete = new Set<CompletedStep>()
 
-  /** Parts whose steps this process has in its memory, or has dropped. No rollback in this visit reads them. */
+  /** The journal parts whose steps this process holds in memory or has dropped. A rollback must not load them again. */
   get keys(): ReadonlyArray<PartKey> {
-    return [...this.dropped, ...[...this.kept.values()].flatMap(({ key }) => key ?? [])]
+    return [...this.dropped, ...[...this.tracked.values()].flatMap(({ key }) => key ?? [])]
   }
 
-  /** Notes a step that an earlier process has left. */
   recover(part: string, { callee, name, path, workKey }: ChildStep, branch: Named | undefined): void {
-    this.leftWork.set(
+    this.recoveredDescriptions.set(
       part,
       callee === undefined ? `the work with the key '${workKey}'` : `the steps of run '${name}' of workflow '${callee}'`
     )
-    for (let length = 1; length <= path.length; length++) this.left.add(nameOfCall(path.slice(0, length), branch))
+    for (let length = 1; length <= path.length; length++)
+      this.callsWithRecoveredSteps.add(callName(path.slice(0, length), branch))
   }
 
-  /** Whether an earlier process has left steps of the last workflow of a path of calls. */
+  /**
+   * Whether an earlier process left steps for the child at the end of `path`, which is a chain of nested workflow
+   * calls.
+   */
   hasEarlier(path: ReadonlyArray<string>, branch: Named | undefined): boolean {
-    return this.left.size > 0 && this.left.has(nameOfCall(path, branch))
+    return this.callsWithRecoveredSteps.size > 0 && this.callsWithRecoveredSteps.has(callName(path, branch))
   }
 
-  /** Names the left steps among those about to be undone: a callee may have passed over their work because it has found it done. */
+  /**
+   * Warns when steps from before a restart are about to be undone. The child may have skipped them only because it
+   * found the work already done.
+   */
   warnOfUnrepeated(steps: ReadonlyArray<CompletedStep>): Effect.Effect<void> {
     const { id, state, workflow } = this.execution.run
-    const left = new Set(steps.flatMap((step) => this.leftWork.get(workOf(step)) ?? []))
-    const warn = (what: string) =>
+    const descriptions = new Set(steps.flatMap((step) => this.recoveredDescriptions.get(stepName(step)) ?? []))
+    const warn = (description: string) =>
       Effect.logWarning(
-        `Run '${id}' of workflow '${workflow}' undoes ${what}, which a child in memory of state '${state}' has not repeated after a restart. If the child has taken that work for done, repeat what is undone, and make the child durable`
+        `Run '${id}' of workflow '${workflow}' undoes ${description}, which a child in memory of state '${state}' has not repeated after a restart. If the child has taken that work for done, repeat what is undone, and make the child durable`
       )
-    return Effect.forEach(left, warn, { discard: true })
+    return Effect.forEach(descriptions, warn, { discard: true })
   }
 
-  get areLeft(): boolean {
+  get shouldSkipUndo(): boolean {
     const { stop } = this.execution
     if (!stop.isSuspended) return stop.reason === "terminated"
-    // Another process can undo the steps only if the journal can store all their values, which `partOf` finds out.
-    for (const step of this.unwritten) this.partOf(step)
+    // Another process can only undo the steps if all their values can be stored. `toPart` adds those that cannot to
+    // `incomplete`.
+    for (const step of this.unwritten) this.toPart(step)
     return this.incomplete.size === 0
   }
 
-  /** Returns the idempotency key of the compensation of a step. It has to be written before its use. */
+  /**
+   * Returns the idempotency key for a step's compensation. The step must be written to the journal before the key is
+   * used.
+   */
   keyOfUndo(step: CompletedStep): string {
-    const { n, seq } = this.store(step)
+    const { n, seq } = this.ensurePartKey(step)
     return compensationKey(this.execution.run.keys.origin, seq, n)
   }
 
-  add(step: CompletedStep, run: Run, seq: number, path: Kept["path"], branch: Named | undefined): boolean {
+  add(step: CompletedStep, run: Run, seq: number, path: TrackedStep["path"], branch: Named | undefined): boolean {
     const { execution } = this
     const { generation, undo } = step
     const workKey = run.keys.keyAt(seq, generation)
     if (execution.cells.metadata.has(finalStepMarker(execution.seq, workKey))) return false
-    const ofWork = undo.kind === "run" ? run.keys.childId(generation) : workKey
-    const name = this.nameOf(undo.kind, ofWork, branch)
+    const workId = undo.kind === "run" ? run.keys.childId(generation) : workKey
+    const name = this.partName(undo.kind, workId, branch)
     const key = this.execution.parts.takeOver(name)
-    // Work that an earlier process has completed does not become unfinished by being repeated. Its stored step undoes it.
-    if (undo.kind === "unfinished" && key === undefined && this.isRepeated(ofWork, branch)) return false
-    this.kept.set(step, { run, path, workKey, work: run.keys.toChildWorkId(seq, generation), name, key })
-    // A write counts as progress. Work that is only repeated must not hide a poison run.
-    if (key === undefined && !execution.cells.metadata.has(finishedStepMarker(execution.seq, name))) this.store(step)
+    // Repeating work that was completed before a restart does not make it unfinished. The stored step still undoes it.
+    if (undo.kind === "unfinished" && key === undefined && this.wasCompletedEarlier(workId, branch)) return false
+    this.tracked.set(step, { run, path, workKey, work: run.keys.toChildWorkId(seq, generation), name, key })
+    // Do not write a step that is merely repeated. Any write resets the crash count, which would hide a run that keeps
+    // crashing.
+    if (key === undefined && !execution.cells.metadata.has(finishedStepMarker(execution.seq, name)))
+      this.ensurePartKey(step)
     return true
   }
 
-  /** Gives a part to a call whose Promise has not settled, unless an earlier process has completed its work. */
-  abandon(call: CompensatedCall, path: Kept["path"], branch: Named | undefined): void {
+  /** Records a call whose Promise has not settled, unless an earlier process had already completed the same work. */
+  abandon(call: CompensatedCall, path: TrackedStep["path"], branch: Named | undefined): void {
     const { cells, parts, seq } = this.execution
     const { frame, named, run } = call
     parts.unsettled.add(call, (unsettled) => {
       const { workKey } = unsettled
-      if (cells.metadata.has(finalStepMarker(seq, workKey)) || this.isRepeated(workKey, branch)) return undefined
+      if (cells.metadata.has(finalStepMarker(seq, workKey)) || this.wasCompletedEarlier(workKey, branch))
+        return undefined
       const work = run.keys.toChildWorkId(run.seq, run.keys.currentGeneration(named, frame))
       const value = writeUnsettledStep(call, { path, workKey, work, unsettled })
-      return this.part(parts.newKey(), this.nameOf("unfinished", workKey, branch), value)
+      return this.buildPart(parts.newKey(), this.partName("unfinished", workKey, branch), value)
     })
   }
 
-  /** The name of a part of this kind ends as the id of a callee does, which shows its branch. */
-  private nameOf(kind: Undo["kind"], work: string, branch: Named | undefined): string {
+  /** Formats the name like a child run's id, so that the step's branch can be read from its end in the same way. */
+  private partName(kind: Undo["kind"], work: string, branch: Named | undefined): string {
     return formatChildId(`${kind} ${work}`, this.execution.seq, { state: 1, number: 1, branch })
   }
 
-  private isRepeated(work: string, branch: Named | undefined): boolean {
-    return completedKinds.some((kind) => this.execution.parts.isRecovered(this.nameOf(kind, work, branch)))
+  private wasCompletedEarlier(work: string, branch: Named | undefined): boolean {
+    return completedKinds.some((kind) => this.execution.parts.isRecovered(this.partName(kind, work, branch)))
   }
 
-  /** Returns the key of the part for a step. The next write has that part, unless the journal does. */
-  private store(step: CompletedStep): PartKey {
-    // A callee has only steps that `add` has accepted.
-    const kept = this.kept.get(step)!
-    if (kept.key !== undefined) return kept.key
-    kept.key = this.execution.parts.newKey()
+  /**
+   * Returns the key of the step's journal part. If there is none yet, allocates one and adds the step to the next
+   * write.
+   */
+  private ensurePartKey(step: CompletedStep): PartKey {
+    // The entry exists, because a child only keeps steps that `add` has accepted.
+    const tracked = this.tracked.get(step)!
+    if (tracked.key !== undefined) return tracked.key
+    tracked.key = this.execution.parts.newKey()
     this.unwritten.add(step)
-    this.execution.cells.metadata.set(usedPartCountName(this.execution.seq), kept.key.n + 1)
-    return kept.key
+    this.execution.cells.metadata.set(usedPartCountName(this.execution.seq), tracked.key.n + 1)
+    return tracked.key
   }
 
   drop(step: CompletedStep, why: DropReason | "undone"): void {
-    const kept = this.kept.get(step)
-    if (kept === undefined) return
-    this.kept.delete(step)
+    const tracked = this.tracked.get(step)
+    if (tracked === undefined) return
+    this.tracked.delete(step)
     this.incomplete.delete(step)
     const { cells, seq } = this.execution
-    if (why === "final") cells.metadata.set(finalStepMarker(seq, kept.workKey), 1)
-    if (why === "over") cells.metadata.set(finishedStepMarker(seq, kept.name), 1)
-    if (!this.unwritten.delete(step) && kept.key !== undefined) this.dropped.push(kept.key)
+    if (why === "final") cells.metadata.set(finalStepMarker(seq, tracked.workKey), 1)
+    if (why === "over") cells.metadata.set(finishedStepMarker(seq, tracked.name), 1)
+    if (!this.unwritten.delete(step) && tracked.key !== undefined) this.dropped.push(tracked.key)
   }
 
   write(): Effect.Effect<void> | undefined {
-    if (this.unwritten.size + this.dropped.length + this.writes === 0) return undefined
+    if (this.unwritten.size + this.dropped.length + this.writesInFlight === 0) return undefined
     const writing = Effect.suspend(() => {
       const { execution, dropped: settled } = this
-      const parts = [...this.unwritten].map((step) => this.partOf(step))
+      const parts = [...this.unwritten].map((step) => this.toPart(step))
       if (parts.length + settled.length === 0) return Effect.void
       this.unwritten.clear()
       this.dropped = []
-      this.writes++
+      this.writesInFlight++
       const written = execution.write({ parts, settled, cells: execution.cells.takeMetadata() })
-      return Effect.onExitPrimitive(written, () => void this.writes--)
+      return Effect.onExitPrimitive(written, () => void this.writesInFlight--)
     })
     return Effect.uninterruptible(this.oneAtATime(writing))
   }
 
-  private partOf(step: CompletedStep): Part {
-    // Unwritten steps are kept, and have a key.
-    const { key, name, run, ...place } = this.kept.get(step)!
+  private toPart(step: CompletedStep): Part {
+    // Every unwritten step is tracked, and already has a key.
+    const { key, name, run, ...place } = this.tracked.get(step)!
     const { isWhole, value } = writeChildStep(step, run, place, this.host.options.payloadLimit)
     if (!isWhole) this.incomplete.add(step)
-    return this.part(key!, name, value)
+    return this.buildPart(key!, name, value)
   }
 
-  private part(key: PartKey, name: string, value: string): Part {
+  private buildPart(key: PartKey, name: string, value: string): Part {
     return { ...key, state: this.execution.run.state, kind: "run", name, value, life: inMemoryChildMarker, undo: true }
   }
 }
 
-const nameOfCall = (path: ReadonlyArray<string>, branch: Named | undefined): string =>
+const callName = (path: ReadonlyArray<string>, branch: Named | undefined): string =>
   JSON.stringify([branch?.name, path])

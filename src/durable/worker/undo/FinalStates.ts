@@ -1,10 +1,11 @@
 /**
- * Final states and exits of a durable run. When the run enters one, the journal forgets the steps that a rollback would have undone.
+ * Makes a run's completed steps permanent when it enters a final state or exit, by deleting their undo records from the
+ * journal.
  *
- * That usually happens in the write of the transition. It happens later if the transition is delayed, or if no process with this definition
- * has made it: the run was moved by an operator or a migration, or the state has become final in a deploy.
+ * That usually happens in the same write as the transition. It happens later if the transition is delayed, if an
+ * operator or a migration moved the run, or if a deploy has made the state final.
  *
- * The journal also stores which callees of the run have final steps.
+ * This class also records which of the run's children have steps that can no longer be undone.
  */
 import { Effect } from "effect"
 import { startLayer } from "../../../core/engine/parking/checkpointData.ts"
@@ -14,17 +15,26 @@ import { isChildRun } from "../../journal/runStatus.ts"
 import { finalEntry, readLastFinalVisit } from "../../records/entries.ts"
 import { readFinalCalls, writeFinalCall } from "../../records/finalCalls.ts"
 import { partNumbers } from "../../records/parts.ts"
-import { ExecutionHelper, type Forgotten } from "../execution/ExecutionCore.ts"
+import { ExecutionHelper, type FinalizedSteps } from "../execution/ExecutionCore.ts"
 
-export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: number | undefined } }> {
-  /** Whether a retry may repeat a visit of the run, or a new callee may repeat the run. */
+export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAtMillis: number | undefined } }> {
+  /**
+   * Whether the run's work might be executed again later, either by `Durable.retry` or because its parent calls it
+   * again.
+   */
   readonly mayBeRepeated: boolean = this.host.code.compensates || isChildRun(this.execution.loaded)
-  /** Number of the last visit before which the journal has no step to undo. */
+  /** The number of the run's latest visit to a final state. No step before that visit can be undone. */
   since: number = readLastFinalVisit(this.execution.loaded)
-  /** Number of the visit in which the run was loaded, if its state or exit is final. Later such visits need only their transitions. */
+  /**
+   * The visit number, if the run was already in a final state or exit when it was loaded. Only then can old undo
+   * records be left over.
+   */
   private readonly loadedAtFinal = this.execution.run.node.isFinal ? this.execution.seq : undefined
 
-  /** Recovers the callees with final steps. The execution calls it after it has set its `finality`. */
+  /**
+   * Loads the list of children that have final steps. It cannot be in the constructor, because it needs
+   * `execution.finality` to be set.
+   */
   recover(loaded: LoadedRun): void {
     for (const id of readFinalCalls(loaded)) {
       const { keys } = this.execution.run
@@ -34,73 +44,85 @@ export class Finality extends ExecutionHelper<{ inbox: { readonly cancelledAt: n
     this.execution.pending.finalCalls = undefined
   }
 
-  /** Whether the run or one of its callees has final steps. */
+  /** Whether the run or one of its children has steps that can no longer be undone. */
   get hasFinalSteps(): boolean {
     return this.since > 0 || this.execution.run.keys.irreversibleCalls !== undefined
   }
 
-  /** Lets the next write store that a callee has final steps, in place of the callees of an earlier visit. */
-  called(id: string, replaced: ReadonlyArray<string>): void {
+  /**
+   * Records with the next write that the child `id` has final steps. `replaced` lists children from an earlier state,
+   * whose records are removed.
+   */
+  recordFinalChild(id: string, replaced: ReadonlyArray<string>): void {
     const { key, pending } = this.execution
     pending.finalCalls = { ...pending.finalCalls, ...Object.fromEntries(writeFinalCall(key, id, replaced)) }
   }
 
-  /** Reads the steps to forget with the transition that ends the present visit. */
-  get atTransition(): Effect.Effect<Forgotten> {
-    return this.read(this.execution.visit.seq + 1, true)
+  get stepsAtTransition(): Effect.Effect<FinalizedSteps> {
+    return this.readSteps(this.execution.visit.seq + 1, true)
   }
 
-  /** Reads the steps to forget if the run is in a final state or exit, and the journal may still have earlier steps. */
-  get overdue(): Effect.Effect<Forgotten> | undefined {
+  /**
+   * Reads the steps that should already be final, if the run was loaded in a final state and the journal may still list
+   * them for undo.
+   */
+  get overdueSteps(): Effect.Effect<FinalizedSteps> | undefined {
     const { seq } = this.execution.visit
-    return seq === this.loadedAtFinal && this.since < seq ? this.read(seq, !this.hasEntered) : undefined
+    return seq === this.loadedAtFinal && this.since < seq ? this.readSteps(seq, !this.hasEntered) : undefined
   }
 
-  /** Whether the transition to the present visit has taken effect. A cancellation or a deadline after its date does not prevent that. */
+  /**
+   * Whether the transition into the current state has taken effect. A delayed one has, if its delay ended before the
+   * run was cancelled or timed out.
+   */
   get hasEntered(): boolean {
     const { inbox, loaded, visit } = this.execution
-    const passed = loaded.deadline !== undefined && loaded.deadline <= this.host.now() ? [loaded.deadline] : []
-    const ends = inbox.cancelledAt === undefined ? passed : [inbox.cancelledAt, ...passed]
-    const date = visit.loaded.limits[startLayer]
-    return visit.hasBegun || (date !== undefined && ends.length > 0 && date <= Math.min(...ends))
+    const passedDeadline = loaded.deadline !== undefined && loaded.deadline <= this.host.now() ? [loaded.deadline] : []
+    const ends = inbox.cancelledAtMillis === undefined ? passedDeadline : [inbox.cancelledAtMillis, ...passedDeadline]
+    const startsAt = visit.loaded.limits[startLayer]
+    return visit.hasBegun || (startsAt !== undefined && ends.length > 0 && startsAt <= Math.min(...ends))
   }
 
-  /** Forgets the overdue steps before the work of a state, or a rollback, starts. */
-  get beforeWork(): Effect.Effect<void> | undefined {
-    const { execution, overdue } = this
-    return overdue && Effect.flatMap(overdue, (forgotten) => execution.write({ forgotten }))
+  /** Deletes the undo records that should already be gone. Called before a state's work or a rollback starts. */
+  get finalizeOverdue(): Effect.Effect<void> | undefined {
+    const { execution, overdueSteps } = this
+    return overdueSteps && Effect.flatMap(overdueSteps, (finalized) => execution.write({ finalized }))
   }
 
-  /** Notes that the journal has forgotten steps. */
-  written({ seq }: Forgotten): void {
+  onFinalized({ seq }: FinalizedSteps): void {
     this.since = seq
     this.execution.pending.finalCalls = undefined
-    // The steps of a callee in memory are in the list of the run, too.
+    // The steps of in-memory children are also in the run's own rollback list, so clear that too.
     if (seq > this.execution.visit.seq) this.execution.run.rollback?.forget()
   }
 
-  private read(seq: number, isEntering: boolean): Effect.Effect<Forgotten> {
+  private readSteps(seq: number, isEntering: boolean): Effect.Effect<FinalizedSteps> {
     const { execution, host, since } = this
     const reading = host.journal.toUndo(execution.key, { seq, n: 0 }, Number.MAX_SAFE_INTEGER, since)
     return Effect.map(host.waitFor(reading), (steps) => ({ seq, steps, isEntering }))
   }
 }
 
-/** Returns a change that also forgets steps, including those that the change itself completes. */
-export const forgetting = (change: Change, { isEntering, seq, steps }: Forgotten): Change => {
+/**
+ * Extends a change so that it deletes the undo records of the finalized steps, including steps that the change itself
+ * completes.
+ */
+export const withFinalizedSteps = (change: Change, { isEntering, seq, steps }: FinalizedSteps): Change => {
   const { cells, parts = [], run, settled = [] } = change
   return {
     ...change,
-    parts: [...parts.filter(({ undo }) => !undo), ...[...steps, ...parts.filter(({ undo }) => undo)].flatMap(valueOf)],
+    parts: [
+      ...parts.filter(({ undo }) => !undo),
+      ...[...steps, ...parts.filter(({ undo }) => undo)].flatMap(toResultOnlyPart)
+    ],
     settled: [...settled, ...steps.map(({ n, seq }) => ({ seq, n }))],
     cells: { ...cells, ...finalEntry.write(run, seq) },
     isFinal: isEntering
   }
 }
 
-/** Returns the value of a completed branch as a part without a compensation. */
-const valueOf = (step: Part): ReadonlyArray<Part> =>
+/** Keeps a completed branch's result in the journal, as a part that has nothing to undo. */
+const toResultOnlyPart = (step: Part): ReadonlyArray<Part> =>
   isDone(step) ? [{ ...step, n: partNumbers.finalValue + step.n, undo: false }] : []
 
-/** Whether a stored run or one of its callees has final steps. */
 export const hasFinalSteps = (run: LoadedRun): boolean => readLastFinalVisit(run) > 0 || readFinalCalls(run).length > 0

@@ -1,6 +1,7 @@
 /**
- * Parts that earlier processes have left in the present visit of a run: completed branches and unfinished work. A process that restarts the
- * visit continues with the parts that it needs again. It undoes the others.
+ * Holds the work that earlier processes recorded in a run's current state: completed branches and unfinished steps.
+ * When the state restarts, it takes over each record whose work it reaches again. Whatever is left at the end is
+ * undone.
  */
 
 import { firstGeneration, type Named, type WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
@@ -9,141 +10,168 @@ import { isFallback } from "../../encoding/storedBranches.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
 
 export class RecoveredParts {
-  /** Completed branches, by generation, until their values are needed. */
-  private readonly done = new Map<string, Part>()
-  /** Unfinished work, called runs, and work whose result was refused or has led to no transition. The first equal step that starts again continues each of them. */
-  private readonly begun = new Set<CompletedStep>()
-  /** Steps of callees that were added to `begun`, by the name of their branch. */
-  private readonly called = new Map<string, ReadonlyArray<CompletedStep>>()
-  /** Generations that have started again. */
-  private readonly again = new Set<string>()
-  /** Numbers of the steps that a callee in memory was about to undo, and of the calls of runs that have failed. */
-  readonly cutOff = new Set<number>()
+  /** Completed branches whose stored results have not been used yet, keyed by `workIdName`. */
+  private readonly completed = new Map<string, Part>()
+  /**
+   * Steps that started but did not lead to a transition: unfinished work, child calls, and work with a rejected result.
+   * The first matching step that starts again takes over the record.
+   */
+  private readonly started = new Set<CompletedStep>()
+  private readonly childStepsByBranch = new Map<string, ReadonlyArray<CompletedStep>>()
+  /** The work that has started again since the restart, by `workIdName`. */
+  private readonly restarted = new Set<string>()
+  /**
+   * The part numbers of steps whose undo was interrupted: steps that an in-memory child was about to undo, and calls of
+   * children that failed.
+   */
+  readonly interruptedUndos = new Set<number>()
 
-  addDone(branch: Part, generation: WorkId): void {
-    this.done.set(nameOfGeneration(generation), branch)
+  addCompleted(branch: Part, generation: WorkId): void {
+    this.completed.set(workIdName(generation), branch)
   }
 
-  addBegun(step: CompletedStep): void {
-    this.begun.add(step)
+  addStarted(step: CompletedStep): void {
+    this.started.add(step)
     const name = step.undo.kind === "run" ? step.generation?.branch?.name : undefined
-    if (name !== undefined) this.called.set(name, [...(this.called.get(name) ?? []), step])
+    if (name !== undefined) this.childStepsByBranch.set(name, [...(this.childStepsByBranch.get(name) ?? []), step])
   }
 
-  /** Returns the unfinished work of a branch. */
   unfinishedOf({ name }: Named): ReadonlyArray<CompletedStep> {
-    return [...this.begun].filter(
+    return [...this.started].filter(
       ({ generation, undo }) => undo.kind === "unfinished" && generation?.branch?.name === name
     )
   }
 
   get isEmpty(): boolean {
-    return this.done.size + this.begun.size === 0
+    return this.completed.size + this.started.size === 0
   }
 
   beginGeneration(generation: WorkId | undefined): void {
-    // Most visits have no recovered parts, and it takes time to build the name of an item.
-    if (!this.isEmpty) this.again.add(nameOfGeneration(generation))
+    // Skip the common case of having nothing to recover, because building an item's name is slow.
+    if (!this.isEmpty) this.restarted.add(workIdName(generation))
   }
 
-  /** Removes and returns the completed part of a branch's generation. A later attempt of the branch executes it again. */
-  takeDone(generation: WorkId | undefined, of: "work" | "catch"): Part | undefined {
-    if (this.done.size === 0) return undefined
-    const name = nameOfGeneration(generation)
-    const part = this.done.get(name)
-    if (part === undefined || isFallback(part) !== (of === "catch")) return undefined
-    this.done.delete(name)
+  /**
+   * Removes and returns a branch's stored result. It can be used only once, so a later attempt executes the branch
+   * again.
+   */
+  takeCompleted(generation: WorkId | undefined, source: "work" | "catch"): Part | undefined {
+    if (this.completed.size === 0) return undefined
+    const name = workIdName(generation)
+    const part = this.completed.get(name)
+    if (part === undefined || isFallback(part) !== (source === "catch")) return undefined
+    this.completed.delete(name)
     return part
   }
 
-  hasDone(generation: WorkId | undefined): boolean {
-    return this.done.size > 0 && this.done.has(nameOfGeneration(generation))
+  hasCompleted(generation: WorkId | undefined): boolean {
+    return this.completed.size > 0 && this.completed.has(workIdName(generation))
   }
 
-  /** Removes and returns the completed parts that have a compensation: those of one branch, or of all. */
   takeToUndo(branch: Named | undefined): ReadonlyArray<Part> {
-    const parts = [...this.done].filter(([, { name, undo }]) => undo && (branch === undefined || name === branch.name))
-    for (const [generation] of parts) this.done.delete(generation)
+    const parts = [...this.completed].filter(
+      ([, { name, undo }]) => undo && (branch === undefined || name === branch.name)
+    )
+    for (const [generation] of parts) this.completed.delete(generation)
     return parts.map(([, part]) => part)
   }
 
-  /** Removes and returns the unfinished step that is equal to a step about to start. */
-  takeBegun(step: CompletedStep): CompletedStep | undefined {
-    return this.takeNamed(workOf(step))
+  takeStarted(step: CompletedStep): CompletedStep | undefined {
+    return this.takeByName(stepName(step))
   }
 
-  /** Removes and returns the step of a branch whose value was refused, or of a target that has led to no transition. */
+  /**
+   * Removes and returns the step for a branch result that was rejected, or for a chosen target whose transition was
+   * never written.
+   */
   takeResult(kind: "branch" | "target", generation: WorkId | undefined): CompletedStep | undefined {
-    return this.begun.size === 0 ? undefined : this.takeNamed(`${kind} ${nameOfGeneration(generation)}`)
+    return this.started.size === 0 ? undefined : this.takeByName(`${kind} ${workIdName(generation)}`)
   }
 
-  named(name: string): CompletedStep | undefined {
-    for (const step of this.begun) if (workOf(step) === name) return step
+  findByName(name: string): CompletedStep | undefined {
+    for (const step of this.started) if (stepName(step) === name) return step
     return undefined
   }
 
-  takeNamed(name: string): CompletedStep | undefined {
-    const step = this.named(name)
-    if (step !== undefined) this.begun.delete(step)
+  takeByName(name: string): CompletedStep | undefined {
+    const step = this.findByName(name)
+    if (step !== undefined) this.started.delete(step)
     return step
   }
 
-  /** Removes and returns the steps of a branch's callee: the call of a durable run, or the steps of a callee in memory. */
-  takeCalled({ name }: Named, isWanted: (step: CompletedStep) => boolean = () => true): ReadonlyArray<CompletedStep> {
-    return this.called.get(name)?.filter((step) => isWanted(step) && this.begun.delete(step)) ?? []
+  /**
+   * Removes and returns the steps for a branch's child workflow: the call of a durable child, or the steps of an
+   * in-memory one.
+   */
+  takeChildSteps(
+    { name }: Named,
+    isWanted: (step: CompletedStep) => boolean = () => true
+  ): ReadonlyArray<CompletedStep> {
+    return this.childStepsByBranch.get(name)?.filter((step) => isWanted(step) && this.started.delete(step)) ?? []
   }
 
-  /** Forgets a step that was undone. */
   forget(step: CompletedStep): void {
-    for (const begun of this.begun) if (begun === step) this.begun.delete(begun)
-    if (step.undo.kind === "run") this.cutOff.delete(step.storedAs!.n)
+    for (const candidate of this.started) if (candidate === step) this.started.delete(candidate)
+    if (step.undo.kind === "run") this.interruptedUndos.delete(step.storedAs!.n)
   }
 
-  /** Id of the run that a branch, or the state itself, had called. */
-  calleeOf(branch: Named | undefined): string | undefined {
-    const called = [...this.begun].find(
+  /**
+   * Returns the id of the durable child that the branch had called before the restart. Without a branch, looks for the
+   * state's own call.
+   */
+  childIdOf(branch: Named | undefined): string | undefined {
+    const call = [...this.started].find(
       ({ generation, undo }) => undo.callee !== undefined && generation?.branch?.name === branch?.name
     )
-    return called && nameOf(called)
+    return call && childRunName(call)
   }
 
-  /** Generation of the state in which a branch had begun. */
-  stateOf({ name }: Named): number | undefined {
-    for (const step of this.begun)
-      if (step.generation?.branch?.name === name && !isOfCallee(step)) return step.generation.state
+  /**
+   * Returns the state's generation (the counter that increases each time it is undone) under which the branch had
+   * started.
+   */
+  stateGenerationOf({ name }: Named): number | undefined {
+    for (const step of this.started)
+      if (step.generation?.branch?.name === name && !isInMemoryChildStep(step)) return step.generation.state
     return undefined
   }
 
   get doneBranches(): ReadonlyArray<string> {
-    return Array.from(this.done.values(), ({ name }) => name)
+    return Array.from(this.completed.values(), ({ name }) => name)
   }
 
   get branches(): ReadonlyArray<string> {
-    const begun = [...this.begun].flatMap(({ generation }) => generation?.branch?.name ?? [])
-    return [...this.doneBranches, ...begun]
+    const startedBranches = [...this.started].flatMap(({ generation }) => generation?.branch?.name ?? [])
+    return [...this.doneBranches, ...startedBranches]
   }
 
-  /** Unfinished steps that no new step has continued. */
+  /** The recovered steps that the restarted state has not taken over, and that therefore have to be undone. */
   get abandoned(): ReadonlyArray<CompletedStep> {
-    return [...this.begun].filter(
-      ({ generation, undo }) => undo.kind !== "unfinished" || !this.again.has(nameOfGeneration(generation))
+    return [...this.started].filter(
+      ({ generation, undo }) => undo.kind !== "unfinished" || !this.restarted.has(workIdName(generation))
     )
   }
 
-  /** Completed branches that have a compensation and have not started again. */
-  get unasked(): ReadonlyArray<PartKey> {
-    return [...this.done].flatMap(([generation, part]) => (part.undo && !this.again.has(generation) ? part : []))
+  /** The completed branches that have a compensation, but that the restarted state has not reached again. */
+  get unreachedBranches(): ReadonlyArray<PartKey> {
+    return [...this.completed].flatMap(([generation, part]) =>
+      part.undo && !this.restarted.has(generation) ? part : []
+    )
   }
 }
 
-/** Whether a step is one of a callee in memory. */
-export const isOfCallee = ({ undo }: CompletedStep): boolean => undo.kind === "run" && undo.callee === undefined
+export const isInMemoryChildStep = ({ undo }: CompletedStep): boolean =>
+  undo.kind === "run" && undo.callee === undefined
 
-const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
+// Only used for child calls, whose `produced` is always a `CompletedBranch`.
+const childRunName = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
 
-export const nameOfGeneration = ({ branch, call, number }: WorkId = firstGeneration): string =>
+export const workIdName = ({ branch, call, number }: WorkId = firstGeneration): string =>
   JSON.stringify([branch?.name, call, number])
 
-/** Returns a name that distinguishes steps: the id of a called run, or the kind and the generation of other work. */
-export const workOf = (step: CompletedStep): string =>
-  step.undo.kind === "run" ? nameOf(step)! : `${step.undo.kind} ${nameOfGeneration(step.generation)}`
+/**
+ * Returns a name that identifies a step across restarts: the child's id for a call, and otherwise the step's kind and
+ * `WorkId`.
+ */
+export const stepName = (step: CompletedStep): string =>
+  step.undo.kind === "run" ? childRunName(step)! : `${step.undo.kind} ${workIdName(step.generation)}`

@@ -1,4 +1,4 @@
-/** Reads from the journal which steps and called runs a rollback has to undo. */
+/** Reads a run's completed steps and child calls from the journal, in order to undo or terminate them. */
 
 import { Effect } from "effect"
 import type { CompletedStep } from "../../../core/engine/model.ts"
@@ -7,12 +7,11 @@ import type { Step } from "../../journal/Journal.ts"
 import { workflowOf } from "../../records/parts.ts"
 import { loadMissingMigrationCheck } from "../../versions/deletedMigrations.ts"
 import type { ExecutionCore } from "../execution/ExecutionCore.ts"
-import type { Host } from "../WorkerHost.ts"
+import type { WorkerHost } from "../WorkerHost.ts"
 
-/** Largest number of steps that are read at once. */
-const page = 256
+const pageSize = 256
 
-/** Reads the completed steps of a run that a rollback has to undo, in order of completion. */
+/** Reads the steps that a rollback has to undo, in the order in which they were completed. */
 export const stepsToUndo = ({ host, key, run }: ExecutionCore): Effect.Effect<ReadonlyArray<CompletedStep>> => {
   const { journal } = host
   const { graph, parts } = host.code
@@ -25,27 +24,27 @@ export const stepsToUndo = ({ host, key, run }: ExecutionCore): Effect.Effect<Re
           )
         : Effect.succeed(parts.read(part, undefined, run))
     const steps: Array<CompletedStep> = []
-    for (let last: Step | undefined, rest = true; rest; ) {
-      const found: ReadonlyArray<Step> = yield* host.waitFor(journal.toUndo(key, last, page))
+    for (let last: Step | undefined, hasMore = true; hasMore; ) {
+      const found: ReadonlyArray<Step> = yield* host.waitFor(journal.toUndo(key, last, pageSize))
       for (const part of found) steps.push(yield* read(part))
       last = found.at(-1)
-      rest = found.length === page
+      hasMore = found.length === pageSize
     }
     return steps.reverse()
   })
 }
 
-/** Terminates the runs that a run has called. With `keepsRollbacks`, those that are undoing their steps continue. */
-export const terminateCallees = (host: Host, key: number, keepsRollbacks = false): Effect.Effect<void> => {
+/** Terminates a run's durable children. With `keepsRollbacks`, children that are already rolling back may continue. */
+export const terminateChildren = (host: WorkerHost, key: number, keepsRollbacks = false): Effect.Effect<void> => {
   const { journal } = host
   const { parts } = host.code
-  const all = Effect.gen(function* () {
+  const terminateAll = Effect.gen(function* () {
     const steps = yield* host.waitFor(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER))
     for (const step of steps.flatMap(durableChildCallOf)) {
-      const callee = keepsRollbacks ? yield* host.waitFor(journal.find(workflowOf(step), step.name, true)) : undefined
-      if (callee?.status !== "undoing") yield* parts.childControlFor(step).terminate(step.name)
+      const child = keepsRollbacks ? yield* host.waitFor(journal.find(workflowOf(step), step.name, true)) : undefined
+      if (child?.status !== "undoing") yield* parts.childControlFor(step).terminate(step.name)
     }
   })
-  // The context of the Layer has the services that callees need.
-  return all as Effect.Effect<void>
+  // The cast is safe because the worker's context has the services of the child workflows.
+  return terminateAll as Effect.Effect<void>
 }

@@ -1,42 +1,61 @@
-/** Runs that are terminated in their rollback. They fail, and keep their steps for `undoAgain` or `resolve`. */
+/**
+ * Works out what to store for a terminated run. A run that is terminated during its rollback ends as failed, and keeps
+ * its remaining steps for `undoAgain` or `resolve`.
+ */
 import { Cause, Effect } from "effect"
 import { CompensationFailed } from "../../../core/base/Errors.ts"
 import { type CheckpointData, parseCheckpoint } from "../../../core/engine/parking/checkpointData.ts"
 import type { LoadedRun, Message, StatusRecord } from "../../journal/Journal.ts"
 import { sentByParent } from "../../journal/storedNames.ts"
 import { statusRecord } from "../execution/nextStatus.ts"
-import type { Host } from "../WorkerHost.ts"
+import type { WorkerHost } from "../WorkerHost.ts"
 
-/** Returns the rollback that a stored run has begun, also if it is blocked now; `undefined` if there is none. */
+/**
+ * Returns the rollback that a stored run has started, even if the run is now blocked, or `undefined` if there is none.
+ */
 export const rollbackOf = ({ notes, reason, status }: LoadedRun): CheckpointData["undoing"] =>
   status === "undoing" ? { reason } : parseCheckpoint(notes).undoing
 
-export type OperatorsEnd = "cancel" | "terminate" | undefined
+export type OperatorCommand = "cancel" | "terminate" | undefined
 
-/** Returns how an operator has ended a run after one more message. A termination overrules a cancellation. */
-export const operatorsEndAfter = (end: OperatorsEnd, { kind, name }: Pick<Message, "kind" | "name">): OperatorsEnd =>
-  (kind === "cancel" || kind === "terminate") && name !== sentByParent && end !== "terminate" ? kind : end
+/**
+ * Updates the operator's command for a run with one more message. Commands from the parent are ignored, and terminate
+ * overrides cancel.
+ */
+export const nextOperatorCommand = (
+  command: OperatorCommand,
+  { kind, name }: Pick<Message, "kind" | "name">
+): OperatorCommand =>
+  (kind === "cancel" || kind === "terminate") && name !== sentByParent && command !== "terminate" ? kind : command
 
-/** Returns what a terminated callee notes for its caller. Only an operator's termination of this very run lets its steps stay. */
-export const notesForCaller = (end: OperatorsEnd): Partial<CheckpointData> | undefined =>
-  end === "terminate" ? undefined : { endedWithCaller: true, wasCancelled: end === "cancel" || undefined }
+/**
+ * Returns the checkpoint fields that tell a parent how its child was terminated. The parent may still undo the child,
+ * unless an operator terminated the child directly.
+ */
+export const terminationDetails = (command: OperatorCommand): Partial<CheckpointData> | undefined =>
+  command === "terminate" ? undefined : { endedWithCaller: true, wasCancelled: command === "cancel" || undefined }
 
-const notesOfEnd = ({ inbox, notes }: LoadedRun): string | undefined => {
-  const how = notesForCaller(inbox.reduce(operatorsEndAfter, undefined))
-  return how && JSON.stringify({ ...parseCheckpoint(notes), ...how } satisfies CheckpointData)
+const checkpointAfterTermination = ({ inbox, notes }: LoadedRun): string | undefined => {
+  const details = terminationDetails(inbox.reduce(nextOperatorCommand, undefined))
+  return details && JSON.stringify({ ...parseCheckpoint(notes), ...details } satisfies CheckpointData)
 }
 
-/** Returns the last status of a terminated run that the present code cannot read. */
-export const statusOfUnread = (host: Host, run: LoadedRun, since: number): Effect.Effect<StatusRecord> => {
+/** Returns the final status for a terminated run whose data the current code cannot decode. */
+export const statusForUndecodableRun = (
+  host: WorkerHost,
+  run: LoadedRun,
+  since: number
+): Effect.Effect<StatusRecord> => {
   const { id: runId, key, visit, workflow } = run
   const rollback = rollbackOf(run)
-  if (rollback === undefined) return Effect.succeed(statusRecord("cancelled", since, { notes: notesOfEnd(run) }))
+  if (rollback === undefined)
+    return Effect.succeed(statusRecord("cancelled", since, { notes: checkpointAfterTermination(run) }))
   const { decode, encode } = host.code.codecs.cause
-  const why =
+  const trigger =
     rollback.reason === undefined ? { cause: Cause.empty, exit: visit.place } : { cause: decode(rollback.reason) }
   return Effect.map(host.waitFor(host.journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)), (steps) => {
     const untried = steps.map(({ state }) => ({ workflow, state, payload: undefined }))
-    const failure = new CompensationFailed({ workflow, runId, ...why, failures: [], untried })
+    const failure = new CompensationFailed({ workflow, runId, ...trigger, failures: [], untried })
     return statusRecord("failed", since, { reason: encode(Cause.fail(failure)) })
   })
 }

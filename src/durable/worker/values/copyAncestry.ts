@@ -1,6 +1,7 @@
 /**
- * For an object of a durable store or its copy, the first kept object from which it descends. Contents would not tell two equal rows apart.
- * The link is a private field, which no program can see or copy. A WeakMap would double the time of an update.
+ * Links each copy of a store object to the original that it descends from, because comparing contents cannot tell two
+ * equal list elements apart. The link is a private field, which user code cannot see or copy. Using a WeakMap for all
+ * objects would double the time that an update takes.
  */
 import { PrivateFieldCarrier } from "../../../core/engine/userCode/PrivateFieldCarrier.ts"
 
@@ -13,18 +14,17 @@ class Descendant extends PrivateFieldCarrier {
   }
 
   static ancestorOf(object: object): object | undefined {
-    return #ancestor in object ? object.#ancestor : ofFrozen.get(object)
+    return #ancestor in object ? object.#ancestor : frozenAncestors.get(object)
   }
 }
 
-const ofFrozen = new WeakMap<object, object>()
+const frozenAncestors = new WeakMap<object, object>()
 
-/** Returns the object itself if it descends from no other. */
+/** Returns the original that an object was copied from, or the object itself if it is not a copy. */
 export const ancestorOf = (object: object): object => Descendant.ancestorOf(object) ?? object
 
-/** Records that a new object is a copy of another one. */
 export const descend = (copy: object, from: object): void => {
   if (Descendant.ancestorOf(copy) !== undefined) return
   if (Object.isExtensible(copy)) new Descendant(copy, ancestorOf(from))
-  else ofFrozen.set(copy, ancestorOf(from))
+  else frozenAncestors.set(copy, ancestorOf(from))
 }
