@@ -24,7 +24,7 @@ export interface Named {
  * Identifies one generation of a unit of work. Undoing work starts a new generation, which has a new idempotency key.
  */
 export interface WorkId {
-  /** The generation number of the state's own work, starting from 1. */
+  /** The generation of the state's own work: 1 at first, and higher each time that work is undone. */
   readonly state: number
   /** Absent for the state's own work. */
   readonly branch?: Named | undefined
@@ -94,10 +94,11 @@ export const possibleParentIds = (id: string): ReadonlyArray<string> => {
 export type KeyHolder = "signal" | "time" | "both"
 
 /**
- * The first handler that a wait called in one generation. It owns that generation's idempotency key, even if it failed.
+ * The first signal or deadline handler that a wait state called. It owns the state's idempotency key, even if it
+ * failed, until that work is undone.
  */
 export interface FirstCall {
-  /** The generation number. `life` is its stored name. */
+  /** The generation of the key that the handler owns. `life` is the stored name for a generation. */
   readonly life: number
   /** The number of the signal that it handled. Absent for the deadline handler. */
   readonly signal?: number | undefined
@@ -118,12 +119,16 @@ const encodeName = (name: string): string =>
  */
 export type EndedGenerations = Readonly<Record<string, ReadonlyArray<number>>>
 
-/** One execution of the work by a guard. It remembers which generation it is using for each branch. */
+/**
+ * One execution of the work by a guard. `numbers` holds the generation that it uses in each branch's idempotency key.
+ */
 export interface GuardAttempt {
   /** The enclosing attempt, if guards are nested. */
   readonly outer: GuardAttempt | undefined
   readonly numbers: Map<string, number>
-  /** Set if the guard wraps a single branch. All of its attempts then share the state's generation. */
+  /**
+   * Set if the guard wraps a single branch, in which case all its attempts use the same state generation in their keys.
+   */
   readonly branch?: { readonly state: number | undefined } | undefined
   /** Whether any function in this attempt has been given an idempotency key. */
   hasIssuedKey?: true
@@ -132,7 +137,10 @@ export interface GuardAttempt {
 /** Tracks which generations of a visit's work have ended, and so decides which idempotency key the work gets next. */
 export class Generations {
   private readonly ended: Map<string, ReadonlyArray<number>>
-  /** A guard may run several attempts concurrently, and each needs its own generations. */
+  /**
+   * The guard attempts in progress. They may run concurrently, so each reserves its own generations, and therefore its
+   * own keys.
+   */
   private readonly openAttempts = new Set<GuardAttempt>()
 
   constructor(ended: EndedGenerations = {}) {
@@ -144,8 +152,8 @@ export class Generations {
   }
 
   /**
-   * Whether some work was undone. False if any generation ended only because of its child, since that child's steps may
-   * still be in effect.
+   * Whether some of this visit's work was undone. False if any work merely lost its child workflow, since that child's
+   * steps may still be in effect.
    */
   get hasUndoneWork(): boolean {
     const names = [...this.ended.keys()]
@@ -191,8 +199,8 @@ export class Generations {
   }
 
   /**
-   * Ends a generation whose child failed or was undone, so that the work keeps its key. Returns the ended generations
-   * for the journal.
+   * Ends a generation whose child failed or was undone. The next child gets a new id, but the work keeps its
+   * idempotency key. Returns the ended generations for the journal.
    */
   endChildCall(generation: WorkId): ReadonlyArray<WorkId> {
     if (!this.end(generation)) return []
@@ -200,7 +208,7 @@ export class Generations {
     const name = counterName(branch)
     const next = withNumber(generation, number + 1)
     const attemptNumbers = [...this.openAttempts].map(({ numbers }) => numbers)
-    // Another guard attempt is using the next generation, or has used it, so this work cannot continue there.
+    // If another guard attempt has taken the next generation, this work cannot carry its key over to it.
     if (attemptNumbers.some((numbers) => numbers.get(name) === next.number)) return [generation]
     if (this.hasEnded(next) && !this.isContinued(next)) return [generation]
     for (const numbers of attemptNumbers) if (numbers.get(name) === number) numbers.set(name, next.number)
@@ -209,8 +217,8 @@ export class Generations {
   }
 
   /**
-   * Ends a generation whose work was undone, and any later ones that share its key. Returns the ended generations for
-   * the journal.
+   * Retires the key of undone work, by ending its generation and any later ones that share the key. Returns the ended
+   * generations for the journal.
    */
   endWork(generation: WorkId): ReadonlyArray<WorkId> {
     let last = generation
@@ -220,8 +228,8 @@ export class Generations {
   }
 
   /**
-   * Returns the generation whose key this work uses. That is an earlier one if only the work's children have failed
-   * since.
+   * Returns the generation that appears in the work's idempotency key. A failed child advances the generation without
+   * changing the key, so this may be an earlier one.
    */
   keyGeneration(generation: WorkId): WorkId {
     if (generation.number === 1 || generation.call !== undefined) return generation
@@ -232,8 +240,8 @@ export class Generations {
   }
 
   /**
-   * Yields the earlier generations whose child calls this generation repeats, newest first. An older release did not
-   * store why a generation ended, so we assume that it was undone if the work has a compensation.
+   * Yields the earlier generations whose child call is now being retried, newest first, stopping at work that was
+   * undone. An older release did not store why a generation ended, so we assume an undo if the work has a compensation.
    */
   *repeatedGenerations(generation: WorkId, hasCompensation: boolean): Generator<WorkId> {
     for (let number = generation.number - 1; number > 0; number--) {

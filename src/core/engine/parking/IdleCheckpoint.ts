@@ -48,7 +48,7 @@ export class IdleCheckpoint {
    */
   readonly failures: ResumableRecords<Cause.Cause<unknown>>
   readonly activeTimeouts: Set<Position> = new Set()
-  /** When a parent next checks whether its paused children hold up a compensation, in milliseconds since the epoch. */
+  /** When the parent next checks whether its paused children are holding up a compensation, in epoch milliseconds. */
   nextStallCheck: number | undefined
   /** Whether the run was idle when its checkpoint was written. */
   readonly wasIdle: boolean
