@@ -1,14 +1,17 @@
-/** Open runs whose `close` is called in one go, as by `Promise.all`. The last steps of one may still call the others. */
+/**
+ * Coordinates `close` calls made in the same tick, as with `Promise.all`. One workflow's last steps may still call
+ * another, so none may finish closing until all their workers have stopped.
+ */
 
-let group: Array<Promise<void>> | undefined
+let currentGroup: Array<Promise<void>> | undefined
 
-/** Settles as `stopped` does, which is the end of some workers, but only when all workers of the group have ended. */
-export const closingTogether = async (stopped: Promise<void>): Promise<void> => {
-  group ??= []
-  const own = group
-  own.push(stopped)
+/** Settles like `stopped`, but not before the workers of every other `close` call in this tick have stopped too. */
+export const waitForCloseGroup = async (stopped: Promise<void>): Promise<void> => {
+  currentGroup ??= []
+  const group = currentGroup
+  group.push(stopped)
   await Promise.resolve()
-  if (group === own) group = undefined
-  await Promise.allSettled(own)
+  if (currentGroup === group) currentGroup = undefined
+  await Promise.allSettled(group)
   return stopped
 }

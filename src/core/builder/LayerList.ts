@@ -1,14 +1,16 @@
-/** Services of a list of Layers, in which each has the services of those before it. */
+/** Computes the services that a list of Layers provides and needs, where each Layer can use the ones before it. */
 import type { Layer } from "effect"
 import type { IsUnchecked } from "../types/Problem.ts"
 
-/** With `Layer<never, unknown, unknown>`, the compiler would infer that an observer needs `unknown`. */
+/**
+ * Uses `Layer.Any` because, with `Layer<never, unknown, unknown>`, the compiler would infer that an observer's Layer
+ * requires `unknown`.
+ */
 export type AnyLayers = ReadonlyArray<Layer.Any>
 
-/** Services that a list of Layers provides. */
 export type ProvidedBy<L extends AnyLayers> = IsUnchecked<L> extends true ? never : Layer.Success<L[number]>
 
-/** Services that the Layers of a list need, and that no earlier Layer of the list provides. */
+/** The services that the Layers in `L` require and that no earlier Layer in the list provides. */
 export type NeededBy<L extends AnyLayers> =
   IsUnchecked<L> extends true
     ? never

@@ -3,8 +3,8 @@ import type { Standard } from "../types/Standard.ts"
 import type { Cell } from "../types/Store.ts"
 
 /**
- * The store of a durable definition. Assigning to a property of a value that was read can silently lose data, so the values of Standard
- * Schemas get readonly properties. Effect's schemas have them already.
+ * Makes a durable definition's store values readonly, because mutating a value after reading it would silently lose the
+ * change. Only Standard Schemas need this, as Effect's schema types are already readonly.
  */
 export type ReadonlyCells<Cells> = {
   readonly [K in keyof Cells]: Cells[K] extends Cell<Standard<infer T, infer Input>>
@@ -15,8 +15,8 @@ export type ReadonlyCells<Cells> = {
 }
 
 /**
- * `T` with readonly properties. Arrays, Dates, Maps and classes keep their types, so the value can be passed wherever `T` can. The conditions
- * are not distributive, because a generic `T` could otherwise not be written to the store.
+ * `T` with deeply readonly properties. Arrays, Dates, Maps and classes keep their types, so the value stays assignable
+ * to `T`. The conditions are non-distributive, because a generic `T` could otherwise not be written to the store.
  */
 export type ReadonlyFields<T, Depth extends ReadonlyArray<0> = []> = Depth["length"] extends 6
   ? T

@@ -1,4 +1,4 @@
-/** Replaced methods that start a run at another entry. The option `from` of `run` and `fork` has replaced them. */
+/** The deprecated `runFrom` and `forkFrom`, implemented with the `from` option that replaced them. */
 import type { Effect, Scope } from "effect"
 import type { Enforce, NeedsJournal } from "../types/DurableRules.ts"
 import type { OnePlace } from "../types/OneName.ts"
@@ -6,7 +6,6 @@ import type { RunIdInUseOf, RunOptions, RunTimeoutOf, StringId, TimeLimit } from
 import type { AnyDefinition, EntryName, Input, Outcome, Payload } from "../types/Table.ts"
 import type { RunHandle } from "./RunHandle.ts"
 
-/** Replaced methods of a workflow. */
 export interface DeprecatedRuns<D extends AnyDefinition, out E, out R> {
   /**
    * Does the same as `run`, but begins at an entry with its payload. The run is new, so it does not undo earlier steps.
@@ -43,19 +42,17 @@ export interface DeprecatedRuns<D extends AnyDefinition, out E, out R> {
   ) => Effect.Effect<RunHandle<D, E | RunTimeoutOf<T> | RunIdInUseOf<I>>, never, R | Scope.Scope>
 }
 
-/** Functions of a definition or a workflow that start a run. */
 interface Runnable {
   readonly run: (input: unknown, options: object) => unknown
   readonly fork: (input: unknown, options: object) => unknown
 }
 
-/** Makes the replaced methods from `run` and `fork`. */
-export const beginningElsewhere = ({
+export const makeDeprecatedRunMethods = ({
   fork,
   run
-}: Runnable): Readonly<Record<"runFrom" | "forkFrom", StartElsewhere>> => ({
+}: Runnable): Readonly<Record<"runFrom" | "forkFrom", RunFromEntry>> => ({
   runFrom: (entry, payload, input, options) => run(input, { ...options, from: { [entry]: payload } }),
   forkFrom: (entry, payload, input, options) => fork(input, { ...options, from: { [entry]: payload } })
 })
 
-type StartElsewhere = (entry: string, payload: unknown, input: unknown, options?: RunOptions) => unknown
+type RunFromEntry = (entry: string, payload: unknown, input: unknown, options?: RunOptions) => unknown

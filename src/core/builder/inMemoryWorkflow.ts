@@ -1,15 +1,17 @@
-/** A workflow together with the services of its handlers. */
 import { Clock, Context, Effect, References, Scope, Tracer } from "effect"
 import { type AnyWorkflow, CalleeKey } from "./Implementation.ts"
 
 type Service = Pick<AnyWorkflow, "run" | "fork" | "signal" | typeof CalleeKey>
 
-/** Returns the service that executes runs in memory. `services` returns those of the handlers, with that of the workflow, which can call itself. */
-export const inMemory = (workflow: AnyWorkflow, services: () => Context.Context<never>): Service => {
-  let own: Context.Context<never> | undefined
+/**
+ * Creates the service that runs a workflow in memory, with its handlers' dependencies provided. `getServices` is lazy
+ * because its result includes this service, so that the workflow can call itself.
+ */
+export const makeInMemoryService = (workflow: AnyWorkflow, getServices: () => Context.Context<never>): Service => {
+  let handlerServices: Context.Context<never> | undefined
   const provide = <A, E, R>(effect: Effect.Effect<A, E, R>) => {
-    own ??= Context.omit(...ofTheFiber)(services())
-    return Effect.provideContext(effect, own)
+    handlerServices ??= Context.omit(...callerServices)(getServices())
+    return Effect.provideContext(effect, handlerServices)
   }
   return {
     run: (...args) => provide(workflow.run(...args)),
@@ -24,7 +26,7 @@ export const inMemory = (workflow: AnyWorkflow, services: () => Context.Context<
 }
 
 /**
- * Services that belong to the fiber of a run, and not to the Layer of the workflow. They are its span and scope, its clock, and the
- * references of logging and tracing.
+ * Services that a run inherits from its caller instead of from the workflow's Layer: the span, scope, clock, and
+ * logging and tracing settings.
  */
-const ofTheFiber = [Tracer.ParentSpan, Scope.Scope, Clock.Clock, ...Object.values(References).filter(Context.isKey)]
+const callerServices = [Tracer.ParentSpan, Scope.Scope, Clock.Clock, ...Object.values(References).filter(Context.isKey)]

@@ -1,24 +1,29 @@
-/** Finds the service of a definition in the context of a fiber. */
+/** Looks up a definition's service in the current fiber's context. */
 import { Context, type Effect } from "effect"
 import type { Graph } from "../graph/Graph.ts"
-import { oneCopy } from "./duplicatePackageCheck.ts"
+import { loadOnceAdvice } from "./duplicatePackageCheck.ts"
 import { type Service, serviceOf } from "./service.ts"
 import { warnIfAwaited } from "./warnIfAwaited.ts"
 
-/** Returns a key without the number that makes it unique. */
-const labelOf = (key: string): string => key.replace(/#\d+$/, "")
+const stripUniqueSuffix = (key: string): string => key.replace(/#\d+$/, "")
 
-/** Returns a function that uses the service of a definition. If only a namesake is provided, its defect says how that happens. */
-export const serviceUser = (
+/**
+ * Returns a function that runs a callback with the definition's service. If only a different definition with the same
+ * name is provided, as after a hot reload, it dies with an explanation.
+ */
+export const makeServiceAccessor = (
   graph: Graph
 ): (<A, E, R>(use: (service: Service) => Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>) => {
   const tag = serviceOf(graph)
   return (use) =>
     warnIfAwaited(graph.name, ({ context }) => {
       const service = Context.getOrUndefined(context, tag)
-      if (service === undefined && [...context.mapUnsafe.keys()].some((key) => labelOf(key) === labelOf(tag.key)))
+      if (
+        service === undefined &&
+        [...context.mapUnsafe.keys()].some((key) => stripUniqueSuffix(key) === stripUniqueSuffix(tag.key))
+      )
         throw new Error(
-          `Service not found: ${tag.key}. The Layer of '${graph.name}' belongs to another definition with this name, or to another copy of Sluice. After a hot reload, build the Layer again. With two bundles, let both import one module with the definition. ${oneCopy}`
+          `Service not found: ${tag.key}. The Layer of '${graph.name}' belongs to another definition with this name, or to another copy of Sluice. After a hot reload, build the Layer again. With two bundles, let both import one module with the definition. ${loadOnceAdvice}`
         )
       return use(service ?? Context.getUnsafe(context, tag))
     })

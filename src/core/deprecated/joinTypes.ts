@@ -1,4 +1,4 @@
-/** Older names of types in `Join`. */
+/** Deprecated aliases in the `Join` namespace, for types that have moved to `sluice/types`. */
 import type * as JoinRuleTypes from "../types/JoinRule.ts"
 
 /** @deprecated Write `import type { All } from "sluice/types"`. */

@@ -1,4 +1,4 @@
-/** Join strategies that the rules of `Join` have replaced. Their results and errors have not changed. */
+/** Deprecated join rules, which keep their original results and errors for backward compatibility. */
 import type { DateTime, Duration } from "effect"
 import { toDuration } from "../base/numericValidation.ts"
 import type {
@@ -25,7 +25,7 @@ export const quorum = <const Required extends number = number, Context = unknown
   required: AtLeastOne<"quorum", Required> | ((context: Context) => number)
 ): Quorum<Required, Context> => ({
   _tag: "quorum",
-  // Wherever the call compiles, the argument has the type `Required`, or is the function.
+  // The cast only removes the error message from the parameter's type. No call that compiles can pass it.
   required: required as Required
 })
 
@@ -39,7 +39,7 @@ export const percentage = <const P extends number = number, Context = unknown>(
   share: Share<"percentage", P> | ((context: Context) => number)
 ): Percentage<Context> => ({
   _tag: "percentage",
-  // Wherever the call compiles, the argument has the type `P`, or is the function.
+  // The cast only removes the error message from the parameter's type. No call that compiles can pass it.
   share: share as P
 })
 
@@ -53,7 +53,7 @@ export const partialResults = <const Required extends number = number, Context =
   required: AtLeastOne<"partialResults", Required> | ((context: Context) => number)
 ): PartialResults<Required, Context> => ({
   _tag: "partialResults",
-  // Wherever the call compiles, the argument has the type `Required`, or is the function.
+  // The cast only removes the error message from the parameter's type. No call that compiles can pass it.
   required: required as Required
 })
 
@@ -69,7 +69,7 @@ export const tolerate = <const F extends number = never, const R extends number 
     | ((context: Context) => Tolerance)
 ): Tolerate<Context> => ({
   _tag: "tolerate",
-  // Wherever the call compiles, the argument has exactly one of the two numbers, or is the function.
+  // The cast is safe because `OneOf` ensures that an object argument has exactly one of `failures` and `rate`.
   limit: limit as unknown as Tolerate<Context>["limit"]
 })
 

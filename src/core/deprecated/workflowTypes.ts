@@ -1,8 +1,8 @@
 /**
- * Older names of types in `Workflow`.
+ * Deprecated aliases in the `Workflow` namespace, for types that have moved to `sluice/types`.
  *
- * Editors strike out `Workflow.X` in a program only if `X` is declared again. All files of older names do so. Generic type
- * aliases are only exported again. The compiler infers their arguments from the alias itself, and a second one would hide it.
+ * Editors only strike out `Workflow.X` if `X` is redeclared, so most are. Generic type aliases are re-exported instead,
+ * because the compiler infers their arguments from the original alias, and wrapping it would break that.
  */
 import type { Duration } from "effect"
 import type * as BuilderTypes from "../builder/Builder.ts"

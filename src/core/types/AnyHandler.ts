@@ -1,13 +1,19 @@
-/** Types that every handler value has, whatever its kind. */
+/** The base type of all handlers, such as tasks, waits and joins. */
 import type { AnyDefinition } from "./Table.ts"
 
-/** Key for the types of a handler. `handler/Handler` has the symbol itself. */
+/**
+ * The key of the property that carries a handler's type arguments. The actual symbol is created in
+ * `builder/Handler.ts`.
+ */
 export declare const HandlerTypes: unique symbol
 
-/** Type of the key `HandlerTypes`. */
+/** The type of the `HandlerTypes` symbol. */
 export type HandlerTypes = typeof HandlerTypes
 
-/** A handler of state `N` of the definition `D`. It goes to the places `Taken`, fails with `E` and needs the services `R`. */
+/**
+ * A handler for state `N` of definition `D`. It can transition to the targets in `Taken`, can fail with `E`, and
+ * requires the services `R`.
+ */
 export interface Handler<out D extends AnyDefinition, out N extends string, out Taken extends string, out E, out R> {
   readonly [HandlerTypes]: {
     readonly definition: D
@@ -18,5 +24,5 @@ export interface Handler<out D extends AnyDefinition, out N extends string, out 
   }
 }
 
-/** Any handler of any definition. */
+/** A handler for any state of any definition. */
 export type AnyHandler = Handler<AnyDefinition, string, string, unknown, unknown>

@@ -1,14 +1,15 @@
 /**
- * Constraints for names that a mapped type turns into keys. They accept every text, because a name from `.state` is the key of no record.
- * They are written with `keyof`, so that an editor still finds and renames the names of `.places`.
+ * Type parameter constraints that keep "find references" and "rename" working for state and event names.
+ *
+ * An editor links a mapped type's keys to their declaration in `.places({ ... })` only if the constraint is a `keyof`.
+ * These constraints also accept any string, because a name declared with `.state("Name")` is not an object key.
  */
 import type { AnyDefinition, DefinitionTypes } from "./Table.ts"
 
-/** Name of a state or an exit. */
 export type AnyPlaceKey<D extends AnyDefinition> = keyof WithAnyKey<D[typeof DefinitionTypes]["written"]["places"]>
 
-/** Name of an event. */
 export type AnyEventKey<D extends AnyDefinition> = keyof WithAnyKey<D[typeof DefinitionTypes]["written"]["events"]>
 
-// The condition is always true. Without it, the compiler splits `keyof` into a union, and loses the declarations of the keys.
+// The condition is always true. Without it, the compiler would expand `keyof` into a union, and editors could no longer
+// find the keys' declarations.
 type WithAnyKey<Written> = Written extends unknown ? Written & Readonly<Record<PropertyKey, unknown>> : never

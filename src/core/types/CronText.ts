@@ -1,6 +1,6 @@
 /**
- * Checks of a cron text whose value the compiler knows. They count its fields, and check the range of each field that is a plain number.
- * Lists, ranges and steps are checked when the scheduler is defined.
+ * Validates cron expression literals at compile time: the number of fields, and the range of each plain number. Lists,
+ * ranges and steps are checked at run time, when the scheduler is defined.
  */
 
 type Digit = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9
@@ -10,11 +10,10 @@ type OneTo31 = Exclude<`${Digit}` | `${0 | 1 | 2}${Digit}` | "30" | "31", "0" | 
 type OneTo12 = Exclude<`${Digit}` | `0${Digit}` | "10" | "11" | "12", "0" | "00">
 type UpTo7 = `${"" | 0}${Exclude<Digit, 8 | 9>}`
 
-/** The parts of a text between spaces. */
-type Fields<Text extends string> = Text extends `${infer Head} ${infer Tail}`
+type SplitOnSpaces<Text extends string> = Text extends `${infer Head} ${infer Tail}`
   ? Head extends ""
-    ? Fields<Tail>
-    : [Head, ...Fields<Tail>]
+    ? SplitOnSpaces<Tail>
+    : [Head, ...SplitOnSpaces<Tail>]
   : Text extends ""
     ? []
     : [Text]
@@ -42,11 +41,11 @@ type FieldsProblem<Parts extends ReadonlyArray<string>> = Parts extends [
     ? FieldProblem<"second", Second, UpTo59> | FieldsProblem<Rest>
     : `a cron text has 5 or 6 fields, not ${Parts["length"]}`
 
-/** `Text` itself if the check finds no problem, otherwise a message. */
+/** Evaluates to `Text` unless it is an invalid cron expression, in which case it becomes an error message. */
 export type CronText<Text extends string> = string extends Text
   ? Text
   : Text extends `${string}${"\t" | "\n" | "\r"}${string}`
     ? Text
-    : [FieldsProblem<Fields<Text>>] extends [never]
+    : [FieldsProblem<SplitOnSpaces<Text>>] extends [never]
       ? Text
-      : FieldsProblem<Fields<Text>>
+      : FieldsProblem<SplitOnSpaces<Text>>

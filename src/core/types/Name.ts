@@ -1,43 +1,48 @@
-/** Checks of the names in a definition. */
+/** Rejects names in a definition that are duplicated, reserved, or not string literals. */
 
-/** Message for a name that is not a literal. */
-type WideName = "a name has the type string: write a literal, such as 'Paid'"
+type NonLiteralNameMessage = "a name has the type string: write a literal, such as 'Paid'"
 
-/** `N` itself if it is a literal, otherwise a message. */
-export type Literal<N extends string> = string extends N ? WideName : N
+/** Evaluates to `N` if it is a string literal, otherwise to an error message. */
+export type Literal<N extends string> = string extends N ? NonLiteralNameMessage : N
 
 /**
- * `N` itself if it is a new name for a state or exit, otherwise a message.
+ * Evaluates to `N` if it is a literal that no state or exit uses yet, otherwise to an error message.
  *
- * After a name that is any `string`, which has an error of its own, every other name counts as new. The type repeats `Literal` and `Twice`,
- * because each further type costs the compiler time for every state.
+ * If an earlier name was typed `string`, that was already reported, so later names are accepted. `Literal` and `Twice`
+ * are inlined here, because every extra type adds compile time for each state.
  */
 export type NewPlace<N extends string, Places extends string> = N extends Places
   ? string extends Places
     ? N
     : `'${N}' is declared twice`
   : string extends N
-    ? WideName
+    ? NonLiteralNameMessage
     : N
 
-/** Message for a signal, an event or a tag that is declared twice. `N` itself after a name that is any `string`. */
+/**
+ * The error message for a duplicate signal, event or tag. Suppressed if an earlier name was typed `string`, which was
+ * already reported.
+ */
 export type Twice<N extends string, Names extends string, Kind extends string> = string extends Names
   ? N
   : `the ${Kind} '${N}' is declared twice`
 
-/** Texts that cannot name a state or an exit. `*` stands for any state, and no object literal has a property `__proto__` of its own. */
+/**
+ * Names that a state or exit cannot have. `*` means "any state", and `__proto__` does not work as a key in an object
+ * literal.
+ */
 export type Reserved = "" | "*" | "__proto__"
 
-/** Messages for names that a state or an exit cannot have. */
+/** The error message for a state or exit that has a reserved name. */
 export type ReservedName<N extends string> = N extends string
   ? `'${N}' cannot be the name of a state or an exit`
   : never
 
-/** The name that a key of a record stands for: `{ 1: ... }` has the property "1". */
+/** Converts a numeric key to a string, because `{ 1: ... }` refers to the name "1". */
 export type NameOf<Key> = Key extends number ? `${Key}` : Key
 
 /**
- * Type of a property `N` that every object inherits, such as `constructor`. Without it, a record type with an optional `constructor` would
- * reject a record that has none.
+ * `Function` if all objects inherit a member called `N`, such as `constructor`. Without this, an optional handler with
+ * that name would make `{}` a type error, because the inherited member would not match.
  */
 export type Inherited<N> = N extends keyof Object ? Function : never

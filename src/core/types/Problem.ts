@@ -1,48 +1,59 @@
-/** Type of an error message. No value can be assigned to it, and the compiler prints the message with the type. */
+/**
+ * Building blocks for readable compile errors.
+ *
+ * TypeScript has no custom errors, so we intersect a parameter's type with a check, as in
+ * `handlers: H & CheckedHandlers<D, H>`. For a valid argument, the check is `unknown`, which changes nothing. Otherwise
+ * it is `Problem<"...">`, and the compiler prints that message when it rejects the argument.
+ */
+
+/** A custom compile error. No argument matches this type, so the compiler rejects it and prints `Message`. */
 export interface Problem<out Message> {
   readonly problem: Message
 }
 
 /**
- * Type of a value that already has a type error. It causes no further errors, so that one mistake is one error. The compiler continues with
- * `any` after its own errors, too.
+ * The type of a value that already has a type error. Using `any` prevents follow-up errors, so that each mistake is
+ * reported once.
  */
-// biome-ignore lint/suspicious/noExplicitAny: it is refused nowhere, which no other type is.
+// biome-ignore lint/suspicious/noExplicitAny: only `any` is accepted everywhere.
 export type Unchecked = any
 
 /**
- * Type of the values under all keys except those in `Known`. The error of such a key names the key. This type prevents further errors about
- * the parameters of a function there, which have no type.
+ * Gives a callback under a misspelt key (any key outside `Known`) an `any` context. The user then sees one error about
+ * the key, instead of more about untyped parameters.
  *
- * The type excludes `Known`, because the compiler also applies an index signature to generic keys. Otherwise, a function within a generic
- * helper would have a context of `any`.
+ * `Known` must be excluded, because the compiler also applies index signatures to generic keys. Valid callbacks inside
+ * a generic helper would otherwise get an `any` context too.
  */
 export type Misnamed<Known extends PropertyKey = never> = {
-  readonly [K in Known | AnyKey]?: string extends K ? AnyHandled : K extends Known ? unknown : AnyHandled
+  readonly [K in Known | AnyKey]?: string extends K ? UncheckedHandler : K extends Known ? unknown : UncheckedHandler
 }
 
-type AnyHandled = ((context: Unchecked) => unknown) | object | undefined
+type UncheckedHandler = ((context: Unchecked) => unknown) | object | undefined
 
-/** Any string. A union of this type with literal names keeps the names. */
+/** Any string. Unlike `string`, it does not absorb the literals in a union, so editors still suggest them. */
 export type AnyKey = string & {}
 
-/** A problem for each option of `O` that is not in `Options`. The compiler does not report excess properties of an inferred type. */
+/**
+ * Rejects each key of `O` that is not in `Options`, because the compiler skips its excess property check for inferred
+ * types.
+ */
 export type CheckedOptions<O, Options> = {
   readonly [K in Exclude<keyof O, keyof Options>]: Problem<`'${K & string}' is not an option`>
 }
 
-/** Problem of a key that a record must not have. The index signature of `Misnamed`, which is any key, has none. */
+/** The `Problem` for a misspelt key. It exempts the `string` index signature that `Misnamed` adds. */
 export type MisnamedProblem<Key, Message> = string extends Key ? unknown : Problem<Message>
 
 /**
- * Whether a type is `any`. The tuple also detects an `any` that comes from an error of the compiler. For that, `IsAny` of type-fest is
- * neither `true` nor `false`, but `any` itself.
+ * Whether `T` is `any`. The tuples also detect the `any` that results from a compile error, for which type-fest's
+ * `IsAny` returns `any` instead of a boolean.
  */
 export type IsUnchecked<T> = [0] extends [1 & T] ? true : false
 
 /**
- * `unknown` if there is no message, otherwise the problem. `unknown` does not change a parameter in an intersection. A message of type
- * `any` comes from another error, which is enough.
+ * Intersect this with a parameter's type to reject the argument with `Message`. It has no effect if `Message` is
+ * `never` (no error) or `any` (an error was already reported).
  */
 export type NoProblem<Message> =
   IsUnchecked<Message> extends true ? unknown : [Message] extends [never] ? unknown : Problem<Message>

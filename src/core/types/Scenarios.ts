@@ -1,6 +1,6 @@
 /**
- * Types for arbitraries of scenarios. They come from the workflow, or from a handler. A handler also knows the failures that its own
- * policies catch.
+ * Types for generating random test scenarios with fast-check. Failures are typed from either the workflow or a handler.
+ * Only a handler's type includes the errors that its own policies catch.
  */
 import type { InMemory } from "./Place.ts"
 import type { Stub } from "./Stubs.ts"
@@ -14,14 +14,17 @@ import type {
   WorkflowName
 } from "./Table.ts"
 
-/** Places whose payloads are in a scenario: the start state, and the targets of the states. */
+/** The states and exits that a scenario needs payloads for: the start state, and every target. */
 export type ReachedName<D extends AnyDefinition> =
   | D[typeof DefinitionTypes]["start"]
   | Extract<DeclaredTarget<D, StateName<D>>, string>
 
-/** Payloads that have neither a schema nor a given arbitrary. It is an interface for the same reason as `Result`. */
+/**
+ * Finds the payloads that cannot be generated, because they have neither a schema nor a user-supplied arbitrary. Using
+ * an interface makes errors show the resolved union.
+ */
 export interface MissingArbitraries<D extends AnyDefinition, Payloads extends string, Signals extends string> {
-  /** Messages for these payloads, or `never`. */
+  /** An error message for each payload that cannot be generated, or `never`. */
   readonly problem:
     | NoArbitrary<"payload", Exclude<WithoutSchema<D, ReachedName<D>>, Payloads>>
     | NoArbitrary<"signal", Exclude<SignalWithoutSchema<D, SignalName<D>>, Signals>>
@@ -43,13 +46,13 @@ type SignalWithoutSchema<D extends AnyDefinition, S extends string> = S extends 
     : never
   : never
 
-/** Stubs for the states of a run. */
+/** The stubs that a generated scenario uses, by state name. */
 export type ScenarioStubs<D extends AnyDefinition> = { readonly [N in StateName<D>]?: Stub<D, N, never> }
 
-/** Key for the types of a failure. */
+/** A type-only key for the type arguments of `Failing`. */
 declare const FailureTypes: unique symbol
 
-/** Failures that the work of state `N` of the definition `D` can have. */
+/** An opaque generator of failures for state `N` of definition `D`. */
 export interface Failing<out D extends AnyDefinition, out N extends string> {
   readonly [FailureTypes]: { readonly workflow: WorkflowName<D>; readonly state: N }
 }

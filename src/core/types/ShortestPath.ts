@@ -6,27 +6,33 @@ import type { EdgeMap } from "./Walk.ts"
 
 /** The nearest of `Goals` and a shortest path to it from one of `Sources`, as in `["C", "A → B → C"]`. Such a path must exist. */
 export type ShortestPath<Edges extends EdgeMap, Sources extends string, Goals extends string> =
-  Layers<Edges, Sources, Goals, never, []> extends [infer Goal extends string, ...infer Earlier]
+  SearchLevels<Edges, Sources, Goals, never, []> extends [infer Goal extends string, ...infer Earlier]
     ? [goal: Goal, path: TraceBack<Edges, Goal, Earlier, Goal>]
     : never
 
-/** A breadth-first search. The result is one of the nearest goals, followed by the places at each smaller distance from the sources. */
-type Layers<
+/**
+ * A breadth-first search. Returns one of the nearest goals, followed by each earlier level of the search, back to the
+ * sources.
+ */
+type SearchLevels<
   Edges extends EdgeMap,
   Frontier extends string,
   Goals,
   Seen extends string,
   Earlier extends Array<string>
 > = [Extract<Frontier, Goals>] extends [never]
-  ? Layers<Edges, Exclude<Edges[Frontier], Seen | Frontier>, Goals, Seen | Frontier, [Frontier, ...Earlier]>
-  : [AnyOne<Extract<Frontier, Goals>>, ...Earlier]
+  ? SearchLevels<Edges, Exclude<Edges[Frontier], Seen | Frontier>, Goals, Seen | Frontier, [Frontier, ...Earlier]>
+  : [AnyMember<Extract<Frontier, Goals>>, ...Earlier]
 
-/** Picks a single predecessor from each layer, because keeping them all would produce exponentially many paths. */
+/**
+ * Builds the path backwards from the goal. It picks one predecessor per search level, because keeping them all would
+ * produce exponentially many paths.
+ */
 type TraceBack<Edges extends EdgeMap, To, Earlier, Path extends string> = Earlier extends [
   infer Layer extends string,
   ...infer Rest
 ]
-  ? AnyOne<Predecessors<Edges, Layer, To>> extends infer From extends string
+  ? AnyMember<Predecessors<Edges, Layer, To>> extends infer From extends string
     ? TraceBack<Edges, From, Rest, `${From} → ${Path}`>
     : never
   : Path
@@ -38,5 +44,5 @@ type Predecessors<Edges extends EdgeMap, From extends string, To> = From extends
   : never
 
 /** One member of a union. Which one depends on the compiler. */
-type AnyOne<Names> =
+type AnyMember<Names> =
   UnionToIntersection<Names extends string ? () => Names : never> extends () => infer Name ? Name : never

@@ -1,4 +1,4 @@
-/** Types of the join strategies that the rules of `Join` have replaced. */
+/** Types of the deprecated join strategies, such as `Join.quorum`. */
 import type { DateTime, Duration } from "effect"
 import type { NoBranchCompleted, QuorumNotReached, ToleranceExceeded } from "../base/Errors.ts"
 

@@ -1,7 +1,7 @@
 /** The journal of an object and the work on it, until `deleteAll()`. */
 import { type Context, Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
-import { type AnyLayers, inOrder } from "../../core/builder/provideLayers.ts"
+import { type AnyLayers, chainLayers } from "../../core/builder/provideLayers.ts"
 import type { ObjectAnswer, ObjectCall } from "../../durable/backends/cloudflare/protocol.ts"
 import { answer } from "../../durable/backends/cloudflare/rpcServer.ts"
 import type { Subscribers } from "../../durable/backends/cloudflare/Subscribers.ts"
@@ -34,7 +34,7 @@ export class Tenant {
     const working = Effect.suspend(() => {
       const { journal, whenDeleted } = this.open()
       const due = Effect.provideService(
-        workInContext(inOrder(layers())),
+        workInContext(chainLayers(layers())),
         Journal,
         givingWay(subscribers.notifying(journal), storage)
       )
