@@ -42,7 +42,8 @@ export type ReservedName<N extends string> = N extends string
 export type NameOf<Key> = Key extends number ? `${Key}` : Key
 
 /**
- * `Function` if all objects inherit a member called `N`, such as `constructor`. Without this, an optional handler with
- * that name would make `{}` a type error, because the inherited member would not match.
+ * `Function` if `N` is a member that all objects inherit, such as `constructor`, otherwise `never`. Add it to the type
+ * of an optional handler named `N`. Otherwise an object without that handler would be rejected, because its inherited
+ * member has the wrong type.
  */
 export type Inherited<N> = N extends keyof Object ? Function : never

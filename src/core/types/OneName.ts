@@ -20,11 +20,14 @@ export type OneSignal<D extends AnyDefinition, S extends string> = OneName<
   S extends string ? (payload: SignalPayload<D, S>) => void : never
 >
 
-/** Checks that every function in the union `Takes` accepts every payload in the union `Any`. */
+/**
+ * Rejects a union of `Names` whose payloads differ. `Any` is the union of their payloads, and `Takes` is a union with
+ * one function per name, which takes that name's payload.
+ */
 export type OneName<Names, Any, Takes> = [Fine<Differing<Any, Takes>>] extends [never]
   ? Problem<readonly ["these names have different payloads: pass one name, not a union", Names]>
   : unknown
 
-// This only holds if the payloads are all alike, because a union of functions accepts only the intersection of their
-// parameters.
+// A union of functions only accepts the intersection of their parameters, so it accepts every payload in `Any` only if
+// they are all alike.
 type Differing<Any, Takes> = [Takes] extends [(payload: Any) => void] ? never : "differing"

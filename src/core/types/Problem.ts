@@ -42,7 +42,10 @@ export type CheckedOptions<O, Options> = {
   readonly [K in Exclude<keyof O, keyof Options>]: Problem<`'${K & string}' is not an option`>
 }
 
-/** The `Problem` for a misspelt key. It exempts the `string` index signature that `Misnamed` adds. */
+/**
+ * The compile error for a misspelt key, such as an unknown state name. The catch-all `string` key that `Misnamed` adds
+ * is not an error.
+ */
 export type MisnamedProblem<Key, Message> = string extends Key ? unknown : Problem<Message>
 
 /**
