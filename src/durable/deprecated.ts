@@ -1,6 +1,4 @@
-/**
- * Older names of `sluice/durable`.
- */
+/** Deprecated exports of `sluice/durable`, which remain for backward compatibility. */
 import type { Effect } from "effect"
 import type { RunNotFound } from "../core/base/Errors.ts"
 import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
@@ -9,7 +7,7 @@ import type { HasGraph } from "../core/graph/Graph.ts"
 import type { AnyDefinition, ExitName, ServiceOf } from "../core/types/Table.ts"
 import type * as Runs from "./client/DurableRun.ts"
 import * as operations from "./client/operations.ts"
-import { usingRun } from "./client/service.ts"
+import { withClientForRun } from "./client/service.ts"
 import type { RunNotReady, VisitNotFound } from "./journal/durableErrors.ts"
 import type * as Contract from "./journal/Journal.ts"
 import type * as Versions from "./versions/Migration.ts"
@@ -24,10 +22,10 @@ export const terminate = <D extends AnyDefinition>(
   definition: D & HasGraph,
   id: string
 ): Effect.Effect<void, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
-  usingRun(definition, id, (client, id) => operations.command(client, id, "terminate"))
+  withClientForRun(definition, id, (client, id) => operations.command(client, id, "terminate"))
 
 /**
- * Moves a run back to an earlier visit.
+ * Moves a run back to an earlier step. `to` is the number of that step in the run's history.
  *
  * @deprecated Write `Durable.retry(Order, id, { visit: 0 })`.
  */
@@ -36,7 +34,7 @@ export const rewind = <D extends AnyDefinition>(
   id: string,
   options: { readonly to: number }
 ): Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady | VisitNotFound, ServiceOf<D>> =>
-  usingRun(definition, id, (client, id) => operations.rewind(client, id, options.to))
+  withClientForRun(definition, id, (client, id) => operations.rewind(client, id, options.to))
 
 /** @deprecated Write `import type { CompletedStep } from "sluice/types"`. */
 export type CompletedStep = Runs.CompletedStep

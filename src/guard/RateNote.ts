@@ -1,11 +1,12 @@
 /**
- * The journal note through which all processes share the limits of one service. It stores the time until which each limit is used up:
+ * The journal record through which all processes share the rate limits of one service. It stores the time until which
+ * each limit is used up:
  *
  *     [["1x9f2k", 1700000000450, 1700000000000], ["8c01mq", 1700000060000]]
  *
- * The third number of the first entry is the time of writing. It lets every process adopt the fastest clock that it has seen. Otherwise
- * a process whose clock runs ahead would store times that the others must wait for, and so take every turn. Version 0.3 omits and ignores
- * that number.
+ * The first entry also has the time of writing, which lets every process adopt the fastest clock that it has seen.
+ * Otherwise a process whose clock runs ahead would store times that the others must wait for, and so take every turn.
+ * Version 0.3 omits and ignores that number.
  */
 import { Clock, Effect } from "effect"
 import type { Journal } from "../durable/journal/Journal.ts"
@@ -17,25 +18,31 @@ type Entry = readonly [name: string, usedUntil: number, writtenAt?: number]
 
 interface Storage {
   readonly read: Effect.Effect<string | undefined>
-  /** Returns `false`, and writes nothing, if the note is no longer `before`. */
+  /** Compare-and-set: returns `false` without writing if the stored value is no longer `before`. */
   replace(before: string | undefined, text: string): Effect.Effect<boolean>
 }
 
-/** The result of one read. Its times are on the fastest clock, in milliseconds since the epoch. */
+/** A snapshot of the shared limits. Times are epoch milliseconds on the fastest process's clock. */
 interface Usage {
   readonly text: string | undefined
   readonly now: number
   readonly usedUntil: Map<string, number>
 }
 
-/** A limit closes for this much longer than the service asked, so that calls which are rejected together need only one write. */
+/**
+ * A limit stays closed this much longer than the service asked, so that calls which are rejected together need only one
+ * write.
+ */
 const closingMarginMillis = 100
 
 export class RateNote {
   private readonly storage: Storage
   /** How far the fastest clock is ahead of this process's clock. */
   private skewMillis = 0
-  /** The limits that this process has closed. They apply here immediately, even if the journal is slow or the write is interrupted. */
+  /**
+   * Limits that this process has closed after a `Retry-After`. They apply locally right away, even if the journal write
+   * is slow or interrupted.
+   */
   private readonly closed = new Map<string, { readonly reopensAt: number; readonly usedUntil: number }>()
 
   private constructor(storage: Storage) {
@@ -56,7 +63,10 @@ export class RateNote {
     })
   }
 
-  /** This note never yields. If it did, a test could advance its `TestClock` before the first call has begun to sleep. */
+  /**
+   * The in-memory storage never yields. If it did, a test could advance its `TestClock` before the first call has begun
+   * to sleep.
+   */
   static inMemory(): RateNote {
     let stored: string | undefined
     return new RateNote({
@@ -86,7 +96,10 @@ export class RateNote {
     return usage
   })
 
-  /** Stores a usage that the caller has changed. Returns the new text, or `undefined` if someone else has written since it was read. */
+  /**
+   * Writes back a modified snapshot. Returns the stored JSON, or `undefined` if someone else has written since it was
+   * read.
+   */
   write({ now, text: before, usedUntil }: Usage): Effect.Effect<string | undefined> {
     const current = [...usedUntil].filter(([, until]) => until > now)
     const text = JSON.stringify(current.map((entry, index): Entry => (index === 0 ? [...entry, now] : entry)))
@@ -97,7 +110,10 @@ export class RateNote {
     return time - this.skewMillis
   }
 
-  /** Lets no call under a limit start for a while. Other processes still use the turns that they have already reserved. */
+  /**
+   * Stops calls under this limit from starting for `millis`. Other processes still use the turns that they have already
+   * reserved.
+   */
   close({ burstMillis, name }: Charge, millis: number): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const reopensAt = (yield* Clock.currentTimeMillis) + this.skewMillis + millis
@@ -113,7 +129,7 @@ export class RateNote {
     })
   }
 
-  /** Whether this process has closed one of a call's limits after reserving a turn for it. */
+  /** Whether this process has since closed one of the limits of a call that is due to start at `at`. */
   isClosed(charges: () => ReadonlyArray<Charge>, at: number): boolean {
     return this.closed.size > 0 && charges().some(({ name }) => at < (this.closed.get(name)?.reopensAt ?? 0))
   }

@@ -10,9 +10,9 @@ type Limits = SharedRateOptions["limits"]
 
 /** What one call costs under one limit. */
 export interface Charge {
-  /** Name of the limit in the journal note. */
+  /** The limit's key in the shared `RateNote`. */
   readonly name: string
-  /** For how long the call uses the limit up. */
+  /** How many milliseconds of the limit's capacity the call consumes. */
   readonly millis: number
   /** How far calls may get ahead of an even pace. */
   readonly burstMillis: number
@@ -34,7 +34,7 @@ export const readCall = (
   clock: Clock.Clock
 ): { readonly tenant: string; readonly charges: () => ReadonlyArray<Charge> } => {
   const { limits, tenant = "" } = readOptions()
-  let current = chargesOf(limits, tenant)
+  let current = computeCharges(limits, tenant)
   let readAt = clock.currentTimeMillisUnsafe()
   const reread = bindAsyncContext(() => {
     const latest = readOptions()
@@ -43,7 +43,7 @@ export const readCall = (
       const { limit, window } = latest.limits[name] ?? original
       return { ...original, limit, window }
     })
-    return chargesOf(updated, tenant)
+    return computeCharges(updated, tenant)
   })
   const charges = () => {
     const now = clock.currentTimeMillisUnsafe()
@@ -56,7 +56,7 @@ export const readCall = (
   return { tenant, charges }
 }
 
-const chargesOf = (limits: Limits, tenant: string): ReadonlyArray<Charge> =>
+const computeCharges = (limits: Limits, tenant: string): ReadonlyArray<Charge> =>
   Object.entries(limits).map(([name, { limit, perTenant = false, retryAfter, tokens = 1, window }]) => {
     const problems = [
       ...countProblems(`\`${name}.limit\``, limit, 1),
@@ -72,7 +72,7 @@ const chargesOf = (limits: Limits, tenant: string): ReadonlyArray<Charge> =>
     const windowMillis = Duration.toMillis(window)
     const burstMillis = windowMillis / 20
     return {
-      // A journal's codec does not apply to notes, so the names of tenants are hashed.
+      // Names are hashed to hide tenant names, because a journal's codec does not encrypt this record.
       name: hash(JSON.stringify(perTenant ? [name, tenant] : [name])),
       // The pace is slowed by the size of a burst, so that no window exceeds the limit.
       millis: ((windowMillis + burstMillis) * tokens) / limit,

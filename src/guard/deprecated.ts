@@ -1,6 +1,4 @@
-/**
- * Older names of `sluice/guard`.
- */
+/** Deprecated exports of `sluice/guard`. */
 import type * as OptionsTypes from "./options.ts"
 
 /** @deprecated Write `import type { CircuitBreakerOptions } from "sluice/types"`. */

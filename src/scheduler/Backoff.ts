@@ -1,34 +1,33 @@
-/** Delays of a job after failures: one step of a schedule for each failure in a row. */
+/** Computes how long a job waits after consecutive failures, by advancing a schedule once per failure. */
 import { Cause, Duration, Effect, Exit, Predicate, Schedule } from "effect"
 import { delayProblems, exponentialBackoff } from "../core/graph/delays.ts"
 
-/** Delays that need no `Schedule`. */
+/** Exponential backoff, without writing a `Schedule`. */
 export type Delays = {
-  /** Delay after the first failure, zero or more. Each further delay is twice as long. */
+  /** The delay after the first failure, zero or more. It doubles with each further failure. */
   readonly delay: Duration.Input
-  /** Longest delay, at least `delay`. Default: no limit. */
+  /** The maximum delay, at least `delay`. Default: no limit. */
   readonly maxDelay?: Duration.Input | undefined
 }
 
-type Failures = Schedule.Schedule<unknown, Cause.Cause<unknown>>
+type FailureSchedule = Schedule.Schedule<unknown, Cause.Cause<unknown>>
 
 type ScheduleStep = Effect.Success<ReturnType<typeof Schedule.toStep<unknown, Cause.Cause<unknown>, never, never>>>
 
-export const backoffProblems = (backoff: Failures | Delays | undefined): ReadonlyArray<string> => {
+export const backoffProblems = (backoff: FailureSchedule | Delays | undefined): ReadonlyArray<string> => {
   if (backoff === undefined || Schedule.isSchedule(backoff)) return []
   if (!Predicate.isObject(backoff)) return ["`backoff` is not a Schedule: use `Schedule.exponential(...)`, say"]
   return backoff.delay === undefined ? ["`backoff` has no `delay`: add it"] : delayProblems("`backoff`", backoff)
 }
 
 export class Backoff {
-  private readonly schedule: Failures | undefined
+  private readonly schedule: FailureSchedule | undefined
   private readonly now: () => number
   private step: ScheduleStep | undefined
-  /** Number of steps taken. */
-  private steps = 0
-  private delay = 0
+  private stepsTaken = 0
+  private lastDelayMillis = 0
 
-  constructor(backoff: Failures | Delays | undefined, now: () => number) {
+  constructor(backoff: FailureSchedule | Delays | undefined, now: () => number) {
     this.schedule =
       backoff === undefined || Schedule.isSchedule(backoff)
         ? backoff
@@ -37,29 +36,29 @@ export class Backoff {
   }
 
   /**
-   * Returns the delay after the `n`th failure in a row, in milliseconds. When the schedule has ended or died, its last delay stays. For a
-   * failure that only another process has seen, the schedule gets an empty cause.
+   * Returns the milliseconds to wait after the `n`th consecutive failure. Once the schedule ends or dies, its last
+   * delay is reused. Failures that only another process saw are replayed to the schedule with an empty cause.
    */
-  after(n: number, failure: Cause.Cause<unknown>): Effect.Effect<number> {
+  delayAfter(n: number, failure: Cause.Cause<unknown>): Effect.Effect<number> {
     return Effect.gen({ self: this }, function* () {
-      if (this.steps >= n) {
+      if (this.stepsTaken >= n) {
         this.step = undefined
-        this.steps = 0
-        this.delay = 0
+        this.stepsTaken = 0
+        this.lastDelayMillis = 0
       }
-      while (this.steps < n - 1) yield* this.next(Cause.empty)
-      return yield* this.next(failure)
+      while (this.stepsTaken < n - 1) yield* this.advance(Cause.empty)
+      return yield* this.advance(failure)
     })
   }
 
-  private next(failure: Cause.Cause<unknown>): Effect.Effect<number> {
+  private advance(failure: Cause.Cause<unknown>): Effect.Effect<number> {
     const { schedule } = this
-    this.steps++
+    this.stepsTaken++
     if (schedule === undefined) return Effect.succeed(0)
     const stepping = Effect.gen({ self: this }, function* () {
       this.step ??= yield* Schedule.toStep(schedule)
       const [, delay] = yield* this.step(this.now(), failure)
-      this.delay = Duration.toMillis(delay)
+      this.lastDelayMillis = Duration.toMillis(delay)
     })
     return Effect.exit(stepping).pipe(
       Effect.tap((exit) =>
@@ -67,7 +66,7 @@ export class Backoff {
           ? Effect.logError("The schedule in `backoff` failed. The job uses its last delay again", exit.cause)
           : Effect.void
       ),
-      Effect.map(() => this.delay)
+      Effect.map(() => this.lastDelayMillis)
     )
   }
 }

@@ -1,4 +1,4 @@
-/** Parts of a started job that never change. */
+/** The fixed configuration of a started job. */
 import type { Effect } from "effect"
 import type { HasGraph } from "../core/graph/Graph.ts"
 import type { RunOptions } from "../core/types/RunOptions.ts"
@@ -6,7 +6,7 @@ import type { DurableJob } from "./DurableJob.ts"
 import type { JobValue } from "./Job.ts"
 import type { Timetable } from "./Trigger.ts"
 
-/** Definition, with the parts that a scheduler uses. */
+/** The part of a workflow definition that the scheduler uses. */
 export interface Runnable extends HasGraph {
   readonly run: (input: unknown, options: RunOptions) => Effect.Effect<unknown, unknown>
 }
@@ -17,9 +17,9 @@ export interface JobSetup {
   readonly definition: Runnable
   readonly options: JobValue["options"]
   readonly timetable: Timetable
-  /** Returns the time, in milliseconds since the epoch. */
+  /** Returns the current time in epoch milliseconds. */
   readonly now: () => number
   readonly historyLength: number
-  /** `undefined` if the runs of the job are in memory. */
+  /** `undefined` if the job's workflow runs in memory. */
   readonly durable: DurableJob | undefined
 }

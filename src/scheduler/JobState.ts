@@ -1,53 +1,58 @@
-/** State of a job, shared by all processes with its scheduler. It is stored in the journal of its workflow. */
+/**
+ * The state of a scheduled job, and pure functions that update it. For a durable job, it is stored as JSON and shared
+ * by all processes, so the field names must not change. Times are in epoch milliseconds.
+ */
 import { Cause, Exit } from "effect"
 import { endOfTime } from "./Trigger.ts"
 
-/** Run that has begun, and whose end is not known. */
-export interface Begun {
+/** A run that some process has started, and that is not yet known to have ended. */
+export interface StartedRun {
   readonly id: string
-  /** Time at which the run was due. All times in this file are in milliseconds since the epoch. */
+  /** When the run was due. */
   readonly scheduled: number
   readonly started: number
-  /** Whether a call triggered the run, not a tick. */
+  /** Whether the run came from a `trigger` call rather than a scheduled tick. */
   readonly triggered: boolean
-  /** Whether the journal has had the run. If it is missing then, it has ended and was deleted, and must not start again. */
+  /**
+   * Set once the run has been written to the journal. If it is missing later, it was deleted and must not be started
+   * again.
+   */
   readonly isStored?: true
 }
 
 export interface JobState {
-  /** Time of the first start of the scheduler. Intervals count from this time. */
+  /** When the scheduler first started. Intervals are counted from this time. */
   readonly origin: number
   readonly paused: boolean
   readonly tripped: boolean
-  /** Number of failed runs in a row. */
+  /** The number of consecutive failed runs. */
   readonly failures: number
-  /** Delay after the last failure, and its end. */
+  /** The backoff after the last failure, in milliseconds. It ends at `backoffUntil`. */
   readonly delay: number
   readonly backoffUntil: number
-  /** Time up to which each tick was queued or skipped. */
+  /** Every tick up to this time has already been queued or skipped. */
   readonly last: number
-  /** Timetable of the last tick. */
+  /** The job's `Trigger` as JSON, stored to detect that a deploy has changed the schedule. */
   readonly of?: string | undefined
-  readonly run: Begun | undefined
-  /** Ticks whose runs have not begun. */
+  readonly run: StartedRun | undefined
+  /** The times of the ticks that are waiting to start their runs. */
   readonly queued?: ReadonlyArray<number> | undefined
-  /** Ids of the triggered runs that wait in some process. */
+  /** The ids of manually triggered runs that are still queued in some process. */
   readonly triggers?: ReadonlyArray<string> | undefined
-  /** Whether the job is making up for missed ticks, by `missed: "all"`. Ticks after `last` then stay due until there is room for them. */
+  /** Set while a job with `missed: "all"` catches up. Ticks after `last` then stay due until the queue has room. */
   readonly behind?: true | undefined
-  /** Number of skipped ticks. */
+  /** How many ticks have been skipped in total. */
   readonly missed?: number | undefined
-  /** Ids of the last runs that ended. A process that is late with one of their ticks does not start the run again. */
+  /** The ids of recently ended runs, so that a slow process does not start one of their ticks again. */
   readonly ended: ReadonlyArray<string>
 }
 
-/** Time within which a run that another process has begun must appear in the journal, in milliseconds. */
-export const untilStarted = 10_000
+/** How long a process has to write a run to the journal after recording its start in the job state. */
+export const startTimeoutMillis = 10_000
 
-/** Number of ended runs that a job remembers. */
-const mostEnded = 32
+const maxRememberedRuns = 32
 
-export const initial = (now: number): JobState => ({
+export const initialJobState = (now: number): JobState => ({
   origin: now,
   paused: false,
   tripped: false,
@@ -59,14 +64,14 @@ export const initial = (now: number): JobState => ({
   ended: []
 })
 
-/** Whether a run is in progress, or is one of the last that have ended. */
-export const isKnown = ({ ended, run }: JobState, id: string): boolean => run?.id === id || ended.includes(id)
+/** Whether the run is in progress or has recently ended. */
+export const hasStarted = ({ ended, run }: JobState, id: string): boolean => run?.id === id || ended.includes(id)
 
 /**
- * Records the start of a run in the state of a job. Returns the state unchanged if another run is in progress, the job has tripped, or the
- * run has already ended. A pause or a backoff holds back only ticks.
+ * Returns the state unchanged if the run may not start: another is in progress, the job has stopped after too many
+ * failures, or this run has already ended. A pause or a backoff only holds back ticks, not manual triggers.
  */
-export const begin = (state: JobState, run: Begun): JobState => {
+export const recordRunStart = (state: JobState, run: StartedRun): JobState => {
   const { backoffUntil, ended, paused, tripped } = state
   const mayBegin = run.triggered || !(paused || backoffUntil > run.started)
   return state.run === undefined && !tripped && mayBegin && !ended.includes(run.id)
@@ -74,35 +79,37 @@ export const begin = (state: JobState, run: Begun): JobState => {
     : state
 }
 
-/** Records that triggered runs wait no longer. */
+/** Removes these ids from the list of queued manual runs. */
 export const withoutTriggers = (state: JobState, ids: ReadonlyArray<string>): JobState => {
   const rest = state.triggers?.filter((id) => !ids.includes(id))
   return rest?.length === state.triggers?.length ? state : { ...state, triggers: rest?.length ? rest : undefined }
 }
 
-/** Records that the journal has the run in progress. */
-export const stored = (state: JobState, id: string): JobState =>
+export const markRunStored = (state: JobState, id: string): JobState =>
   state.run?.id === id && !state.run.isStored ? { ...state, run: { ...state.run, isStored: true } } : state
 
-/** Result of a run, and its consequences for the job. */
-interface End {
+interface RunResult {
   readonly exit: Exit.Exit<unknown, unknown>
   readonly at: number
-  /** Delay of the job if the run has failed. */
+  /** The backoff in milliseconds, if the run failed. */
   readonly delay: number
-  /** Number of failures in a row after which the job stops. */
+  /** The job stops after this many consecutive failures. */
   readonly trip: number | undefined
-  /** Whether other processes have the job, too. They may be late with the same tick. */
+  /** Whether other processes run this job too, in which case ended run ids must be remembered. */
   readonly isShared: boolean
 }
 
-/** Records the end of a run in the state of a job. Returns the state unchanged if another process has already recorded the end. */
-export const end = (state: JobState, id: string, { at, delay, exit, isShared, trip = Infinity }: End): JobState => {
+/** Returns the state unchanged if another process has already recorded the end of this run. */
+export const recordRunEnd = (
+  state: JobState,
+  id: string,
+  { at, delay, exit, isShared, trip = Infinity }: RunResult
+): JobState => {
   if (state.run?.id !== id) return state
-  const known = isShared ? [...state.ended, id].slice(-mostEnded) : []
-  const ended = { ...state, delay, run: undefined, ended: known }
+  const endedIds = isShared ? [...state.ended, id].slice(-maxRememberedRuns) : []
+  const ended = { ...state, delay, run: undefined, ended: endedIds }
   if (Exit.isSuccess(exit)) return { ...ended, failures: 0, backoffUntil: 0 }
-  // An interrupted run has been cancelled: it neither failed nor succeeded.
+  // An interrupted run was cancelled, so it counts as neither a failure nor a success.
   if (Cause.hasInterruptsOnly(exit.cause)) return ended
   const failures = state.failures + 1
   return { ...ended, failures, backoffUntil: Math.min(at + delay, endOfTime), tripped: failures >= trip }

@@ -1,91 +1,103 @@
-/** Due runs of a job, and the one in progress. Queued ticks are in the state of the job, and triggered runs only in this process. */
+/**
+ * Decides which of a job's due runs starts next, and applies the `overlap` policy to manual triggers. Queued ticks live
+ * in the shared job state, but manually triggered runs exist only in this process.
+ */
 import { Array, DateTime, Deferred, Exit, Latch, Result } from "effect"
-import { type CurrentRun, type Due, endRun, makeDue, type Running } from "./DueRun.ts"
+import { type CurrentRun, cancelRun, type DueRun, makeDueRun, type Running } from "./DueRun.ts"
 import { queueOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
-import { isKnown, type JobState } from "./JobState.ts"
-import type { DropReason, WaitingTriggers } from "./PendingTriggers.ts"
+import { hasStarted, type JobState } from "./JobState.ts"
+import type { DropReason, PendingTriggers } from "./PendingTriggers.ts"
 import type { SharedState } from "./SharedState.ts"
 import type { JobChange } from "./SkippedTicks.ts"
-import { dropTicks, overtaking } from "./tickQueue.ts"
+import { dropTicks, findSupersedingTick } from "./tickQueue.ts"
 
-const timeOf = ({ scheduled }: Due): number => DateTime.toEpochMillis(scheduled)
+const scheduledMillis = ({ scheduled }: DueRun): number => DateTime.toEpochMillis(scheduled)
 
 export class RunQueue {
   private readonly job: JobSetup
   private readonly shared: SharedState
-  readonly triggers: WaitingTriggers
-  /** Runs that other processes have begun, and then triggered runs. */
-  private waiting: ReadonlyArray<Due> = []
+  readonly triggers: PendingTriggers
+  /** Runs that other processes have started come first, followed by runs triggered manually in this process. */
+  private waiting: ReadonlyArray<DueRun> = []
   /** Run that the `Executor` has taken from the queue. */
   running: Running | undefined
   /**
-   * Latch for the fiber that starts runs; open after a change. Opening the latch may resume that fiber immediately, so it must be the last
-   * part of a change.
+   * Wakes the `Executor` when the queue changes. Opening the latch may resume its fiber immediately, so it must be the
+   * last step of any change.
    */
   readonly changed: Latch.Latch = Latch.makeUnsafe()
 
-  constructor(job: JobSetup, shared: SharedState, triggers: WaitingTriggers) {
+  constructor(job: JobSetup, shared: SharedState, triggers: PendingTriggers) {
     this.job = job
     this.shared = shared
     this.triggers = triggers
   }
 
-  /** Run that may begin next. Ticks wait for the end of the backoff, but triggered runs do not. */
-  get next(): Due | undefined {
+  /** The run that may start next. Scheduled ticks must wait out the failure backoff, but manual triggers need not. */
+  get next(): DueRun | undefined {
     const { job, shared } = this
     const [due] = this.waiting
     const tick = shared.isTicking() && shared.state.backoffUntil <= job.now() ? shared.state.queued?.[0] : undefined
-    if (tick === undefined || (due !== undefined && (due.isGoingOn || timeOf(due) < tick))) return due
-    return makeDue(job, tick, job.options.input, false)
+    if (tick === undefined || (due !== undefined && (due.isStartedElsewhere || scheduledMillis(due) < tick))) return due
+    return makeDueRun(job, tick, job.options.input, false)
   }
 
   /** Run in progress, in this process or in another one. */
   get current(): CurrentRun | undefined {
-    return this.running ?? this.waiting.find(({ isGoingOn }) => isGoingOn)
+    return this.running ?? this.waiting.find(({ isStartedElsewhere: isGoingOn }) => isGoingOn)
   }
 
-  /** Whether a tick waits that this process may begin. */
+  /** Whether a tick is queued and the job is not paused or stopped. */
   get hasTicks(): boolean {
     return this.shared.isTicking() && this.shared.state.queued !== undefined
   }
 
-  /** Number of triggered runs that the state of the job does not have yet. */
-  get triggered(): number {
+  /** How many manually triggered runs are queued here and have not started yet. */
+  get pendingTriggerCount(): number {
     return [...this.waiting, ...(this.running ? [this.running] : [])].filter(
-      ({ id, isGoingOn, triggered }) => triggered && !isGoingOn && !this.hasBegun(id)
+      ({ id, isStartedElsewhere: isGoingOn, triggered }) => triggered && !isGoingOn && !this.hasBegun(id)
     ).length
   }
 
   /** Number of queued runs that no process has begun. */
   get length(): number {
-    return this.triggered + (this.shared.state.queued?.length ?? 0)
+    return this.pendingTriggerCount + (this.shared.state.queued?.length ?? 0)
   }
 
-  /** Removes the run that may begin next, and returns it. A tick stays in the state of the job until its run begins. */
-  take(): Due | undefined {
+  /** Removes and returns the next run. A tick stays in the shared job state until its run has started. */
+  take(): DueRun | undefined {
     const due = this.next
     this.waiting = this.waiting.filter((other) => other !== due)
     return due
   }
 
-  /** Drops all triggered runs, and returns them. Forgets a run of another process. */
-  clear(): ReadonlyArray<Due> {
+  /**
+   * Empties the queue, and returns the manually triggered runs that were dropped. Runs of other processes are just
+   * forgotten.
+   */
+  clear(): ReadonlyArray<DueRun> {
     const dropped = this.remove(() => true)
     this.waiting = []
     return dropped
   }
 
-  /** Adapts the queue to a state of the job. If another process has started a run, this process waits for its end, too. */
-  adopt({ run, tripped }: JobState): void {
+  /**
+   * Updates the queue from a new job state. If another process has started a run, it is queued so that we wait for it
+   * too.
+   */
+  syncWith({ run, tripped }: JobState): void {
     if (tripped) this.drop("tripped")
     if (run === undefined || run.id === this.running?.id || this.waiting.some(({ id }) => id === run.id)) return
-    const due = makeDue(this.job, run.scheduled, this.job.options.input, run.triggered)
-    this.waiting = [{ ...due, id: run.id, isGoingOn: true }, ...this.waiting]
+    const due = makeDueRun(this.job, run.scheduled, this.job.options.input, run.triggered)
+    this.waiting = [{ ...due, id: run.id, isStartedElsewhere: true }, ...this.waiting]
     this.changed.openUnsafe()
   }
 
-  /** Skips the ticks whose place a triggered run is about to take. Missed ticks keep theirs. */
+  /**
+   * Skips the queued ticks that a manual trigger is about to replace. A job that is catching up on missed ticks keeps
+   * them.
+   */
   readonly beforeTrigger: JobChange = (state, skips) => {
     const { overlap = "skip" } = this.job.options
     const isHeldBack = state.run === undefined && state.backoffUntil > this.job.now()
@@ -96,67 +108,69 @@ export class RunQueue {
   }
 
   /** Queues a triggered run, if the overlap policy has room for it. */
-  offer(due: Due): boolean {
+  offer(due: DueRun): boolean {
     if (!this.makeRoom(due)) return false
     this.waiting = [...this.waiting, due].toSorted(
-      (one, other) => Number(other.isGoingOn) - Number(one.isGoingOn) || timeOf(one) - timeOf(other)
+      (one, other) =>
+        Number(other.isStartedElsewhere) - Number(one.isStartedElsewhere) ||
+        scheduledMillis(one) - scheduledMillis(other)
     )
     return true
   }
 
-  /** Queues a triggered run again that could not begin, because another process has changed the state of the job. */
-  putBack(due: Due): void {
+  /** Requeues a manually triggered run that could not start because another process changed the job first. */
+  putBack(due: DueRun): void {
     const hasRoom = this.offer(due)
     Deferred.doneUnsafe(due.accepted, Exit.succeed(hasRoom))
-    if (!hasRoom) lose(due)
+    if (!hasRoom) abandon(due)
   }
 
-  /** Ends the runs that were due before a queued tick, if the overlap policy says so. */
-  giveWay(): void {
-    const tick = overtaking(this.job, this.shared.state)
+  /** With `overlap: "cancel"`, cancels or drops the runs that were due before a queued tick. */
+  cancelSuperseded(): void {
+    const tick = findSupersedingTick(this.job, this.shared.state)
     if (tick === undefined || this.shared.isStopped) return
-    this.drop("replaced", (due) => timeOf(due) < tick)
+    this.drop("replaced", (due) => scheduledMillis(due) < tick)
     const { current } = this
-    if (current !== undefined && timeOf(current) < tick) endRun(this.job, current)
+    if (current !== undefined && scheduledMillis(current) < tick) cancelRun(this.job, current)
   }
 
-  /** Drops triggered runs, and logs them. */
-  drop(reason: DropReason, which: (due: Due) => boolean = () => true): void {
-    this.triggers.reportSoon(this.remove(which), reason)
+  /** Drops and logs the manually triggered runs that match `predicate`. */
+  drop(reason: DropReason, predicate: (due: DueRun) => boolean = () => true): void {
+    this.triggers.reportDroppedInBackground(this.remove(predicate), reason)
   }
 
-  private remove(which: (due: Due) => boolean): ReadonlyArray<Due> {
-    const [kept, dropped] = Array.partition(this.waiting, (due) =>
-      which(due) && !due.isGoingOn ? Result.fail(due) : Result.succeed(due)
+  private remove(predicate: (due: DueRun) => boolean): ReadonlyArray<DueRun> {
+    const [remaining, dropped] = Array.partition(this.waiting, (due) =>
+      predicate(due) && !due.isStartedElsewhere ? Result.fail(due) : Result.succeed(due)
     )
-    this.waiting = kept
-    for (const due of dropped) lose(due)
+    this.waiting = remaining
+    for (const due of dropped) abandon(due)
     return dropped
   }
 
-  private makeRoom(due: Due): boolean {
+  private makeRoom(due: DueRun): boolean {
     const { overlap = "skip" } = this.job.options
     if (overlap === "cancel") {
       this.drop("replaced")
-      if (this.current !== undefined) endRun(this.job, this.current)
+      if (this.current !== undefined) cancelRun(this.job, this.current)
       return true
     }
     const { backoffUntil, run } = this.shared.state
-    // A tick that waits for the end of the backoff does not prevent a triggered run.
+    // A tick that is waiting out the backoff does not prevent a manual run.
     if (overlap === "skip")
-      return run === undefined && (backoffUntil > this.job.now() ? this.triggered : this.length) === 0
-    // A run that was accepted keeps its place. A run that begins at once takes none.
+      return run === undefined && (backoffUntil > this.job.now() ? this.pendingTriggerCount : this.length) === 0
+    // A run that was already accepted keeps its place, and one that can start immediately needs no place.
     return Deferred.isDoneUnsafe(due.accepted) || this.length < queueOf(overlap) + Number(run === undefined)
   }
 
-  /** Whether the state of the job has, or has had, a run. A job in memory does not remember its ended runs. */
+  /** An in-memory job does not remember its ended runs, so we also check the run that this process is executing. */
   private hasBegun(id: string): boolean {
-    return isKnown(this.shared.state, id) || (this.job.durable === undefined && id === this.running?.id)
+    return hasStarted(this.shared.state, id) || (this.job.durable === undefined && id === this.running?.id)
   }
 }
 
-/** Reports to the callers of a triggered run that it will never begin. */
-const lose = ({ accepted, exit }: Due): void => {
+/** Tells whoever triggered a run that it will never start, by ending it as interrupted. */
+const abandon = ({ accepted, exit }: DueRun): void => {
   Deferred.doneUnsafe(accepted, Exit.succeed(true))
   Deferred.doneUnsafe(exit, Exit.succeed(Exit.interrupt()))
 }

@@ -1,4 +1,6 @@
-/** State of a job as this process knows it. Each change passes through here, so that a durable job stores it. */
+/**
+ * This process's copy of a job's state. All changes go through it, so that a durable job writes them to the journal.
+ */
 import { Effect, Function } from "effect"
 import type { JobSetup } from "./JobSetup.ts"
 import type { JobState } from "./JobState.ts"
@@ -7,44 +9,44 @@ import { type JobChange, withSkips } from "./SkippedTicks.ts"
 export class SharedState {
   private readonly job: JobSetup
   private readonly onState: (state: JobState) => void
-  private known: JobState
+  private current: JobState
   /** Whether the scheduler has stopped in this process. */
   isStopped = false
 
   constructor(job: JobSetup, state: JobState, onState: (state: JobState) => void) {
     this.job = job
-    this.known = state
+    this.current = state
     this.onState = onState
   }
 
   get state(): JobState {
-    return this.known
+    return this.current
   }
 
   /**
-   * Changes the state of the job, and returns whether it has changed. For a job in memory, the change is complete when this function
-   * returns. Other processes may change the state of a durable job, too. This process then takes over the stored state.
+   * Applies a change and returns whether the state changed. For an in-memory job, it is applied synchronously, before
+   * the Effect runs. For a durable job, it also picks up changes made by other processes.
    */
   change(change: JobChange): Effect.Effect<boolean> {
     const { durable } = this.job
-    return withSkips(this.job, change, (changed) => {
-      if (durable !== undefined) return durable.change(this.state, changed, (state) => this.adopt(state))
+    return withSkips(this.job, change, (update) => {
+      if (durable !== undefined) return durable.change(this.state, update, (state) => this.setState(state))
       const before = this.state
-      this.adopt(changed(before))
+      this.setState(update(before))
       return Effect.succeed(before !== this.state)
     })
   }
 
-  /** Takes over the changes of other processes. */
+  /** Reloads a durable job's state, to pick up changes made by other processes. */
   readonly refresh: Effect.Effect<unknown> = Effect.suspend(() => this.change(Function.identity))
 
-  /** Whether ticks start runs. */
+  /** Whether scheduled ticks currently start runs. */
   isTicking(): boolean {
     return !(this.state.paused || this.state.tripped || this.isStopped)
   }
 
-  private adopt(state: JobState): void {
-    this.known = state
+  private setState(state: JobState): void {
+    this.current = state
     this.onState(state)
   }
 }

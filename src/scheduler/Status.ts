@@ -1,6 +1,4 @@
-/**
- * State of the jobs of a scheduler, and of their runs.
- */
+/** The public types that describe a scheduler's jobs and their runs. */
 import type { DateTime, Effect, Exit, Option } from "effect"
 import type { RunTimeout } from "../core/base/Errors.ts"
 import type { AnyDefinition, Failure, Outcome } from "../core/types/Table.ts"
@@ -9,15 +7,15 @@ import type { AnyDefinition, Failure, Outcome } from "../core/types/Table.ts"
 export interface RunInProgress {
   /** Id of the run: `<scheduler>/<job>/<due time>` if a tick started it, otherwise `<scheduler>/<job>/<UUID>`. */
   readonly id: string
-  /** Time at which the run was due, in the time zone of the cron text, or in UTC. */
+  /** When the run was due, in the cron expression's time zone or in UTC. */
   readonly scheduled: DateTime.DateTime
-  /** Start of the run. */
+  /** When the run started. */
   readonly started: DateTime.Utc
 }
 
 /** Run that has ended. */
 export interface CompletedRun<out D extends AnyDefinition> extends RunInProgress {
-  /** End of the run, including its finalizers. */
+  /** When the run ended, including its finalizers. */
   readonly ended: DateTime.Utc
   /** Result of the run. */
   readonly exit: Exit.Exit<Outcome<D>, Failure<D> | RunTimeout>
@@ -31,15 +29,20 @@ export interface Status<out Id extends string, out D extends AnyDefinition> {
   readonly workflow: string
   /** Whether ticks are ignored until `resume`. */
   readonly paused: boolean
-  /** Whether the job has stopped after too many failures in a row, until `reset`. */
+  /** Whether the job has stopped after too many consecutive failures. `reset` restarts it. */
   readonly tripped: boolean
-  /** Next tick. There is none for a job without times, or while the job is paused, tripped or stopped. */
+  /**
+   * When the job is next due. There is no such time if it has no schedule, or while it is paused, tripped or stopped.
+   */
   readonly next: Option.Option<DateTime.DateTime>
   /** The run in progress. */
   readonly running: Option.Option<RunInProgress>
-  /** Number of runs that are due and have not started. Of the missed ticks outside the queue, at most 1,000 count. */
+  /**
+   * The number of runs that are due but have not started. It includes at most 1,000 missed ticks that are not queued
+   * yet.
+   */
   readonly waiting: number
-  /** End of the backoff after a failure. Until then, no tick starts a run. */
+  /** When the backoff after a failure ends. Until then, no tick starts a run. */
   readonly backoffUntil: Option.Option<DateTime.Utc>
   /** Number of failed runs in a row. */
   readonly failures: number
@@ -52,9 +55,12 @@ export interface Status<out Id extends string, out D extends AnyDefinition> {
   readonly last: Option.Option<CompletedRun<D>>
 }
 
-/** Options of a trigger. */
+/** Options for triggering a job manually. */
 export interface TriggerOptions<Input> {
-  /** Input of this run. Default: the input of the job. `undefined` is an input only if the schema of the workflow's start accepts it. */
+  /**
+   * The input for this run. Default: the job's input. `undefined` only counts as an input if the start state's schema
+   * accepts it.
+   */
   readonly input?: Input | undefined
 }
 

@@ -1,59 +1,61 @@
-/** Ticks of a trigger, with a clock that may be set back. */
+/**
+ * Remembers which of a job's ticks have already happened, so that setting the system clock back does not run them
+ * twice.
+ */
 import type { Timetable } from "./Trigger.ts"
 
-/** Interval in milliseconds since the epoch. It excludes `from`, and includes `to`. */
+/** A time range in epoch milliseconds, excluding `from` and including `to`. */
 interface Interval {
   readonly from: number
   to: number
 }
 
 /**
- * Longest time over which ticks are skipped after the clock was set back, in milliseconds. A tick that comes again is skipped, so that it
- * is not taken twice. If such ticks span a longer time, they are taken again. Otherwise nothing would run for that time.
+ * After the clock is set back, ticks that come round again are skipped for at most this long. After a larger jump they
+ * run again, because the job would otherwise be silent for too long.
  */
-const longestGap = 3_600_000
+const maxSkipMillis = 3_600_000
 
-/** Ticks of one job. */
 export class Ticks {
   private readonly timetable: Timetable
-  /** Intervals whose ticks were taken: the present one, and those before the clock was set back. */
-  private stretches: ReadonlyArray<Interval>
-  private present: Interval
-  private read: number
+  /** The time ranges whose ticks have been processed. Setting the clock back can start a new range. */
+  private processedRanges: ReadonlyArray<Interval>
+  private currentRange: Interval
+  private lastNow: number
 
   constructor(timetable: Timetable, start: number) {
     this.timetable = timetable
-    this.present = { from: start, to: start }
-    this.stretches = [this.present]
-    this.read = start
+    this.currentRange = { from: start, to: start }
+    this.processedRanges = [this.currentRange]
+    this.lastNow = start
   }
 
-  /** Records the present time. Returns whether the clock has been set back, because the next tick may then be a different one. */
+  /** Records the current time, and returns whether the clock has been set back since the last call. */
   isSetBack(now: number): boolean {
-    const isSetBack = now < this.read
-    this.read = now
-    if (isSetBack && now < this.present.from) this.begin(now)
+    const isSetBack = now < this.lastNow
+    this.lastNow = now
+    if (isSetBack && now < this.currentRange.from) this.startRange(now)
     return isSetBack
   }
 
-  /** Returns the first tick after an instant that was not taken; `undefined` if there is no further tick. */
+  /** Returns the first tick after `instant` that has not been processed yet, or `undefined` if there are no more. */
   after(instant: number): number | undefined {
     const tick = this.timetable.after(instant)
-    const taken = tick === undefined ? undefined : this.stretches.find(({ from, to }) => from < tick && tick <= to)
-    if (tick === undefined || taken === undefined) return tick
-    if (taken.to - tick <= longestGap) return this.after(taken.to)
-    this.stretches = this.stretches.filter((stretch) => stretch !== taken)
-    if (taken === this.present) this.begin(instant)
+    const coveringRange =
+      tick === undefined ? undefined : this.processedRanges.find(({ from, to }) => from < tick && tick <= to)
+    if (tick === undefined || coveringRange === undefined) return tick
+    if (coveringRange.to - tick <= maxSkipMillis) return this.after(coveringRange.to)
+    this.processedRanges = this.processedRanges.filter((range) => range !== coveringRange)
+    if (coveringRange === this.currentRange) this.startRange(instant)
     return tick
   }
 
-  /** Records that a tick was taken. */
-  take(tick: number): void {
-    this.present.to = tick
+  markProcessed(tick: number): void {
+    this.currentRange.to = tick
   }
 
-  private begin(now: number): void {
-    this.present = { from: now, to: now }
-    this.stretches = [...this.stretches, this.present]
+  private startRange(now: number): void {
+    this.currentRange = { from: now, to: now }
+    this.processedRanges = [...this.processedRanges, this.currentRange]
   }
 }

@@ -1,4 +1,4 @@
-/** Triggers for the runs of a job: a cron text, an interval, or only calls. */
+/** Turns a job's trigger (a cron expression, an interval, or manual only) into a timetable of ticks. */
 import { DateTime, Duration, Result } from "effect"
 import { match } from "ts-pattern"
 import { periodProblems } from "../core/base/numericValidation.ts"
@@ -15,11 +15,11 @@ export type Trigger =
   | { readonly _tag: "interval"; readonly every: Duration.Input }
   | { readonly _tag: "manual" }
 
-/** Returns the trigger that the state of a job has as JSON. A `Duration` is no longer one there. */
+/** Parses a trigger from a job's stored state. JSON has no `Duration`, so intervals come back as milliseconds. */
 export const storedTrigger = (text: string): Trigger =>
   JSON.parse(text, (_, value) => (value?._id === "Duration" ? (value.millis ?? Number(value.nanos) / 1e6) : value))
 
-/** Timetable of a trigger. */
+/** Computes the times at which a trigger fires. */
 export interface Timetable {
   /** Returns the first tick after an instant, both in milliseconds since the epoch; `undefined` if there is no further tick. */
   readonly after: (millis: number) => number | undefined
@@ -27,10 +27,10 @@ export interface Timetable {
   readonly date: (millis: number) => DateTime.DateTime
 }
 
-/** Last possible date, in milliseconds since the epoch. */
+/** The latest time that a `Date` can hold, in epoch milliseconds. */
 export const endOfTime = 8_640_000_000_000_000
 
-/** Returns the timetable of a trigger, or every problem of the trigger. Intervals count from `start`. */
+/** Returns a trigger's timetable, or all its validation problems. Intervals are counted from `start`. */
 export const timetable = (trigger: Trigger, start: number): Result.Result<Timetable, ReadonlyArray<string>> =>
   match(trigger)
     .with({ _tag: "cron" }, cronTimetable)

@@ -1,6 +1,4 @@
-/**
- * Older names of `sluice/scheduler`.
- */
+/** Deprecated exports of `sluice/scheduler`. */
 import type { Duration } from "effect"
 import type { IsEqual } from "type-fest"
 import type { CronText } from "../core/types/CronText.ts"
@@ -27,13 +25,13 @@ export const entry = <
   trigger: TriggerTypes.Trigger,
   ...[options]: EntryArguments<D, Trip, Queue, Given>
 ): Job<D> => {
-  // The definition determines which options a job needs.
+  // The cast only erases type parameters.
   const value: Job<D> & JobValue = { definition, trigger, options: (options ?? {}) as JobValue["options"] }
   return value
 }
 
 /**
- * Starts a run at the times of a cron text.
+ * Starts runs on a cron schedule.
  *
  * @deprecated Write `Scheduler.job(Report, { cron, zone })`.
  */
@@ -43,7 +41,7 @@ export const cron = <const Text extends string>(
   options: CronTypes.CronOptions = {}
 ): TriggerTypes.Trigger => ({
   _tag: "cron",
-  // Wherever the call compiles, the type of `text` is `Text` itself.
+  // The cast is safe, because `text` is a string in any call that compiles.
   text: text as string,
   zone,
   options

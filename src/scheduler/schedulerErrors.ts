@@ -5,8 +5,8 @@ import { printAsText } from "../core/base/formatError.ts"
 import { withReasons } from "../core/base/formatErrorLine.ts"
 
 /**
- * Scheduler with an invalid definition or invalid options. `Scheduler.define` and `layer` throw this error. It lists every problem, not
- * only the first.
+ * Thrown by `Scheduler.define` and `layer` if the definition or the options are invalid. It lists every problem, not
+ * just the first.
  */
 export class SchedulerDefinitionError extends Data.TaggedError("SchedulerDefinitionError")<{
   readonly scheduler: string
@@ -18,8 +18,8 @@ export class SchedulerDefinitionError extends Data.TaggedError("SchedulerDefinit
 }
 
 /**
- * Rejected trigger: the overlap policy of the job lets no further run wait. `running` is the id of the run in progress. It is absent if
- * runs are only queued.
+ * A trigger was rejected because the job's overlap policy has no room for another run. `running` is the id of the run
+ * in progress, and is absent if runs are only queued.
  */
 export class EntryBusy extends Schema.TaggedError<EntryBusy>()("EntryBusy", {
   scheduler: Schema.String,
@@ -32,7 +32,7 @@ export class EntryBusy extends Schema.TaggedError<EntryBusy>()("EntryBusy", {
   }
 }
 
-/** Rejected trigger: the job has stopped after several failures in a row. Reset the job first. */
+/** A trigger was rejected because the job has stopped after too many consecutive failures. Call `reset` first. */
 export class EntryTripped extends Schema.TaggedError<EntryTripped>()("EntryTripped", {
   scheduler: Schema.String,
   entry: Schema.String,
@@ -44,7 +44,7 @@ export class EntryTripped extends Schema.TaggedError<EntryTripped>()("EntryTripp
   }
 }
 
-/** Rejected trigger: the scheduler has been stopped. */
+/** A trigger was rejected because the scheduler has been stopped. */
 export class SchedulerStopped extends Schema.TaggedError<SchedulerStopped>()("SchedulerStopped", {
   scheduler: Schema.String
 }) {

@@ -1,77 +1,83 @@
 /**
- * The policies for missed ticks and overlaps. One change of a job's state moves `last` past a tick, and queues or skips that tick. Another
- * one takes it from the queue, and begins its run. So no stop and no crash can lose a tick.
+ * Applies a job's `missed` and `overlap` policies to its ticks (the times at which it is due).
+ *
+ * One atomic change to the job's state moves `last` past a tick and queues or skips it. Another removes it from the
+ * queue and starts its run. So neither a shutdown nor a crash can lose a tick.
  */
 import { Result } from "effect"
-import { tickId } from "./DueRun.ts"
+import { tickRunId } from "./DueRun.ts"
 import { queueOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
-import { begin, isKnown, type JobState } from "./JobState.ts"
-import type { SkipReason, Skips } from "./SkippedTicks.ts"
+import { hasStarted, type JobState, recordRunStart } from "./JobState.ts"
+import type { SkippedTicks, SkipReason } from "./SkippedTicks.ts"
 import { storedTrigger, type Timetable, timetable } from "./Trigger.ts"
 
-/** Delay from which a tick counts as missed, in milliseconds. */
-const late = 60_000
+/** A tick counts as missed once it is this late. */
+const missedAfterMillis = 60_000
 
-/** Largest number of ticks that one change takes. After a long time without a process, there may be millions. */
-const mostAtOnce = 5_000
+/** Limits the work of one state change, because millions of ticks may be due after a long downtime. */
+const maxTicksPerChange = 5_000
 
-/** Longest time for which a tick that is due when a process starts waits for the last run, in milliseconds. */
-const headStart = 5_000
+const startupGraceMillis = 5_000
 
 /**
- * Time at which a process that starts takes its first tick, if the job has a run in progress. That run may have ended, or only be late
- * because no process was up.
+ * Returns when a starting process should handle its first tick if the job has a run in progress. The short delay lets
+ * that run finish, since it may only be late because no process was up.
  */
-export const afterHeadStart = ({ timetable }: JobSetup, now: number): number =>
-  Math.min(now + headStart, (timetable.after(now) ?? Number.POSITIVE_INFINITY) - 1)
+export const startupGraceEnd = ({ timetable }: JobSetup, now: number): number =>
+  Math.min(now + startupGraceMillis, (timetable.after(now) ?? Number.POSITIVE_INFINITY) - 1)
 
-interface Taking {
+interface TakeOptions {
   readonly now: number
-  /** Source of the ticks. Default: the timetable of the job. */
+  /** Where the ticks come from. Default: the job's timetable. */
   readonly ticks?: Pick<Timetable, "after">
-  /** Number of triggered runs that wait in this process. */
+  /** How many manually triggered runs are queued in this process. */
   readonly triggered?: number
-  /** Whether the ticks have to be taken now, because their timetable ends. */
+  /** Whether all due ticks must be handled now, because a deploy is replacing their timetable. */
   readonly isFinal?: boolean
 }
 
 /**
- * Takes due ticks: each is queued or skipped. With `missed: "all"`, a missed tick for which there is no room stays due, and the job is
- * behind. Repeat it until the state stays the same.
+ * Queues or skips each due tick. With `missed: "all"`, a missed tick that does not fit in the queue stays due, and the
+ * job is marked `behind`. Call this repeatedly until the state stops changing.
  */
-export const takeTicks = (job: JobSetup, state: JobState, skips: Skips, taking: Taking): JobState => {
-  const { isFinal = false, now, ticks = job.timetable, triggered = 0 } = taking
+export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, options: TakeOptions): JobState => {
+  const { isFinal = false, now, ticks = job.timetable, triggered = 0 } = options
   const { missed = "last", overlap = "skip" } = job.options
   const { backoffUntil, paused, run, tripped } = state
   if (paused || tripped) {
     const dropped = dropTicks(job, state, skips, tripped ? "tripped" : "paused", now)
-    // The ticks of a job that takes none are not counted.
+    // Ticks that pass while the job is paused or tripped are not counted as skipped.
     return (ticks.after(dropped.last) ?? Number.POSITIVE_INFINITY) <= now ? { ...dropped, last: now } : dropped
   }
   const isFree = run === undefined
-  // A run that begins at once takes no place in the queue.
-  const first = isFree && (backoffUntil <= now || triggered > 0) ? 1 : 0
+  // A run that can start immediately does not use up a place in the queue.
+  const immediatePlaces = isFree && (backoffUntil <= now || triggered > 0) ? 1 : 0
   const hasTick = (after: number, until: number) => (job.timetable.after(after) ?? Number.POSITIVE_INFINITY) <= until
   const overdue = overdueAt(job, state)
-  const isLeaving = isFree || overdue <= now
-  const places = (overlap === "cancel" || overlap === "skip" ? Number(isLeaving) : queueOf(overlap) + first) - triggered
-  // If the run of a missed tick becomes overdue while a process is up, the job would never catch up.
+  const mayStartNext = isFree || overdue <= now
+  const places =
+    (overlap === "cancel" || overlap === "skip" ? Number(mayStartNext) : queueOf(overlap) + immediatePlaces) - triggered
+  // If even a catch-up run takes longer than the job's interval, the job would never catch up. In that case, stop
+  // catching up and let newer ticks replace older ones.
   const isReplacing =
-    overdue <= now && now - overdue < late && !hasTick(overdue, now) && hasTick(run!.scheduled, run!.started)
-  // A process of an earlier release begins a tick, and leaves it in the queue.
-  const isNew = (tick: number) => !isKnown(state, tickId(job, tick))
+    overdue <= now &&
+    now - overdue < missedAfterMillis &&
+    !hasTick(overdue, now) &&
+    hasTick(run!.scheduled, run!.started)
+  // Older releases start a tick's run without removing the tick from the queue.
+  const isNew = (tick: number) => !hasStarted(state, tickRunId(job, tick))
   const queued = (state.queued ?? []).filter(isNew)
   let { last } = state
-  const makesUp = missed === "all" && !isReplacing
-  let behind = state.behind === true && makesUp
+  const catchesUp = missed === "all" && !isReplacing
+  let behind = state.behind === true && catchesUp
   let tick = ticks.after(last)
-  for (let taken = 0; tick !== undefined && tick <= now && (isFinal || taken < mostAtOnce); taken++) {
+  for (let taken = 0; tick !== undefined && tick <= now && (isFinal || taken < maxTicksPerChange); taken++) {
     const following = ticks.after(tick)
     const isOvertaken = following !== undefined && following <= now
-    const isMissed = isOvertaken || now - tick >= late
+    const isMissed = isOvertaken || now - tick >= missedAfterMillis
     const hasRoom = queued.length < places
-    behind ||= isMissed && makesUp
+    behind ||= isMissed && catchesUp
     if (behind && !hasRoom && !isFinal) break
     if (isNew(tick) && !queued.includes(tick)) {
       if (behind) queued.push(tick)
@@ -90,14 +96,20 @@ export const takeTicks = (job: JobSetup, state: JobState, skips: Skips, taking: 
   return isSame ? state : withQueue({ ...state, last, behind: behind || undefined }, queued)
 }
 
-/** Returns the ticks that a job which is behind has not taken yet. */
+/** Yields the missed ticks that a job which is catching up has not queued yet. */
 export function* ticksBehind({ timetable }: JobSetup, { behind, last }: JobState, now: number): Generator<number> {
   if (behind !== true) return
   for (let tick = timetable.after(last); tick !== undefined && tick <= now; tick = timetable.after(tick)) yield tick
 }
 
-/** Skips all ticks that wait. */
-export const dropTicks = (job: JobSetup, state: JobState, skips: Skips, reason: SkipReason, now: number): JobState => {
+/** Skips all queued ticks, and any missed ticks that the job has yet to catch up on. */
+export const dropTicks = (
+  job: JobSetup,
+  state: JobState,
+  skips: SkippedTicks,
+  reason: SkipReason,
+  now: number
+): JobState => {
   if (state.queued === undefined && state.behind === undefined) return state
   let { last } = state
   for (const tick of state.queued ?? []) skips.add(tick, reason)
@@ -105,39 +117,54 @@ export const dropTicks = (job: JobSetup, state: JobState, skips: Skips, reason: 
   return { ...state, last, queued: undefined, behind: undefined }
 }
 
-/** Begins the run of a queued tick, if it may begin. */
+/** Marks a queued tick's run as started, or returns the state unchanged if it may not start yet. */
 export const beginTick = (job: JobSetup, state: JobState, scheduled: number, now: number): JobState => {
   const { queued = [] } = state
   if (!queued.includes(scheduled)) return state
-  const id = tickId(job, scheduled)
-  const begun = begin(state, { id, scheduled, started: now, triggered: false })
+  const id = tickRunId(job, scheduled)
+  const begun = recordRunStart(state, { id, scheduled, started: now, triggered: false })
   const rest = queued.filter((tick) => tick !== scheduled)
-  return isKnown(begun, id) ? withQueue(begun, rest) : state
+  return hasStarted(begun, id) ? withQueue(begun, rest) : state
 }
 
-/** Returns the queued tick to which earlier runs have to give way, by `overlap: "cancel"`. A missed tick waits until the run is overdue. */
-export const overtaking = (job: JobSetup, state: JobState): number | undefined => {
+/**
+ * With `overlap: "cancel"`, returns the queued tick that cancels earlier runs. While the job is catching up, that only
+ * happens once the current run is overdue.
+ */
+export const findSupersedingTick = (job: JobSetup, state: JobState): number | undefined => {
   if (job.options.overlap !== "cancel") return undefined
   if (state.behind !== true) return state.queued?.at(-1)
   return overdueAt(job, state) <= job.now() ? state.queued?.[0] : undefined
 }
 
-/** Time at which the run in progress has had a whole interval, and gives way to a missed tick: that of the second tick since its start. */
+/**
+ * Returns when the current run may be cancelled in favour of a missed tick: at the second tick after it started, so
+ * that it gets at least one full interval.
+ */
 const overdueAt = ({ options, timetable }: JobSetup, { run }: JobState): number => {
-  const first =
+  const nextTick =
     run && options.overlap === "cancel" && options.missed === "all" ? timetable.after(run.started) : undefined
-  return (first === undefined ? undefined : timetable.after(first)) ?? Number.POSITIVE_INFINITY
+  return (nextTick === undefined ? undefined : timetable.after(nextTick)) ?? Number.POSITIVE_INFINITY
 }
 
-/** Sets the timetable of a job, whose trigger has the text `of`. Until now, the ticks are those of the timetable that it had before. */
-export const withTimetable = (job: JobSetup, state: JobState, skips: Skips, of: string, now: number): JobState => {
-  if (state.of === of) return state
-  if (state.of === undefined) return { ...state, of }
+/**
+ * Switches a job to a new trigger after a deploy. Ticks up to `now` are first processed with the old trigger, so that
+ * none is lost.
+ */
+export const switchTimetable = (
+  job: JobSetup,
+  state: JobState,
+  skips: SkippedTicks,
+  triggerJson: string,
+  now: number
+): JobState => {
+  if (state.of === triggerJson) return state
+  if (state.of === undefined) return { ...state, of: triggerJson }
   const before = timetable(storedTrigger(state.of), state.origin)
   const taken = Result.isSuccess(before)
     ? takeTicks({ ...job, timetable: before.success }, state, skips, { now, isFinal: true })
     : state
-  return { ...taken, of, last: now }
+  return { ...taken, of: triggerJson, last: now }
 }
 
 const withQueue = (state: JobState, queued: ReadonlyArray<number>): JobState => ({

@@ -2,7 +2,7 @@
 import { match } from "ts-pattern"
 import {
   type BranchName,
-  calleesOf,
+  childRunsOf,
   type RecordedBranch,
   type RecordedRun,
   type RecordedWait,
@@ -39,7 +39,7 @@ export const whereaboutsOf = (run: RecordedRun | undefined): Whereabouts => {
     doing: hasFailed ? "the handling of its failure" : attempt?.joined === undefined ? "its work" : "its join",
     waiting: visit?.waits.findLast(isOpen),
     compensating: run?.steps.find((step) => step.kind === "undoing" && isOpen(step))?.state,
-    called: run && calleesOf(run).find(isOpen)
+    called: run && childRunsOf(run).find(isOpen)
   }
 }
 

@@ -7,7 +7,7 @@ import * as Durable from "sluice/durable"
 import * as Http from "sluice/http"
 import * as Page from "sluice/page"
 import { make } from "../../src/durable/backends/memory/MemoryJournal.ts"
-import { showUntaken } from "../../src/durable/client/unconsumedSignals.ts"
+import { readUnconsumedSignals } from "../../src/durable/client/unconsumedSignals.ts"
 import { untakenLines } from "../../src/operate/cli/describeRun.ts"
 import { storedGraph } from "../../src/operate/cli/storedGraphs.ts"
 import { invoices, sendJson } from "../support/invoices.ts"
@@ -43,7 +43,7 @@ it.live("HTTP, the page and the command show them, without secrets", () =>
       expect(page).not.toContain("4242 4242")
     }).pipe(Effect.provide(Layer.provideMerge(served(Layer.provide(routes, runs)), runs)))
     const stored = (yield* storedGraph(journal, "Invoice", 1))!
-    const shown = yield* showUntaken(journal, stored, (yield* journal.find("Invoice", "i"))!)
+    const shown = yield* readUnconsumedSignals(journal, stored, (yield* journal.find("Invoice", "i"))!)
     expect(untakenLines(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
       "signal Pay left over  7",
       "signal Card left over  <redacted>",

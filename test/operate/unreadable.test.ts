@@ -8,7 +8,7 @@ import * as Durable from "sluice/durable"
 import * as Http from "sluice/http"
 import * as Page from "sluice/page"
 import { make } from "../../src/durable/backends/memory/MemoryJournal.ts"
-import { showUntaken } from "../../src/durable/client/unconsumedSignals.ts"
+import { readUnconsumedSignals } from "../../src/durable/client/unconsumedSignals.ts"
 import { textCodec } from "../../src/durable/encoding/codecs.ts"
 import { fingerprintNoteName } from "../../src/durable/journal/storedNames.ts"
 import { fingerprint } from "../../src/durable/versions/fingerprint.ts"
@@ -43,7 +43,7 @@ it.live("HTTP rejects such a signal, and HTTP, the page and the command show tho
     expect(page).toMatch(/Signals set aside.*Pay.*ten.*Expected number.*Card/s)
     expect(page).not.toMatch(/4242 4242|<b>ten/)
     const stored = (yield* storedGraph(journal, "Invoice", 1))!
-    const shown = yield* showUntaken(journal, stored, (yield* journal.find("Invoice", "i"))!)
+    const shown = yield* readUnconsumedSignals(journal, stored, (yield* journal.find("Invoice", "i"))!)
     expect(untakenLines(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
       'signal Pay set aside  "<b>ten"  Expected number',
       "signal Card set aside  <redacted>  its payload does not match its schema"

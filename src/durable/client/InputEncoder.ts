@@ -1,46 +1,60 @@
-/** Encodes the values of a start or a signal. A rule refuses them only if the journal does not have that start or signal already. */
+/**
+ * Encodes and validates the values of a start or a signal, without breaking idempotent retries.
+ *
+ * A refinement such as "the date is in the future" can accept a request today and reject the same request tomorrow. A
+ * client that repeats the request must still succeed. So validation errors are held back, and only raised if the
+ * journal does not already have the request.
+ */
 import { Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import type { EncodeMode } from "../encoding/codecs.ts"
 import type { ValidatedValues } from "../encoding/ValidatedValues.ts"
 
-export class Door {
-  /** Values that the sender has accepted, if it is a run. */
+export class InputEncoder {
+  /** Values that the parent run has already validated, if the input comes from a parent. */
   private readonly accepted: ValidatedValues | undefined
-  private refusal: { readonly error: unknown } | undefined
+  private rejection: { readonly error: unknown } | undefined
 
   constructor(accepted?: ValidatedValues) {
     this.accepted = accepted
   }
 
-  /** Throws if the structure of a value is wrong. The refusal of a rule waits for `pass`. */
+  /**
+   * Encodes a value. Throws immediately if its structure is wrong, but saves a failed refinement for `continueIfValid`
+   * to report.
+   */
   readonly write: EncodeMode = (codec, value) => {
     try {
       return this.accepted?.encode(codec, value) ?? codec.encode(value)
     } catch (error) {
-      this.refusal ??= { error }
+      this.rejection ??= { error }
       return codec.encodeLenient(value)
     }
   }
 
-  /** Throws if no journal can store an id. The refusal of an empty id, which may mean no id, waits for `pass`. */
+  /**
+   * Throws if no journal can store the id. An empty id, which may mean "no id", is only rejected later by
+   * `continueIfValid`.
+   */
   checkId(id: string): void {
     const invalid = (problem: string): InvalidOptions => new InvalidOptions({ of: "a run", problems: [problem] })
-    // No database stores such a text unchanged, so two runs could get the same id.
+    // No database stores a lone surrogate unchanged, so two different ids could collide.
     if (/\p{Surrogate}/u.test(id)) throw invalid("`id` has half of an emoji: cut texts between characters")
     if (id === "")
-      this.refusal ??= {
+      this.rejection ??= {
         error: invalid("`id` is empty, and cannot be part of a URL: leave it out, or give it a prefix")
       }
   }
 
-  /** Continues with `next`, or dies with the first refusal. */
-  pass<A, E, E2>(
-    isRepeated: () => Effect.Effect<boolean, E2>,
+  /**
+   * Dies with the first validation error, unless the request is a duplicate of a stored one. Otherwise calls `next`.
+   */
+  continueIfValid<A, E, E2>(
+    checkDuplicate: () => Effect.Effect<boolean, E2>,
     next: () => Effect.Effect<A, E>
   ): Effect.Effect<A, E | E2> {
-    const { refusal } = this
-    if (refusal === undefined) return next()
-    return Effect.flatMap(isRepeated(), (isKnown) => (isKnown ? next() : Effect.die(refusal.error)))
+    const { rejection } = this
+    if (rejection === undefined) return next()
+    return Effect.flatMap(checkDuplicate(), (isDuplicate) => (isDuplicate ? next() : Effect.die(rejection.error)))
   }
 }

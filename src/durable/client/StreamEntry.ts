@@ -1,23 +1,29 @@
-/** The stream of a run as its readers see it. */
+/** The public types for reading a run's event stream with `Durable.stream`. */
 import type { Problem } from "../../core/types/Problem.ts"
 import type { AnyDefinition, StreamedEvents } from "../../core/types/Table.ts"
 
-/** Options of `Durable.stream`. Default: all entries. */
+/** Options of `Durable.stream`. By default, all entries are read. */
 export interface StreamOptions {
-  /** Number of the first step whose entries are read, at least 0, such as `seq` of the run that `get` has returned. */
+  /**
+   * Skips the entries of steps before this step number, which is at least 0. For example, pass the `seq` of a run that
+   * `get` returned.
+   */
   readonly from?: number | undefined
-  /** `n` of the last entry that the reader has. With it, `from` is not used. */
+  /**
+   * Resumes after the entry with this `n`, the last one that the reader has received. If it is set, `from` is ignored.
+   */
   readonly after?: number | undefined
 }
 
 /**
- * Entry in the stream of a run. The events of one call of a function are a group, which ends with exactly one `Kept` or `Discarded`. An
- * event that the present definition cannot read has `stored` in place of `event` and `payload`.
+ * An entry in a run's event stream. The events emitted by one call of a function form a group, which ends with exactly
+ * one `Kept` or `Discarded` entry. An event that the current definition cannot decode has `stored` in place of `event`
+ * and `payload`.
  */
 export type StreamEntry<D extends AnyDefinition> = {
-  /** Number of the entry in its stream. */
+  /** The entry's sequence number in the stream. */
   readonly n: number
-  /** `n` of the first event of the group. */
+  /** Identifies the function call that the entry belongs to. It is the `n` of the first event that the call emitted. */
   readonly group: number
 } & (
   | {
@@ -36,7 +42,10 @@ export type StreamEntry<D extends AnyDefinition> = {
   | { readonly _tag: "Discarded" }
 )
 
-/** Id of a run whose stream is read; a message if its definition has no stream. */
+/**
+ * The type of the run id for `Durable.stream`: `string`, or a compile-time error message if the definition has no
+ * stream.
+ */
 export type IdWithStream<D extends AnyDefinition> = [keyof StreamedEvents<D>] extends [never]
   ? Problem<"this definition has no stream: declare an event with { keep: 'all' }">
   : string

@@ -1,4 +1,7 @@
-/** Decides whether a start repeats the start of a stored run with the same id. */
+/**
+ * Decides whether starting a run with an existing id is a harmless repeat of the same request, or a conflict. Comparing
+ * the inputs as strings is not enough, because schema defaults and migrations can make the same request look different.
+ */
 
 import { Effect, Predicate } from "effect"
 import { hash } from "../../core/base/hash.ts"
@@ -13,8 +16,8 @@ import type { Journal, LoadedRun, NewRun } from "../journal/Journal.ts"
 import { startRequestEntryName } from "../journal/storedNames.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
-/** The client that repeats the start. Its version may be older or newer than that of the run. */
-export interface Starter {
+/** The parts of a `Client` needed to read stored runs. Its definition may be older or newer than the run's. */
+export interface RunReader {
   readonly graph: Graph
   readonly journal: Journal
   readonly codecs: Codecs
@@ -22,32 +25,37 @@ export interface Starter {
 }
 
 /**
- * Returns the entry by which a run recognises its request, if the schema has added defaults to that request. They may be computed, and
- * then differ at each start. `text` is the stored form of the input.
+ * Returns a store entry with a hash of the request before schema defaults were applied, or `undefined` if none were. A
+ * default such as the current time differs on every start, so the input alone cannot identify a repeat. `inputJson` is
+ * the stored form of the input.
  */
-export const requestEntry = (input: unknown, text: string): NewRun["cells"] => {
+export const makeRequestEntry = (input: unknown, inputJson: string): NewRun["cells"] => {
   const request = getRawRequest(input)
   if (request === undefined) return undefined
-  const stored: unknown = JSON.parse(text)
-  const given = withoutDefaults(stored, request)
-  if (JSON.stringify(given) === JSON.stringify(stored)) return undefined
-  // The JSON of a request lacks the contents of a Map or a `Redacted` value. The stored form has them.
-  return { [startRequestEntryName]: JSON.stringify(hash(identityOf([request, given]))) }
+  const stored: unknown = JSON.parse(inputJson)
+  const explicitInput = withoutDefaults(stored, request)
+  if (JSON.stringify(explicitInput) === JSON.stringify(stored)) return undefined
+  // Hash both, because the request's JSON lacks the contents of a Map or a `Redacted` value, and the stored form has
+  // them.
+  return { [startRequestEntryName]: JSON.stringify(hash(identityOf([request, explicitInput]))) }
 }
 
-/** Returns the parts of a stored input that its request has, too. */
+/** Removes from a stored input every property that the original request did not contain. */
 const withoutDefaults = (stored: unknown, request: unknown): unknown => {
   if (request === null) return null
   if (Array.isArray(stored) && Array.isArray(request))
     return request.map((item, index) => withoutDefaults(stored[index] ?? null, item))
   if (!Predicate.isObject(stored) || !Predicate.isObject(request)) return stored
-  const given = Object.entries(stored).filter(([key]) => Object.hasOwn(request, key))
-  return Object.fromEntries(given.map(([key, part]) => [key, withoutDefaults(part, request[key])]))
+  const explicitEntries = Object.entries(stored).filter(([key]) => Object.hasOwn(request, key))
+  return Object.fromEntries(explicitEntries.map(([key, value]) => [key, withoutDefaults(value, request[key])]))
 }
 
-/** Whether a run was started with the input or the request of a new one. That input is a text in the version of the starter. */
+/**
+ * Whether `run` was started with the same input, or the same raw request, as a new start. The new input is JSON,
+ * encoded with the client's version of the definition.
+ */
 export const wasStartedWith = (
-  { codecs, graph, journal, migrations }: Starter,
+  { codecs, graph, journal, migrations }: RunReader,
   run: LoadedRun,
   { cells, input }: Pick<NewRun, "cells" | "input">
 ): Effect.Effect<boolean, JournalUnavailable> => {
@@ -55,15 +63,15 @@ export const wasStartedWith = (
   if (run.input === input || (request !== undefined && request === run.cells[startRequestEntryName]))
     return Effect.succeed(true)
   const codec = codecs.payload(graph.start)
-  // A text that cannot be read or converted is another input.
+  // A stored input that cannot be decoded or migrated counts as different.
   const isSame = (stored: () => string) => tryOr(() => areEqual(codec, stored(), input), false)
-  // Without a migration, the present schema may still read the input, and add its defaults.
-  const converted = () =>
+  // Even without a migration, the current schema may be able to decode the old input and add its own defaults.
+  const convertStoredInput = () =>
     migrations.versions.includes(run.version)
       ? migrations.migrateInputAndStore({ ...run, cells: {} }).input
       : codec.encodeLenient(codec.decode(run.input))
-  if (isSame(() => run.input) || isSame(converted)) return Effect.succeed(true)
-  // A migration replaces the input of a run. The first visit still has the original one.
+  if (isSame(() => run.input) || isSame(convertStoredInput)) return Effect.succeed(true)
+  // A migration overwrites the run's input, but the first step in its history still has the original.
   return Effect.map(
     journal.visits(run.key, 0, 1),
     ([first]) =>
@@ -71,5 +79,5 @@ export const wasStartedWith = (
   )
 }
 
-const areEqual = (codec: TextCodec, one: string, other: string): boolean =>
-  storedIdentityOf(codec, one) === storedIdentityOf(codec, other)
+const areEqual = (codec: TextCodec, a: string, b: string): boolean =>
+  storedIdentityOf(codec, a) === storedIdentityOf(codec, b)

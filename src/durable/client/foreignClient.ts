@@ -1,18 +1,21 @@
-/** A client for a workflow whose definition this code does not have, such as the child of a removed state, or a grandchild. */
+/**
+ * Creates a client for a workflow whose definition may not be available here, such as a grandchild, or the child of a
+ * state that a deploy has removed.
+ */
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { findWorker } from "../worker/Worker.ts"
 import { Client } from "./Client.ts"
 
-/** If another process executes the runs of `workflow`, the worker of `parent` does the waiting. */
+/** If this process has no worker for `workflow`, the client borrows the worker of `parent` to wait for runs. */
 export const foreignClient = (journal: Journal, workflow: string, parent: string): Client => {
   const worker = findWorker(journal, workflow)
-  const graph = worker?.code.machine.graph ?? { ...unknown, name: workflow, version: 1 }
+  const graph = worker?.code.machine.graph ?? { ...placeholderGraph, name: workflow, version: 1 }
   return new Client(graph, journal, () => ({}), worker ?? findWorker(journal, parent))
 }
 
-/** Empty definition of a workflow that only another process knows. */
-export const unknown = {
+/** An empty stand-in for a definition that only another process has. */
+export const placeholderGraph = {
   ...{ start: "", entries: [], places: [], fallback: [], signals: [], events: [], tags: [], cells: {} },
   failure: undefined
 } satisfies Omit<Graph, "name" | "version">

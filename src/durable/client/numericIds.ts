@@ -1,6 +1,7 @@
 /**
- * A number in place of an id, as from JavaScript or a parsed body, stands for its text. Earlier releases have passed it to the journal, and
- * SQLite has made "42.0" of it. What they have stored keeps its id.
+ * Handles ids that arrive as numbers, from plain JavaScript or a parsed request body. The id 42 normally means "42".
+ * But older releases passed the number to the journal unchanged, and SQLite stored it as "42.0". We look for such a
+ * record first, so that it keeps its id.
  */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
@@ -10,14 +11,17 @@ import { withOwnWrites } from "./inTransaction.ts"
 
 export const isNumeric = (id: unknown): boolean => Number.isFinite(id) || typeof id === "bigint"
 
-/** Returns the id that `stored` finds for a number, or else its text. A journal that refuses numbers has stored none. */
-export const idOfNumber = (
+/**
+ * Returns the id that an older release stored for this number, or else the number as a string. A defect in the lookup
+ * means that the journal rejects numbers, and so cannot have stored one.
+ */
+export const resolveNumericId = (
   id: string,
-  stored: () => Effect.Effect<string | undefined, JournalUnavailable>
+  findStoredId: () => Effect.Effect<string | undefined, JournalUnavailable>
 ): Effect.Effect<string, JournalUnavailable> =>
-  Effect.suspend(stored).pipe(
+  Effect.suspend(findStoredId).pipe(
     Effect.catchDefect(() => Effect.undefined),
-    Effect.map((known) => known ?? String(id))
+    Effect.map((storedId) => storedId ?? String(id))
   )
 
 export const withRunId = <Id extends string | undefined, A, E, R>(
@@ -26,6 +30,6 @@ export const withRunId = <Id extends string | undefined, A, E, R>(
   use: (id: Id | string) => Effect.Effect<A, E, R>
 ): Effect.Effect<A, E | JournalUnavailable, R> => {
   if (id === undefined || !isNumeric(id)) return use(id)
-  const stored = () => Effect.map(withOwnWrites(journal, journal.find(graph.name, id, true)), (run) => run?.id)
-  return Effect.flatMap(idOfNumber(id, stored), use)
+  const findStoredId = () => Effect.map(withOwnWrites(journal, journal.find(graph.name, id, true)), (run) => run?.id)
+  return Effect.flatMap(resolveNumericId(id, findStoredId), use)
 }

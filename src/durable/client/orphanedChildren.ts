@@ -1,21 +1,24 @@
 /**
- * Ends callees of states that were removed, or that call another workflow now. The present definition does not know the workflow of these
- * callees.
+ * Lets a parent end child runs that its current definition no longer knows about, because a deploy has removed the
+ * calling state or made it call a different workflow.
  */
 import type { Journal } from "../journal/Journal.ts"
 import type { ChildControlLookup } from "../versions/completedParts.ts"
-import { orderChild } from "./childCommands.ts"
+import { sendChildCommand } from "./childCommands.ts"
 import { terminateChild, undoChild } from "./childRuns.ts"
 import { foreignClient } from "./foreignClient.ts"
 
-/** Returns the functions that end callees of `caller` in another workflow. The owners of the callees execute that. */
-export const firstDeadlineIn =
-  (journal: Journal, caller: string): ChildControlLookup =>
+/**
+ * Returns functions that undo, pause or terminate a child of `parent`, given only the child's workflow name. They write
+ * to the journal, and the child's own worker does the work.
+ */
+export const makeOrphanControls =
+  (journal: Journal, parent: string): ChildControlLookup =>
   (workflow) => {
-    const client = foreignClient(journal, workflow, caller)
+    const client = foreignClient(journal, workflow, parent)
     return {
-      undo: (...given) => undoChild(client, ...given),
-      order: (...given) => orderChild(client, ...given),
+      undo: (...args) => undoChild(client, ...args),
+      order: (...args) => sendChildCommand(client, ...args),
       terminate: (id) => terminateChild(client, id)
     }
   }

@@ -1,55 +1,61 @@
-/** Runs that have given up their id. Each later run of the id continues the stream of the one before it. */
+/**
+ * Finds the earlier holders of a run id. A signal with `start` can give an ended run's id to a new run, which continues
+ * the same event stream. Stream readers and repeated requests may therefore need data from the earlier runs.
+ */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Asked, Journal, LoadedRun } from "../journal/Journal.ts"
 import { formerId, hasGivenUpId } from "../journal/signalWithStart.ts"
 
-/** Number of runs that are read at once. */
-const page = 20
+const pageSize = 20
 
-/** Returns the runs with the entries from the number `first` up to `end`, where those of `run` begin. The oldest comes first. */
-export const formerRuns = Effect.fnUntraced(function* (
+/**
+ * Returns the earlier holders of `run`'s id that wrote the stream entries from number `first` up to `end`, oldest
+ * first. `end` is where the entries of `run` itself begin.
+ */
+export const findPreviousRuns = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun,
   first: number,
   end: number
 ): Effect.fn.Return<ReadonlyArray<LoadedRun>, JournalUnavailable> {
-  const found: Array<LoadedRun> = []
+  const previousRuns: Array<LoadedRun> = []
   for (let begin = end; begin > first; ) {
-    const former = yield* lastBefore(journal, run, (found.at(-1) ?? run).key)
-    // Retention has deleted entries in between. The numbers may have begun anew since.
-    if (former?.stream?.next !== begin) break
-    found.push(former)
-    // A journal with a stream has batches.
-    begin = (yield* journal.batches!(former.key, first, 0, 1)).batches[0]?.n ?? first
+    const previous = yield* findPreviousRun(journal, run, (previousRuns.at(-1) ?? run).key)
+    // A gap means that retention has deleted the entries in between. Numbering may have restarted since, so older runs
+    // cannot be trusted.
+    if (previous?.stream?.next !== begin) break
+    previousRuns.push(previous)
+    // The previous run has a stream, so this journal must implement `batches`.
+    begin = (yield* journal.batches!(previous.key, first, 0, 1)).batches[0]?.n ?? first
   }
-  return found.reverse()
+  return previousRuns.reverse()
 })
 
-/** Finds a request among the runs that had the id before `run`. */
-export const askedEarlier = Effect.fnUntraced(function* (
+/** Looks for a request with this signal name and message id in the runs that held `run`'s id before it. */
+export const findRequestInPreviousRuns = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun,
   signal: string,
   id: string
 ): Effect.fn.Return<Asked | undefined, JournalUnavailable> {
   for (let { key } = run; ; ) {
-    const former: LoadedRun | undefined = yield* lastBefore(journal, run, key)
-    if (former === undefined) return undefined
-    key = former.key
-    const asked = yield* journal.asked(key, signal, id)
-    if (asked !== undefined) return asked
+    const previous: LoadedRun | undefined = yield* findPreviousRun(journal, run, key)
+    if (previous === undefined) return undefined
+    key = previous.key
+    const request = yield* journal.asked(key, signal, id)
+    if (request !== undefined) return request
   }
 })
 
-const lastBefore = (
+const findPreviousRun = (
   journal: Journal,
   { id, workflow }: Pick<LoadedRun, "id" | "workflow">,
   key: number
 ): Effect.Effect<LoadedRun | undefined, JournalUnavailable> =>
-  Effect.flatMap(journal.list({ workflow, idPrefix: `${id}~` }, key, page, true), (runs) => {
-    const former = runs.find((run) => run.id === formerId(id, run.key) && hasGivenUpId(run))
-    // A list may leave out the end of the stream.
-    if (former !== undefined) return journal.find(workflow, former.id, true)
-    return runs.length < page ? Effect.undefined : lastBefore(journal, { id, workflow }, runs.at(-1)!.key)
+  Effect.flatMap(journal.list({ workflow, idPrefix: `${id}~` }, key, pageSize, true), (runs) => {
+    const previous = runs.find((run) => run.id === formerId(id, run.key) && hasGivenUpId(run))
+    // Read the run again, because `list` may omit the position at which its stream ends.
+    if (previous !== undefined) return journal.find(workflow, previous.id, true)
+    return runs.length < pageSize ? Effect.undefined : findPreviousRun(journal, { id, workflow }, runs.at(-1)!.key)
   })

@@ -1,6 +1,4 @@
-/**
- * Older names of `sluice/diagram`.
- */
+/** Deprecated exports of `sluice/diagram`. */
 import type * as OptionsTypes from "./options.ts"
 
 /** @deprecated Write `import type { DiagramOptions } from "sluice/types"`. */

@@ -3,37 +3,37 @@
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { RunEvent } from "../../core/types/Event.ts"
 
-/** Definition or workflow to draw. A workflow also shows the work of its states. */
+/** A definition or a workflow to draw. A workflow's diagram also describes each state's handler. */
 export interface Drawable {
   readonly graph: Graph
 }
 
 /** Options of a diagram. */
 export interface DiagramOptions {
-  /** Direction of the transitions. Default: `down`. */
+  /** The direction in which the diagram flows. Default: `down`. */
   readonly direction?: "down" | "right" | undefined
   /**
-   * Called workflows to draw within the states that call them, at any depth. They are definitions or workflows, and are found by their
-   * names. Other called workflows are only named.
+   * Definitions or workflows to draw inside the states that call them as children, at any depth. They are matched by
+   * name. Any other child workflow is only named.
    */
   readonly callees?: ReadonlyArray<Drawable> | undefined
   /**
-   * Events of a run, finished or not, to draw over the diagram. They show the path of the run, and its present state or its end. Each
-   * state shows the number and duration of its steps, and its failures, interruptions, waits, retries and compensations. Child workflows
-   * are drawn over the `callees`.
+   * The events of a run, finished or not, to draw over the diagram. This shows the run's path, and its current state or
+   * its end. Each state shows the number and duration of its steps, and its failures, interruptions, waits, retries and
+   * compensations. Child runs are drawn over the `callees`.
    */
   readonly run?: ReadonlyArray<RunEvent> | undefined
   /**
-   * Present time, in milliseconds since the epoch. A run in progress is drawn up to this time. Default: the time of its last event, even
-   * if the run has waited since then.
+   * The current time, in milliseconds since the epoch. A run in progress is drawn up to this time. Default: the time of
+   * its last event, even if the run has been waiting since then.
    */
   readonly now?: number | undefined
-  /** Notes on states and exits, by name, such as their number of runs. The states and exits of `callees` have no notes. */
+  /** An extra line for states and exits, by name, such as their number of runs. It does not apply to `callees`. */
   readonly notes?: Readonly<Record<string, string>> | undefined
 }
 
 /** Options of a diagram that is drawn as SVG, or written in DOT. */
 export interface DiagramSvgOptions extends DiagramOptions {
-  /** Prefix of the ids in the SVG. Each picture in a page needs its own. */
+  /** A prefix for the element ids in the SVG. Each diagram on a page needs its own. */
   readonly id?: string | undefined
 }

@@ -1,148 +1,145 @@
 /**
- * History of runs: visits with their attempts, branches and waits, compensations, and calls. Missing parts have not
- * happened yet, or were not stored.
+ * A structured record of what runs did, built from their events and used to draw diagrams and timelines. A visit is one
+ * stay in a state. Anything missing has either not happened yet or was not stored.
  */
 import type { Cause } from "effect"
 import type { BranchStarted, Caller, Joined, RunParked, Waiting } from "../../core/types/Event.ts"
 
-/** History of some runs. */
 export interface History {
   /** Earliest known time, in milliseconds since the epoch. */
   readonly start: number
-  /** Latest known time. Unfinished parts last at least until then. */
+  /** The latest known time. Anything unfinished lasts at least until then. */
   readonly end: number
-  /** Runs that no other run of this history calls. */
+  /** The top-level runs. Child runs are nested inside their parents. */
   readonly runs: ReadonlyArray<RecordedRun>
 }
 
-/** Part of a history with a start and, as far as is known, an end. */
-export interface Stretch {
+/** Something that takes time, such as a run, an attempt or a wait. `end` is unset while it is in progress. */
+export interface Period {
   start: number
   /**
-   * Time of the event that reported the start; absent if that event is missing. If the run has parked since, this is the last such event.
+   * The time of the event that announced the start, if we have it. If the run has parked and resumed since, it is the
+   * time of the latest such event.
    */
   reportedAt?: number
   end?: number | undefined
-  /** Result of the part, if it is known. */
   ending?: Ending
   cause?: Cause.Cause<unknown>
 }
 
-/** Clock of a run, as far as its events show it. */
-export interface Clock {
-  /** Time of the last event. */
-  last: number
-  /** Total time by which the clock was set back, in milliseconds. */
-  setBack: number
+/** Tracks a run's event times, to correct them if the system clock was set back. */
+export interface EventClock {
+  lastEventTime: number
+  setBackMillis: number
 }
 
 export type Ending = "succeeded" | "failed" | "interrupted"
 
-export interface RecordedRun extends Stretch {
+export interface RecordedRun extends Period {
   readonly workflow: string
   readonly runId: string
   readonly caller: Caller | undefined
-  /** State at which the run started; `undefined` if its first events are missing. */
+  /** The state in which the run started, or `undefined` if its first events are missing. */
   readonly entry: string | undefined
-  readonly clock: Clock
-  /** Present place of the run, or the place at which it has ended. */
+  readonly clock: EventClock
+  /** The run's current state, or the state or exit at which it ended. */
   place: string
-  /** Whether the run has just continued after it had parked in a journal. */
+  /** Whether the run has just resumed after parking, and has not re-entered its state yet. */
   isResumed: boolean
-  /** Visits of the run, and the steps that it has undone, in their order. */
+  /** The states that the run visited and the compensations that it ran, in order. */
   readonly steps: Array<RecordedVisit | RecordedUndo>
-  /** Callees of visits that are not known. */
-  readonly callees: Array<RecordedRun>
+  /** Child runs that could not be matched to any of the run's recorded steps. */
+  readonly children: Array<RecordedRun>
 }
 
-/** Visit of a state, until its transition takes effect. */
-export interface RecordedVisit extends Stretch {
+/** One stay in a state, from entering it until its transition takes effect. */
+export interface RecordedVisit extends Period {
   readonly kind: "visit"
   readonly state: string
   readonly attempts: Array<RecordedAttempt>
   readonly waits: Array<RecordedWait>
   readonly signals: Array<RecordedSignal>
-  /** Signal or time whose function has ended the visit: `on Cancel`, `after 1d`. */
+  /** The signal or timer whose handler ended this step, such as `on Cancel` or `after 1d`. */
   endedBy?: string
-  /** Number of emitted events, by name. */
+  /** How many times each custom event was emitted, by name. */
   readonly emitted: Map<string, number>
-  readonly callees: Array<RecordedRun>
-  /** Target of the transition. */
+  readonly children: Array<RecordedRun>
+  /** The state or exit that the run moved to next. */
   target?: string
   undoing?: RecordedUndo
 }
 
-/** One attempt of the work of a state. */
-export interface RecordedAttempt extends Stretch {
+export interface RecordedAttempt extends Period {
   readonly number: number
   /** Branches by name, and items of a forEach by index. */
   readonly branches: Map<BranchName, RecordedBranch>
   joined?: Joined<string>
 }
 
-/** Name of a branch or an item. An item without a name has its index. */
+/** The name of a branch or a forEach item. An unnamed item uses its index. */
 export type BranchName = BranchStarted<string>["branch"]
 
-export interface RecordedBranch extends Stretch {
+export interface RecordedBranch extends Period {
   readonly name: BranchName
-  /** Number of retries by the branch's own policy. */
+  /** How many times the branch's own retry policy retried it. */
   retries: number
-  /** Cause that the branch's own catch has replaced by a value. */
+  /** The failure that the branch's own `catch` replaced with a value. */
   recovered?: Cause.Cause<unknown>
   undoing?: RecordedUndo
 }
 
-/** Status in which a run does no work although its state waits for nothing. */
+/** A status that keeps a run from working even though its state is not waiting for anything. */
 export type Hold = "blocked" | "paused" | "queued"
 
-/** The engine reports only blocks. The dashboard reads the other holds from the journal, and reports them with this event. */
+/**
+ * The engine only emits an event for a blocked run. The dashboard makes up this event for paused and queued runs, from
+ * what the journal shows.
+ */
 export interface RunHeld extends RunParked {
   readonly hold: Hold
 }
 
-/** Time during which a visit only waits. */
-export interface RecordedWait extends Stretch {
+/** A period in which the run only waits. */
+export interface RecordedWait extends Period {
   readonly for: Waiting<string>["for"] | "retry" | Hold
   readonly signals: ReadonlyArray<string>
-  /** Latest end of the wait, in milliseconds since the epoch. */
+  /** The wait's deadline, in milliseconds since the epoch. */
   readonly until: number | undefined
 }
 
-/** Undo of a step, in progress or ended. */
-export interface RecordedUndo extends Stretch {
+/** One execution of a compensation. */
+export interface RecordedUndo extends Period {
   readonly kind: "undoing"
   readonly state: string
   readonly target: string | undefined
   readonly branch: BranchName | undefined
-  /** Whether the step was unfinished. */
+  /** Whether the work being undone was cut off before it produced a result. */
   readonly isUnfinished: boolean
 }
 
-/** Signal that the run was sent during a visit. */
 export interface RecordedSignal {
   readonly time: number
   readonly name: string
 }
 
-/** Returns a key of a run that is unique among all workflows. Runs of different workflows may have the same id. */
-export const keyOf = ({ runId, workflow }: { readonly runId: string; readonly workflow: string }): string =>
+/** Includes the workflow name, because runs of different workflows may have the same id. */
+export const runKeyOf = ({ runId, workflow }: { readonly runId: string; readonly workflow: string }): string =>
   JSON.stringify([workflow, runId])
 
 export const visitsOf = ({ steps }: RecordedRun): ReadonlyArray<RecordedVisit> =>
   steps.filter((step) => step.kind === "visit")
 
-/** Returns the hold in which a run is at the end of the history. */
-export const holdOf = (run: RecordedRun): Hold | undefined => {
+/** Returns whether the run is blocked, paused or queued at the end of its history. */
+export const currentHold = (run: RecordedRun): Hold | undefined => {
   const wait = visitsOf(run).at(-1)?.waits.at(-1)
   if (wait === undefined || wait.end !== undefined) return undefined
   return wait.for === "blocked" || wait.for === "paused" || wait.for === "queued" ? wait.for : undefined
 }
 
-export const calleesOf = (run: RecordedRun): ReadonlyArray<RecordedRun> =>
+export const childRunsOf = (run: RecordedRun): ReadonlyArray<RecordedRun> =>
   visitsOf(run)
-    .flatMap(({ callees }) => callees)
-    .concat(run.callees)
+    .flatMap(({ children }) => children)
+    .concat(run.children)
 
-/** Name of a branch, or the index of an item. */
 export const nameBranch = ({ name }: Pick<RecordedBranch, "name">): string =>
   typeof name === "number" ? `item ${name}` : name

@@ -1,24 +1,26 @@
-/** Builds the history of runs from their events. */
+/**
+ * Builds a `History` from a flat list of run events. It tolerates missing events, and a system clock that was set back.
+ */
 import { Cause } from "effect"
 import type { Caller, RunEvent } from "../../core/types/Event.ts"
 import {
-  type Clock,
+  currentHold,
   type Ending,
+  type EventClock,
   type History,
-  holdOf,
-  keyOf,
+  type Period,
   type RecordedAttempt,
   type RecordedBranch,
   type RecordedRun,
   type RecordedUndo,
   type RecordedVisit,
   type RunHeld,
-  type Stretch
+  runKeyOf
 } from "./History.ts"
 
 /**
- * Builds a history from events. The events of each run must be in their order. Events of several runs may be mixed. Unfinished parts last
- * until `now`, or until the last event if that is later.
+ * Each run's events must be in order, but events of different runs may be interleaved. Anything unfinished lasts until
+ * `now`, or until the last event if that is later.
  */
 export const readHistory = (events: ReadonlyArray<RunEvent>, now = Number.NEGATIVE_INFINITY): History => {
   const recorder = new Recorder()
@@ -32,30 +34,30 @@ type BranchEnd = EventOf<"BranchSucceeded" | "BranchFailed" | "BranchInterrupted
 type BranchEvent = EventOf<"BranchStarted" | "BranchRetried" | "BranchRecovered"> | BranchEnd
 type UndoEvent = EventOf<"Compensating" | "Compensated" | "CompensationFailed">
 
-/** A visit or a branch, and the run that may undo it. */
+/** A step or a branch that a compensation may undo, and the run that it belongs to. */
 interface Undoable {
   readonly run: RecordedRun
-  readonly what: RecordedVisit | RecordedBranch
+  readonly work: RecordedVisit | RecordedBranch
 }
 
 class Recorder {
   private readonly runs: Array<RecordedRun> = []
-  /** All runs of an id, the latest at the end. A caller may use the same id again for another call. */
+  /** All runs with each id, oldest first. A parent may reuse a child's id for another call. */
   private readonly byId = new Map<string, Array<RecordedRun>>()
-  /** Completed visits and branches by step, the latest at the end. A step may have succeeded several times. */
+  /** Completed steps and branches by `stepId`, oldest first. In a loop, the same step succeeds several times. */
   private readonly completed = new Map<string, Array<Undoable>>()
-  /** Compensations that have not ended, by step. */
+  /** Compensations in progress, by `stepId`. */
   private readonly undoings = new Map<string, RecordedUndo>()
   private end = Number.NEGATIVE_INFINITY
 
-  record(given: RunEvent): void {
-    const known = given._tag === "RunStarted" ? undefined : this.runOf(given)
-    const clock = known?.clock ?? this.clockOf(given)
-    const event = straighten(given, clock, known && this.beginningKnown(known, given))
+  record(rawEvent: RunEvent): void {
+    const existingRun = rawEvent._tag === "RunStarted" ? undefined : this.findRun(rawEvent)
+    const clock = existingRun?.clock ?? this.makeClock(rawEvent)
+    const event = correctClock(rawEvent, clock, existingRun && this.findReportedStart(existingRun, rawEvent))
     this.end = Math.max(this.end, event.time)
-    const run = known ?? this.add(event, clock)
-    // If the oldest events are missing, an event that reports an end still shows the earlier start.
-    if (run.entry === undefined) run.start = Math.min(run.start, beginningOf(event))
+    const run = existingRun ?? this.addRun(event, clock)
+    // If the run's first events are missing, an event with a duration still reveals an earlier start time.
+    if (run.entry === undefined) run.start = Math.min(run.start, startTimeOf(event))
     switch (event._tag) {
       case "RunStarted":
         run.reportedAt = event.time
@@ -66,12 +68,12 @@ class Recorder {
       case "RunStalled":
         break
       case "RunResumed":
-        if (holdOf(run) !== undefined) endWait(run.steps.findLast(isVisit)!, event.time)
+        if (currentHold(run) !== undefined) endWait(run.steps.findLast(isVisit)!, event.time)
         run.isResumed = true
         run.reportedAt = event.time
         break
       case "StateEntered":
-        enter(run, event)
+        recordStateEntered(run, event)
         break
       case "AttemptStarted":
       case "AttemptFailed":
@@ -82,13 +84,13 @@ class Recorder {
         recordRetry(run, event)
         break
       case "BranchStarted":
-        branchOf(run, event).reportedAt = event.time
+        getOrAddBranch(run, event).reportedAt = event.time
         break
       case "BranchRetried":
-        branchOf(run, event).retries++
+        getOrAddBranch(run, event).retries++
         break
       case "BranchRecovered":
-        branchOf(run, event).recovered = event.cause
+        getOrAddBranch(run, event).recovered = event.cause
         break
       case "BranchSucceeded":
       case "BranchFailed":
@@ -125,46 +127,49 @@ class Recorder {
     }
   }
 
-  /** Returns the whole history, with the callees in the visits that have called them. */
+  /** Returns the finished history, with each child run nested in the step that called it. */
   history(now: number): History {
     if (this.runs.some(({ end }) => end === undefined)) this.end = Math.max(this.end, now)
-    const callers = new Map<RecordedRun, RecordedRun>()
+    const parents = new Map<RecordedRun, RecordedRun>()
     for (const run of this.runs) {
-      const caller = this.callerOf(run)
-      if (caller === undefined || isWithin(caller, run, callers)) continue
-      callers.set(run, caller)
-      const visit = caller.steps.findLast(
+      const parent = this.findParent(run)
+      if (parent === undefined || isSelfOrDescendant(parent, run, parents)) continue
+      parents.set(run, parent)
+      const visit = parent.steps.findLast(
         (step) => step.kind === "visit" && step.state === run.caller?.state && step.start <= run.start
       )
-      const { callees } = visit?.kind === "visit" ? visit : caller
-      callees.push(run)
+      const { children } = visit?.kind === "visit" ? visit : parent
+      children.push(run)
     }
     for (const { steps } of this.runs) {
       const visits = steps.filter(isVisit)
-      visits.forEach(closeWithin)
+      visits.forEach(closeOpenAttempts)
       expireWait(visits.at(-1), this.end)
     }
     return {
       start: this.runs.reduce((start, run) => Math.min(start, run.start), this.end),
       end: this.end,
-      runs: this.runs.filter((run) => !callers.has(run))
+      runs: this.runs.filter((run) => !parents.has(run))
     }
   }
 
-  /** Returns the run of an event: the last one with its id that has not ended. If all have ended, the last one may still undo its steps. */
-  private runOf(event: Caller | RunEvent): RecordedRun | undefined {
-    const runs = this.byId.get(keyOf(event)) ?? []
+  /**
+   * Finds the latest unfinished run with the event's id. If all have ended, picks the last, because it may still be
+   * undoing steps.
+   */
+  private findRun(event: Caller | RunEvent): RecordedRun | undefined {
+    const runs = this.byId.get(runKeyOf(event)) ?? []
     return runs.findLast(({ end }) => end === undefined) ?? runs.at(-1)
   }
 
-  /** Returns the clock of a new run. A callee has the same clock as its caller. */
-  private clockOf(event: RunEvent): Clock {
-    const caller = event._tag === "RunStarted" && event.caller !== undefined ? this.runOf(event.caller) : undefined
-    return { last: Number.NEGATIVE_INFINITY, setBack: caller?.clock.setBack ?? 0 }
+  /** A child run inherits its parent's clock correction. */
+  private makeClock(event: RunEvent): EventClock {
+    const parent = event._tag === "RunStarted" && event.caller !== undefined ? this.findRun(event.caller) : undefined
+    return { lastEventTime: Number.NEGATIVE_INFINITY, setBackMillis: parent?.clock.setBackMillis ?? 0 }
   }
 
-  /** Returns the start of the part whose end an event reports, if an earlier event has reported that start. */
-  private beginningKnown(run: RecordedRun, event: RunEvent): number | undefined {
+  /** For an event that reports the end of something, returns when an earlier event reported its start, if one did. */
+  private findReportedStart(run: RecordedRun, event: RunEvent): number | undefined {
     const visit = run.steps.findLast(isVisit)
     switch (event._tag) {
       case "RunParked":
@@ -185,7 +190,7 @@ class Recorder {
     }
   }
 
-  private add(event: RunEvent, clock: Clock): RecordedRun {
+  private addRun(event: RunEvent, clock: EventClock): RecordedRun {
     const { runId, state, workflow } = event
     const run: RecordedRun = {
       workflow,
@@ -193,44 +198,44 @@ class Recorder {
       caller: event._tag === "RunStarted" ? event.caller : undefined,
       entry: event._tag === "RunStarted" ? state : undefined,
       clock,
-      start: beginningOf(event),
+      start: startTimeOf(event),
       place: state,
       isResumed: false,
       steps: [],
-      callees: []
+      children: []
     }
     this.runs.push(run)
-    append(this.byId, keyOf(event), run)
+    append(this.byId, runKeyOf(event), run)
     return run
   }
 
-  private callerOf({ caller, start }: RecordedRun): RecordedRun | undefined {
-    const runs = caller === undefined ? [] : (this.byId.get(keyOf(caller)) ?? [])
+  private findParent({ caller, start }: RecordedRun): RecordedRun | undefined {
+    const runs = caller === undefined ? [] : (this.byId.get(runKeyOf(caller)) ?? [])
     return runs.findLast((run) => run.start <= start) ?? runs[0]
   }
 
   private recordBranchEnd(run: RecordedRun, event: BranchEnd): void {
-    const branch = branchOf(run, event)
-    end(branch, event.time, outcomes[event._tag], causeOf(event))
-    if (event._tag === "BranchSucceeded") append(this.completed, stepId(event), { run, what: branch })
+    const branch = getOrAddBranch(run, event)
+    endPeriod(branch, event.time, outcomes[event._tag], causeOf(event))
+    if (event._tag === "BranchSucceeded") append(this.completed, stepId(event), { run, work: branch })
   }
 
   private recordTransition(run: RecordedRun, event: EventOf<"TransitionTaken">): void {
-    const visit = visitOf(run, event)
+    const visit = getOrAddVisit(run, event)
     endWait(visit, event.time)
     const attempt = visit.attempts.at(-1)
-    if (attempt !== undefined && attempt.ending === undefined) end(attempt, event.time, "succeeded")
-    end(visit, event.time, "succeeded")
-    if (run.entry === undefined) visit.start = Math.min(visit.start, beginningOf(event))
+    if (attempt !== undefined && attempt.ending === undefined) endPeriod(attempt, event.time, "succeeded")
+    endPeriod(visit, event.time, "succeeded")
+    if (run.entry === undefined) visit.start = Math.min(visit.start, startTimeOf(event))
     visit.target = event.target
     if (event.by !== undefined) visit.endedBy = event.by
-    append(this.completed, stepId(event), { run, what: visit })
+    append(this.completed, stepId(event), { run, work: visit })
   }
 
   private recordUndoing(run: RecordedRun, event: EventOf<"Compensating">): void {
-    const undoing: RecordedUndo = { ...undoOf(event, event.time), reportedAt: event.time }
-    const undone = undoing.isUnfinished ? unfinishedIn(run, event) : this.completed.get(stepId(event))?.pop()
-    if (undone !== undefined) undone.what.undoing = undoing
+    const undoing: RecordedUndo = { ...makeUndo(event, event.time), reportedAt: event.time }
+    const undone = undoing.isUnfinished ? findUnfinishedWork(run, event) : this.completed.get(stepId(event))?.pop()
+    if (undone !== undefined) undone.work.undoing = undoing
     const { steps } = undone?.run ?? run
     steps.push(undoing)
     this.undoings.set(stepId(event), undoing)
@@ -239,15 +244,15 @@ class Recorder {
   private recordUndone(run: RecordedRun, event: EventOf<"Compensated" | "CompensationFailed">): void {
     let undoing = this.undoings.get(stepId(event))
     if (undoing === undefined) {
-      undoing = undoOf(event, beginningOf(event))
+      undoing = makeUndo(event, startTimeOf(event))
       run.steps.push(undoing)
     }
     this.undoings.delete(stepId(event))
-    end(undoing, event.time, outcomes[event._tag], causeOf(event))
+    endPeriod(undoing, event.time, outcomes[event._tag], causeOf(event))
   }
 }
 
-const undoOf = ({ branch, state, target, unfinished }: UndoEvent, start: number): RecordedUndo => ({
+const makeUndo = ({ branch, state, target, unfinished }: UndoEvent, start: number): RecordedUndo => ({
   kind: "undoing",
   state,
   target,
@@ -256,30 +261,35 @@ const undoOf = ({ branch, state, target, unfinished }: UndoEvent, start: number)
   start
 })
 
-/** Returns the unfinished visit, or the unfinished branch of its last attempt. */
-const unfinishedIn = (run: RecordedRun, { branch, state }: UndoEvent): Undoable | undefined => {
+/** Finds the step or branch that an `unfinished` compensation is undoing. */
+const findUnfinishedWork = (run: RecordedRun, { branch, state }: UndoEvent): Undoable | undefined => {
   const visit = run.steps.findLast((step) => isVisit(step) && step.state === state)
   if (visit?.kind !== "visit") return undefined
-  const what = branch === undefined ? visit : visit.attempts.at(-1)?.branches.get(branch)
-  return what && { run, what }
+  const work = branch === undefined ? visit : visit.attempts.at(-1)?.branches.get(branch)
+  return work && { run, work }
 }
 
-/** Number of milliseconds by which a part may seem shorter than its measured duration. The two clocks are not read at the same instant. */
-const tolerance = 1000
+/**
+ * Event times and durations come from two clocks that are not read at the same instant, so they may disagree by this
+ * much.
+ */
+const clockToleranceMillis = 1000
 
 /**
- * Returns an event as if the clock of its run had never been set back. The order of the events, and the duration since a known start, show
- * each such change and its size. Durations are measured by a clock that cannot be set back.
+ * Corrects an event's time as if the system clock had never been set back. A jump shows up as an event that is older
+ * than the previous one, or older than its start plus its duration. Durations are reliable, because they come from a
+ * monotonic clock.
  */
-const straighten = (event: RunEvent, clock: Clock, beginning: number | undefined): RunEvent => {
-  const time = event.time + clock.setBack
-  const least = beginning === undefined || !("duration" in event) ? clock.last : beginning + event.duration
-  const isSetBack = time < clock.last || time < least - tolerance
-  clock.last = isSetBack ? Math.max(clock.last, least) : time
-  if (isSetBack) clock.setBack = clock.last - event.time
-  if (clock.setBack === 0) return event
-  const until = "until" in event && event.until !== undefined ? { until: event.until + clock.setBack } : {}
-  return { ...event, time: clock.last, ...until }
+const correctClock = (event: RunEvent, clock: EventClock, beginning: number | undefined): RunEvent => {
+  const time = event.time + clock.setBackMillis
+  const earliestTime =
+    beginning === undefined || !("duration" in event) ? clock.lastEventTime : beginning + event.duration
+  const isSetBack = time < clock.lastEventTime || time < earliestTime - clockToleranceMillis
+  clock.lastEventTime = isSetBack ? Math.max(clock.lastEventTime, earliestTime) : time
+  if (isSetBack) clock.setBackMillis = clock.lastEventTime - event.time
+  if (clock.setBackMillis === 0) return event
+  const until = "until" in event && event.until !== undefined ? { until: event.until + clock.setBackMillis } : {}
+  return { ...event, time: clock.lastEventTime, ...until }
 }
 
 const outcomes = {
@@ -297,14 +307,14 @@ const endingOf = ({ exit }: EventOf<"RunFinished">): Ending => {
   return Cause.hasInterruptsOnly(exit.cause) ? "interrupted" : "failed"
 }
 
-const causeOf = (event: RunEvent): Stretch["cause"] => {
+const causeOf = (event: RunEvent): Period["cause"] => {
   if (event._tag === "RunFinished") return event.exit._tag === "Failure" ? event.exit.cause : undefined
   return "cause" in event ? event.cause : undefined
 }
 
-const enter = (run: RecordedRun, { state, time }: EventOf<"StateEntered">): void => {
+const recordStateEntered = (run: RecordedRun, { state, time }: EventOf<"StateEntered">): void => {
   const last = run.steps.findLast(isVisit)
-  // A parked visit restarts, and is still the same visit.
+  // A parked run re-enters its state when it resumes, which must not count as a new step.
   const isSame = run.isResumed && last?.state === state && last.target === undefined
   run.isResumed = false
   if (last !== undefined && !isSame) {
@@ -319,32 +329,32 @@ const recordAttempt = (
   run: RecordedRun,
   event: EventOf<"AttemptStarted" | "AttemptFailed" | "AttemptInterrupted">
 ): void => {
-  const visit = visitOf(run, event)
+  const visit = getOrAddVisit(run, event)
   endWait(visit, event.time)
-  const attempt = attemptOf(visit, event)
+  const attempt = getOrAddAttempt(visit, event)
   if (event._tag === "AttemptStarted") attempt.reportedAt = event.time
-  else end(attempt, event.time, outcomes[event._tag], causeOf(event))
+  else endPeriod(attempt, event.time, outcomes[event._tag], causeOf(event))
 }
 
 const recordRetry = (run: RecordedRun, event: EventOf<"Retried">): void => {
   const { cause, time } = event
-  const visit = visitOf(run, event)
+  const visit = getOrAddVisit(run, event)
   endWait(visit, time)
   const last = visit.attempts.at(-1)
-  // Only this event has the reason for the interruption of an attempt.
+  // Only the `Retried` event says why an attempt was interrupted.
   if (last !== undefined) last.cause ??= cause
-  const retry = { for: "retry", signals: [], until: undefined, start: beginningOf(event), cause } as const
+  const retry = { for: "retry", signals: [], until: undefined, start: startTimeOf(event), cause } as const
   visit.waits.push({ ...retry, end: time })
 }
 
 const recordJoin = (run: RecordedRun, event: EventOf<"Joined">): void => {
-  attemptOf(visitOf(run, event), event).joined = event
+  getOrAddAttempt(getOrAddVisit(run, event), event).joined = event
 }
 
 const recordWait = (run: RecordedRun, event: EventOf<"Waiting">): void => {
   const last = run.steps.findLast(isVisit)
-  // A delayed transition ends its visit before it waits.
-  const visit = last?.state === event.state ? last : visitOf(run, event)
+  // A delayed transition is reported before its wait, so the wait reopens the step that has just ended.
+  const visit = last?.state === event.state ? last : getOrAddVisit(run, event)
   endWait(visit, event.time)
   visit.end = undefined
   const { for: reason, signals = [], time, until } = event
@@ -369,14 +379,14 @@ const recordSignal = (run: RecordedRun, { signal, state, time }: EventOf<"Signal
 }
 
 const recordEmitted = (run: RecordedRun, event: EventOf<"Emitted">): void => {
-  const { emitted } = visitOf(run, event)
+  const { emitted } = getOrAddVisit(run, event)
   emitted.set(event.event, (emitted.get(event.event) ?? 0) + 1)
 }
 
 const recordEnd = (run: RecordedRun, event: EventOf<"RunFinished">): void => {
   const ending = endingOf(event)
   run.place = event.state
-  end(run, event.time, ending, causeOf(event))
+  endPeriod(run, event.time, ending, causeOf(event))
   const visit = run.steps.findLast(isVisit)
   if (visit === undefined) return
   endWait(visit, event.time)
@@ -384,61 +394,64 @@ const recordEnd = (run: RecordedRun, event: EventOf<"RunFinished">): void => {
   visit.end ??= event.time
 }
 
-/** Ends a visit that has chosen no transition. It has ended like its last attempt, before anything was undone. */
+/**
+ * Ends the run's last step if it chose no transition. It takes the end time of its last attempt, so that it does not
+ * include the rollback.
+ */
 const endLastVisit = (visit: RecordedVisit, run: RecordedRun, time: number): void => {
   const attempt = visit.attempts.at(-1)
-  if (attempt !== undefined && attempt.ending === undefined) end(attempt, time, run.ending, run.cause)
+  if (attempt !== undefined && attempt.ending === undefined) endPeriod(attempt, time, run.ending, run.cause)
   const { cause = run.cause, ending } = run.ending === "interrupted" ? run : (attempt ?? run)
-  end(visit, attempt?.end ?? time, ending, cause)
+  endPeriod(visit, attempt?.end ?? time, ending, cause)
 }
 
-/** Returns the visit of an event: the last one, or a new one if its first events are missing. */
-const visitOf = (run: RecordedRun, event: AttemptEvent): RecordedVisit => {
+/** Returns the step that an event belongs to, creating it if its first events are missing. */
+const getOrAddVisit = (run: RecordedRun, event: AttemptEvent): RecordedVisit => {
   const last = run.steps.findLast(isVisit)
   if (last?.state === event.state && last.ending === undefined) return last
-  return addVisit(run, event.state, beginningOf(event))
+  return addVisit(run, event.state, startTimeOf(event))
 }
 
 const addVisit = (run: RecordedRun, state: string, start: number): RecordedVisit => {
-  const parts = { attempts: [], waits: [], signals: [], emitted: new Map(), callees: [] }
+  const parts = { attempts: [], waits: [], signals: [], emitted: new Map(), children: [] }
   const visit: RecordedVisit = { kind: "visit", state, start, ...parts }
   run.place = state
   run.steps.push(visit)
   return visit
 }
 
-const attemptOf = (visit: RecordedVisit, event: AttemptEvent): RecordedAttempt => {
-  const known = visit.attempts.findLast(({ number }) => number === event.attempt)
-  if (known !== undefined) return known
-  const attempt: RecordedAttempt = { number: event.attempt, start: beginningOf(event), branches: new Map() }
+const getOrAddAttempt = (visit: RecordedVisit, event: AttemptEvent): RecordedAttempt => {
+  const existing = visit.attempts.findLast(({ number }) => number === event.attempt)
+  if (existing !== undefined) return existing
+  const attempt: RecordedAttempt = { number: event.attempt, start: startTimeOf(event), branches: new Map() }
   visit.attempts.push(attempt)
   return attempt
 }
 
-const branchOf = (run: RecordedRun, event: BranchEvent): RecordedBranch => {
-  const { branches } = attemptOf(visitOf(run, event), event)
+const getOrAddBranch = (run: RecordedRun, event: BranchEvent): RecordedBranch => {
+  const { branches } = getOrAddAttempt(getOrAddVisit(run, event), event)
   const key = event.index ?? event.branch
-  const known = branches.get(key)
-  if (known !== undefined) return known
-  const branch: RecordedBranch = { name: event.branch, start: beginningOf(event), retries: 0 }
+  const existing = branches.get(key)
+  if (existing !== undefined) return existing
+  const branch: RecordedBranch = { name: event.branch, start: startTimeOf(event), retries: 0 }
   branches.set(key, branch)
   return branch
 }
 
-const end = (stretch: Stretch, time: number, ending: Ending | undefined, cause?: Stretch["cause"]): void => {
-  stretch.end = time
-  if (ending !== undefined) stretch.ending = ending
-  if (cause !== undefined) stretch.cause = cause
+const endPeriod = (period: Period, time: number, ending: Ending | undefined, cause?: Period["cause"]): void => {
+  period.end = time
+  if (ending !== undefined) period.ending = ending
+  if (cause !== undefined) period.cause = cause
 }
 
-/** Ends the wait of a visit when something else happens in the visit. If the deadline was earlier, the wait has ended at its deadline. */
+/** Ends the step's open wait at `time`, or at the wait's deadline if that was earlier. */
 const endWait = ({ waits }: RecordedVisit, time: number): void => {
   const wait = waits.at(-1)
   if (wait !== undefined) wait.end ??= Math.min(time, wait.until ?? time)
 }
 
-/** Ends all parts of a visit that has ended, if their own end is not known. */
-const closeWithin = ({ attempts, end }: RecordedVisit): void => {
+/** Ends any attempts and branches that are still open in a step that has ended. */
+const closeOpenAttempts = ({ attempts, end }: RecordedVisit): void => {
   if (end === undefined) return
   for (const attempt of attempts) {
     attempt.end ??= end
@@ -452,20 +465,24 @@ const expireWait = (visit: RecordedVisit | undefined, now: number): void => {
   if (wait?.until !== undefined && wait.until <= now) wait.end ??= wait.until
 }
 
-/** Returns the start of the part whose end an event reports. For any other event, this is its own time. */
-const beginningOf = (event: RunEvent): number => ("duration" in event ? event.time - event.duration : event.time)
+/** Returns the event's time minus its duration, if it has one. */
+const startTimeOf = (event: RunEvent): number => ("duration" in event ? event.time - event.duration : event.time)
 
-/** Whether `other` is the run itself, or one of its direct or indirect callers. */
-const isWithin = (run: RecordedRun, other: RecordedRun, callers: ReadonlyMap<RecordedRun, RecordedRun>): boolean => {
-  for (let outer: RecordedRun | undefined = run; outer !== undefined; outer = callers.get(outer)) {
-    if (outer === other) return true
+/** Whether `ancestor` is the run itself or one of its ancestors. */
+const isSelfOrDescendant = (
+  run: RecordedRun,
+  ancestor: RecordedRun,
+  parents: ReadonlyMap<RecordedRun, RecordedRun>
+): boolean => {
+  for (let outer: RecordedRun | undefined = run; outer !== undefined; outer = parents.get(outer)) {
+    if (outer === ancestor) return true
   }
   return false
 }
 
 const isVisit = (step: RecordedVisit | RecordedUndo): step is RecordedVisit => step.kind === "visit"
 
-/** Returns the id of the step that an event completes or undoes. */
+/** Returns a key that matches a compensation's events to the event that completed the same step. */
 const stepId = (event: BranchEvent | UndoEvent | EventOf<"TransitionTaken">): string => {
   const { branch, runId, state, target, unfinished, workflow } = {
     branch: undefined,

@@ -1,6 +1,4 @@
-/**
- * Older names of `sluice/metrics`.
- */
+/** Deprecated exports of `sluice/metrics`. */
 export {
   /** @deprecated Write `Metric.snapshot`, which has `"workflow.active_runs"`. */
   activeRuns,

@@ -4,14 +4,15 @@ import { Metric } from "effect"
 const counter = (name: string, description: string) => Metric.counter(name, { description, incremental: true })
 
 /**
- * Ended runs, by workflow and status. The status is `completed` with the exit, `failed` or `died` with the type of the error, or
- * `interrupted`. A run that could not be undone has failed with `CompensationFailed`, whatever ended it first.
+ * Ended runs, by workflow and status. The status is `completed` (labelled with the exit), `failed` or `died` (labelled
+ * with the error type), or `interrupted`. A run whose rollback failed counts as failed with `CompensationFailed`,
+ * whatever originally ended it.
  */
 export const runs = counter("workflow.runs", "Ended runs")
 
 export const activeRuns = Metric.gauge("workflow.active_runs", { description: "Runs in progress" })
 
-/** Duration of visits up to the choice of a transition, in seconds, by workflow and state. */
+/** Seconds from entering a state until it chooses a transition, by workflow and state. */
 export const stateDuration = Metric.histogram("workflow.state.duration", {
   description: "Duration of the steps in a state",
   attributes: { unit: "s" },
@@ -20,16 +21,16 @@ export const stateDuration = Metric.histogram("workflow.state.duration", {
 
 export const attempts = counter("workflow.attempts", "Attempts of states")
 
-/** Attempts that a retry has made, by workflow and state. */
+/** Retries of a state's work, by workflow and state. */
 export const retries = counter("workflow.retries", "Attempts by a retry")
 
 /**
- * Ended branches, by workflow, state, branch and status (`succeeded`, `failed`, `interrupted`). Items have no label for the branch, so
- * they count together.
+ * Ended branches, by workflow, state, branch and status (`succeeded`, `failed`, `interrupted`). The items of a forEach
+ * have no branch label, so they are counted together.
  */
 export const branches = counter("workflow.branches", "Ended branches")
 
-/** Attempts by the retry of a single branch, by workflow, state and branch. Items have no label for the branch. */
+/** Retries of individual branches, by workflow, state and branch. The items of a forEach have no branch label. */
 export const branchRetries = counter("workflow.branch.retries", "Retries of single branches")
 
 /** Durable runs that continued after their process had died, by workflow. */

@@ -1,6 +1,4 @@
-/**
- * Older names of `sluice/observer`.
- */
+/** Deprecated exports of `sluice/observer`. */
 import type * as OptionsTypes from "./options.ts"
 
 /** @deprecated Write `import type { ObserverOptions } from "sluice/types"`. */

@@ -1,44 +1,45 @@
-/** Timeline for any output format. Each run, visit, attempt and branch has a lane, with spans of time. */
+/**
+ * The model of a timeline, which the text and SVG writers both render. Each run, step, attempt and branch gets a
+ * horizontal lane.
+ */
 
-/** Lanes on one scale of time. */
 export interface Timeline {
   readonly start: number
   readonly end: number
   readonly lanes: ReadonlyArray<Lane>
-  /** Times that are drawn shorter than they were, in order. */
+  /** Idle periods that are drawn compressed, in order. */
   readonly cuts: ReadonlyArray<Pick<Span, "start" | "end">>
 }
 
-/** Line of the picture, with the lines that are part of it. */
+/** One row of a timeline, with the rows nested under it. */
 export interface Lane {
   readonly kind: "run" | "visit" | "attempt" | "branch" | "undoing" | "fold"
   readonly label: string
   readonly start: number
-  /** Whether its end is unknown. */
+  /** Whether the lane's work has no known end yet. */
   readonly isOpen: boolean
   /** Duration in milliseconds, so far if the lane is open. */
   readonly duration: number
-  /** Times in which it worked, waited or was undone, in order. */
+  /** The periods of working, waiting or undoing that make up the lane's bar, in order. */
   readonly spans: ReadonlyArray<Span>
-  /** Signals that the step received; for a run, actions of operators. */
+  /** Point markers: the signals that a step received or, for a run, operator actions. */
   readonly marks: ReadonlyArray<Mark>
-  /** Texts for the end of the lane, and other notes. */
+  /** Short labels shown after the bar, such as the result. */
   readonly notes: ReadonlyArray<string>
-  /** Details that a picture shows when the pointer is on the lane. */
+  /** Extra lines for the lane's tooltip. */
   readonly details: ReadonlyArray<string>
   readonly lanes: ReadonlyArray<Lane>
-  /** Word for this lane in the count of a folded line. */
+  /** The word under which this lane is counted when lanes are collapsed, as in "12 failed". */
   readonly countedAs: string
 }
 
-/** Time in which one kind of thing happened. */
 export interface Span {
   readonly kind: SpanKind
   readonly start: number
   readonly end: number
 }
 
-/** Kinds of spans, in the order of a legend. */
+/** The kinds of span, in the order in which the legend lists them. */
 export const spanKinds = ["ran", "waited", "failed", "interrupted", "undone"] as const
 
 export type SpanKind = (typeof spanKinds)[number]
@@ -48,7 +49,7 @@ export interface Mark {
   readonly label: string
 }
 
-export const wordsOfMarks = (lanes: ReadonlyArray<Lane>): ReadonlyArray<string> => {
+export const markLegendLabels = (lanes: ReadonlyArray<Lane>): ReadonlyArray<string> => {
   const marked = lanes.filter(({ marks }) => marks.length > 0)
   const words = [
     ...(marked.some(({ kind }) => kind !== "run") ? ["signal"] : []),
@@ -57,12 +58,11 @@ export const wordsOfMarks = (lanes: ReadonlyArray<Lane>): ReadonlyArray<string> 
   return words.length === 0 ? [] : [words.join(" or ")]
 }
 
-/** Lane with its depth within other lanes. */
 export interface Row {
   readonly lane: Lane
   readonly depth: number
 }
 
-/** Returns all lanes as rows. The lanes within a lane follow below it. */
-export const rowsOf = (lanes: ReadonlyArray<Lane>, depth = 0): ReadonlyArray<Row> =>
-  lanes.flatMap((lane) => [{ lane, depth }, ...rowsOf(lane.lanes, depth + 1)])
+/** Flattens nested lanes into rows, depth first. */
+export const flattenLanes = (lanes: ReadonlyArray<Lane>, depth = 0): ReadonlyArray<Row> =>
+  lanes.flatMap((lane) => [{ lane, depth }, ...flattenLanes(lane.lanes, depth + 1)])

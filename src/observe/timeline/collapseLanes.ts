@@ -1,45 +1,44 @@
 /**
- * Keeps a picture with many similar lanes readable. It shows a few of them, and replaces the others by a line with their number and their
+ * Keeps a timeline with many similar lanes readable, by showing a few and replacing the rest with rows that count their
  * outcomes.
  */
 
 import { tally } from "../history/labels.ts"
 import type { Lane } from "./Lane.ts"
 
-/** Largest number of similar lanes that are all shown. */
-const many = 20
+const maxUncollapsedLanes = 20
 
-/** If there are more lanes, the number shown of the first, the last, the longest and the failed ones. */
-const shown = 3
+/** How many of the first, last, longest and failed lanes stay visible. */
+const shownPerCategory = 3
 
-/** Folds lanes if there are too many to show each of them. `plural` is the word for the folded lanes. */
-export const fold = (lanes: ReadonlyArray<Lane>, plural: string): ReadonlyArray<Lane> => {
-  if (lanes.length <= many) return lanes
-  const kept = new Set([
-    ...lanes.slice(0, shown),
-    ...lanes.slice(-shown),
-    ...lanes.toSorted((a, b) => b.duration - a.duration).slice(0, shown),
-    ...lanes.filter(({ spans }) => spans.some(({ kind }) => kind === "failed")).slice(0, shown)
+/** `plural` names the hidden lanes in their summary row, as in "… 40 items". */
+export const collapseLanes = (lanes: ReadonlyArray<Lane>, plural: string): ReadonlyArray<Lane> => {
+  if (lanes.length <= maxUncollapsedLanes) return lanes
+  const visible = new Set([
+    ...lanes.slice(0, shownPerCategory),
+    ...lanes.slice(-shownPerCategory),
+    ...lanes.toSorted((a, b) => b.duration - a.duration).slice(0, shownPerCategory),
+    ...lanes.filter(({ spans }) => spans.some(({ kind }) => kind === "failed")).slice(0, shownPerCategory)
   ])
-  const folded: Array<Lane> = []
-  let between: Array<Lane> = []
-  const foldBetween = () => {
-    if (between.length === 1) folded.push(...between)
-    if (between.length > 1) folded.push(foldedLane(between, plural))
-    between = []
+  const result: Array<Lane> = []
+  let hidden: Array<Lane> = []
+  const flushHidden = () => {
+    if (hidden.length === 1) result.push(...hidden)
+    if (hidden.length > 1) result.push(makeSummaryLane(hidden, plural))
+    hidden = []
   }
   for (const lane of lanes) {
-    if (!kept.has(lane)) between.push(lane)
+    if (!visible.has(lane)) hidden.push(lane)
     else {
-      foldBetween()
-      folded.push(lane)
+      flushHidden()
+      result.push(lane)
     }
   }
-  foldBetween()
-  return folded
+  flushHidden()
+  return result
 }
 
-const foldedLane = (lanes: ReadonlyArray<Lane>, plural: string): Lane => {
+const makeSummaryLane = (lanes: ReadonlyArray<Lane>, plural: string): Lane => {
   const start = lanes.reduce((start, lane) => Math.min(start, lane.start), Number.POSITIVE_INFINITY)
   return {
     kind: "fold",

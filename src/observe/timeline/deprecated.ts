@@ -1,6 +1,4 @@
-/**
- * Older names of `sluice/timeline`.
- */
+/** Deprecated exports of `sluice/timeline`. */
 import type * as OptionsTypes from "./options.ts"
 
 /** @deprecated Write `import type { TimelineSvgOptions } from "sluice/types"`. */

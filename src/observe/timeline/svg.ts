@@ -1,16 +1,16 @@
-/** Timeline as SVG. */
+/** Renders a timeline as SVG. */
 import { Array, DateTime, Option } from "effect"
 import { toPrintable } from "../../core/base/displayText.ts"
 import { formatMillis } from "../history/labels.ts"
-import { type Lane, type Row, rowsOf, type SpanKind, spanKinds, type Timeline, wordsOfMarks } from "./Lane.ts"
-import { cut, emsOf, roomOf } from "./textWidth.ts"
-import { barsOf, makeScale, type Scale, ticksOf } from "./timeScale.ts"
+import { flattenLanes, type Lane, markLegendLabels, type Row, type SpanKind, spanKinds, type Timeline } from "./Lane.ts"
+import { emsOf, measureText, truncateToWidth } from "./textWidth.ts"
+import { layOutBars, makeAxisLabels, makeScale, type Scale } from "./timeScale.ts"
 
-/** Writes a timeline as an SVG document. `width` is in pixels, and its ids begin with `id`. */
+/** `width` is in pixels, and `id` is the prefix of the document's element ids. */
 export const writeSvg = (timeline: Timeline, width: number, id: string): string => {
-  const rows = rowsOf(timeline.lanes)
-  const layout = { ...makeLayout(timeline, rows, width), id: escape(id) }
-  const tops = Array.scan(rows, top, (y, row) => y + heightOf(row, layout))
+  const rows = flattenLanes(timeline.lanes)
+  const layout = { ...makeLayout(timeline, rows, width), id: escapeXml(id) }
+  const tops = Array.scan(rows, firstLaneY, (y, row) => y + heightOf(row, layout))
   const bottom = tops.at(-1)!
   const legend = drawLegend(rows, layout, bottom + 14)
   const height = legend.bottom + 6
@@ -18,7 +18,7 @@ export const writeSvg = (timeline: Timeline, width: number, id: string): string 
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"` +
       ` font-family="Helvetica,Arial,sans-serif" font-size="${fontSize}" fill="#1f2328">`,
-    `<title>${escape(names)}</title>`,
+    `<title>${escapeXml(names)}</title>`,
     `<defs>${spanKinds.map((kind) => drawPattern(kind, layout)).join("")}</defs>`,
     `<rect class="ground" width="${width}" height="${height}" fill="white"/>`,
     ...drawBands(rows, tops, layout),
@@ -35,47 +35,46 @@ const rowHeight = 20
 const barHeight = 12
 const indent = 14
 const margin = 12
-/** Top of the first lane. */
-const top = 40
-/** Width of a column of the scale, in pixels. It is the smallest visible width. */
+const firstLaneY = 40
+/** The width in pixels of one column of the time scale, and so of the thinnest bar. */
 const columnWidth = 2
 
-/** Smallest width of the labels, in pixels, because the start time is above them. */
-const leastLabel = 190
+/** The label column must be wide enough for the start time, which is printed above it. */
+const minLabelWidth = 190
 
-/** Smallest width at which the parts of a lane are beside each other, in pixels. */
-const leastWide = 600
+/** Below this width in pixels, a lane's label, bar and notes are stacked vertically. */
+const minUnstackedWidth = 600
 
-/** Positions of the parts of a lane, from the left. */
+/** Horizontal measurements in pixels. `label` and `width` are widths, and `bars` and `notes` are left edges. */
 interface Layout {
   readonly label: number
   readonly bars: number
   readonly scale: Scale
-  /** Right end of the durations. */
+  /** The right edge of the duration column. */
   readonly duration: number
   readonly notes: number
   readonly width: number
-  /** Whether the name, the bars and the notes of a lane are below each other, because the picture is narrow. */
+  /** Whether each lane's label, bar and notes go on separate lines, because the timeline is narrow. */
   readonly isStacked: boolean
-  /** Prefix of the ids. */
+  /** The prefix of the SVG element ids. */
   readonly id: string
 }
 
 const makeLayout = (timeline: Timeline, rows: ReadonlyArray<Row>, width: number): Omit<Layout, "id"> => {
-  const widest = (part: (row: Row) => number, least: number, limit: number) =>
-    Math.ceil(rows.reduce((most, row) => Math.min(limit, Math.max(most, part(row))), least))
+  const widest = (measure: (row: Row) => number, minWidth: number, limit: number) =>
+    Math.ceil(rows.reduce((maxWidth, row) => Math.min(limit, Math.max(maxWidth, measure(row))), minWidth))
   const label = widest(
-    ({ depth, lane }) => depth * indent + widthOf(lane.label, sizeIn(lane)),
-    leastLabel,
+    ({ depth, lane }) => depth * indent + widthOf(lane.label, measuringFontSize(lane)),
+    minLabelWidth,
     width * 0.28
   )
-  const duration = widest(({ lane }) => widthOf(durationOf(lane), sizeIn(lane)), 0, width)
-  if (width < leastWide) {
+  const duration = widest(({ lane }) => widthOf(durationOf(lane), measuringFontSize(lane)), 0, width)
+  if (width < minUnstackedWidth) {
     const scale = makeScale(timeline, Math.floor((width - 4 * margin) / columnWidth))
     const label = width - 3 * margin - duration
     return { label, bars: 2 * margin, scale, duration: width - margin, notes: 2 * margin, width, isStacked: true }
   }
-  const notes = widest(({ lane }) => widthOf(notesOf(lane), sizeIn(lane)), 0, width * 0.26)
+  const notes = widest(({ lane }) => widthOf(notesOf(lane), measuringFontSize(lane)), 0, width * 0.26)
   const bars = 2 * margin + label
   const columns = Math.floor((width - bars - duration - notes - 4 * margin) / columnWidth)
   const end = bars + columns * columnWidth
@@ -91,18 +90,19 @@ const makeLayout = (timeline: Timeline, rows: ReadonlyArray<Row>, width: number)
 }
 
 const heightOf = ({ lane }: Row, layout: Layout): number =>
-  layout.isStacked ? (2 + noteLines(lane, layout).length) * rowHeight + margin : rowHeight
+  layout.isStacked ? (2 + fitAnnotationLines(lane, layout).length) * rowHeight + margin : rowHeight
 
-/** Returns the notes of a lane in the lines that they take. */
-const noteLines = (lane: Lane, { isStacked, notes, width }: Layout): ReadonlyArray<string> =>
-  (isStacked ? lane.notes : [notesOf(lane)]).map((note) => fitted(note, width - margin - notes, sizeIn(lane)))
+const fitAnnotationLines = (lane: Lane, { isStacked, notes, width }: Layout): ReadonlyArray<string> =>
+  (isStacked ? lane.notes : [notesOf(lane)]).map((note) =>
+    fitText(note, width - margin - notes, measuringFontSize(lane))
+  )
 
-/** Returns the font size for measuring the text of a lane. The text of a run is bold, and so wider. */
-const sizeIn = ({ kind }: Lane): number => (kind === "run" ? 1.1 * fontSize : fontSize)
+/** A run's row is bold and therefore wider, so it is measured with a larger font size. */
+const measuringFontSize = ({ kind }: Lane): number => (kind === "run" ? 1.1 * fontSize : fontSize)
 
-const widthOf = (text: string, size = fontSize): number => roomOf(text, emsOf) * size
+const widthOf = (text: string, size = fontSize): number => measureText(text, emsOf) * size
 
-const fitted = (text: string, width: number, size = fontSize): string => cut(text, width / size, emsOf)
+const fitText = (text: string, width: number, size = fontSize): string => truncateToWidth(text, width / size, emsOf)
 
 const durationOf = ({ duration, isOpen }: Lane): string =>
   isOpen ? `> ${formatMillis(duration)}` : formatMillis(duration)
@@ -118,7 +118,7 @@ const colors = {
   undone: "#cc79a7"
 } as const satisfies Record<SpanKind, string>
 
-const lines = {
+const patternShapes = {
   ran: "",
   waited: '<circle cx="3" cy="3" r="0.9" fill="#57606a"/>',
   failed: '<path d="M0 0L6 6M0 6L6 0" stroke="white"/>',
@@ -128,11 +128,11 @@ const lines = {
 
 const drawPattern = (kind: SpanKind, { id }: Layout): string =>
   `<pattern id="${id}-${kind}" class="${kind}" width="6" height="6" patternUnits="userSpaceOnUse">` +
-  `<rect width="6" height="6" fill="${colors[kind]}"/>${lines[kind]}</pattern>`
+  `<rect width="6" height="6" fill="${colors[kind]}"/>${patternShapes[kind]}</pattern>`
 
-const filledAs = (kind: SpanKind, { id }: Layout): string => `fill="url(#${id}-${kind})"`
+const fillAttribute = (kind: SpanKind, { id }: Layout): string => `fill="url(#${id}-${kind})"`
 
-/** Draws a band behind each run, so that its beginning is visible. */
+/** Shades each run's row, to show where one run ends and the next begins. */
 const drawBands = (rows: ReadonlyArray<Row>, tops: ReadonlyArray<number>, layout: Layout): ReadonlyArray<string> =>
   rows.flatMap((row, index) =>
     row.lane.kind === "run"
@@ -148,16 +148,16 @@ const drawAxis = (
   bottom: number
 ): ReadonlyArray<string> => {
   const start = Option.map(DateTime.make(timeline.start), DateTime.formatIso)
-  const y = top - 14
+  const y = firstLaneY - 14
   return [
     `<g class="axis" fill="#57606a" font-size="11">`,
     ...Option.toArray(start).map(
-      (time) => `<text x="${margin}" y="${isStacked ? y - 15 : y}">${escape(fitted(time, label))}</text>`
+      (time) => `<text x="${margin}" y="${isStacked ? y - 15 : y}">${escapeXml(fitText(time, label))}</text>`
     ),
-    ...ticksOf(timeline, scale, tickDistance / columnWidth).flatMap(({ column, label }) => {
+    ...makeAxisLabels(timeline, scale, tickDistance / columnWidth).flatMap(({ column, label }) => {
       const x = bars + column * columnWidth
       return [
-        `<path d="M${round(x)} ${top - 8}V${isStacked ? top : bottom}" stroke="#d0d7de"/>`,
+        `<path d="M${round(x)} ${firstLaneY - 8}V${isStacked ? firstLaneY : bottom}" stroke="#d0d7de"/>`,
         `<text x="${round(x)}" y="${y}" text-anchor="middle">${label}</text>`
       ]
     }),
@@ -165,43 +165,42 @@ const drawAxis = (
   ]
 }
 
-/** Distance between two time labels, in pixels, so that they do not touch. */
+/** The minimum distance between time labels, in pixels, so that they do not touch. */
 const tickDistance = 80
 
 const drawLane = ({ depth, lane }: Row, timeline: Timeline, layout: Layout, y: number): string => {
   const { bars: left, label, notes, scale } = layout
   const since = (time: number) => formatMillis(time - timeline.start)
   const indented = Math.min(depth * indent, label / 2)
-  const bars = barsOf(lane.spans, scale)
+  const bars = layOutBars(lane.spans, scale)
   const [barsY, notesY] = layout.isStacked ? [y + rowHeight, y + 2 * rowHeight] : [y, y]
   const title = [lane.label, `${durationOf(lane)}, from ${since(lane.start)}`, ...lane.notes, ...lane.details]
   return [
     `<g class="lane"${lane.kind === "run" ? ' font-weight="bold"' : ""}>`,
-    titled(title),
-    textAt("label", margin + indented, y, fitted(lane.label, label - indented, sizeIn(lane))),
+    drawTooltip(title),
+    textAt("label", margin + indented, y, fitText(lane.label, label - indented, measuringFontSize(lane))),
     ...bars.map(({ from, span, to }) => {
       const place = `x="${left + from * columnWidth}" y="${barsY + (rowHeight - barHeight) / 2}"`
       const size = `width="${(to - from) * columnWidth}" height="${barHeight}"`
-      const what = `${span.kind} ${formatMillis(span.end - span.start)}, from ${since(span.start)}`
-      return `<rect class="bar" ${place} ${size} ${filledAs(span.kind, layout)}>${titled([what])}</rect>`
+      const tooltip = `${span.kind} ${formatMillis(span.end - span.start)}, from ${since(span.start)}`
+      return `<rect class="bar" ${place} ${size} ${fillAttribute(span.kind, layout)}>${drawTooltip([tooltip])}</rect>`
     }),
     ...(lane.isOpen
       ? [drawOpenEnd(left + bars.reduce((end, { to }) => Math.max(end, to), 0) * columnWidth, barsY)]
       : []),
     ...lane.marks.map(({ label, time }) => drawMark(label, left + scale.position(time) * columnWidth, barsY)),
     textAt("duration", layout.duration, y, durationOf(lane), ' text-anchor="end"'),
-    ...noteLines(lane, layout).map((line, index) => textAt("notes", notes, notesY + index * rowHeight, line)),
+    ...fitAnnotationLines(lane, layout).map((line, index) => textAt("notes", notes, notesY + index * rowHeight, line)),
     "</g>"
   ].join("")
 }
 
-/** Draws an arrow at the end of a bar that continues. */
+/** Draws an arrow at the end of a bar whose work is still in progress. */
 const drawOpenEnd = (x: number, y: number): string =>
   `<path class="open" d="M${x} ${y + rowHeight / 2 - 5}l6 5l-6 5z" fill="${colors.ran}"/>`
 
-/** Draws a diamond for a moment. */
 const drawMark = (label: string, x: number, y: number): string =>
-  `<path class="mark" d="M${round(x)} ${y + 3}l6 7l-6 7l-6 -7z" fill="#1f2328" stroke="white">${titled([label])}</path>`
+  `<path class="mark" d="M${round(x)} ${y + 3}l6 7l-6 7l-6 -7z" fill="#1f2328" stroke="white">${drawTooltip([label])}</path>`
 
 const drawLegend = (
   rows: ReadonlyArray<Row>,
@@ -215,7 +214,9 @@ const drawLegend = (
       .filter((kind) => used.has(kind))
       .map((kind) => [kind, (x: number) => swatch(kind, layout, x, y)] as const),
     ...(rows.some(({ lane }) => lane.isOpen) ? [["in progress", (x: number) => drawOpenEnd(x + 8, y)] as const] : []),
-    ...wordsOfMarks(rows.map(({ lane }) => lane)).map((word) => [word, (x: number) => drawMark("", x + 10, y)] as const)
+    ...markLegendLabels(rows.map(({ lane }) => lane)).map(
+      (word) => [word, (x: number) => drawMark("", x + 10, y)] as const
+    )
   ]
   let x = margin
   const drawn = words.map(([word, draw]) => {
@@ -233,16 +234,14 @@ const drawLegend = (
 const swatchWidth = 20
 
 const swatch = (kind: SpanKind, layout: Layout, x: number, y: number): string =>
-  `<rect x="${round(x)}" y="${y + 4}" width="${swatchWidth}" height="${barHeight}" ${filledAs(kind, layout)}/>`
+  `<rect x="${round(x)}" y="${y + 4}" width="${swatchWidth}" height="${barHeight}" ${fillAttribute(kind, layout)}/>`
 
 const textAt = (kind: string, x: number, y: number, text: string, more = ""): string =>
-  text === "" ? "" : `<text class="${kind}" x="${round(x)}" y="${y + 14}"${more}>${escape(text)}</text>`
+  text === "" ? "" : `<text class="${kind}" x="${round(x)}" y="${y + 14}"${more}>${escapeXml(text)}</text>`
 
-/** Returns the text that a browser shows when the pointer is on an element. */
-const titled = (lines: ReadonlyArray<string>): string => `<title>${lines.map(escape).join("\n")}</title>`
+const drawTooltip = (lines: ReadonlyArray<string>): string => `<title>${lines.map(escapeXml).join("\n")}</title>`
 
 const round = (pixels: number): number => Math.round(pixels * 10) / 10
 
-/** Escapes a text for XML. */
-const escape = (text: string): string =>
+const escapeXml = (text: string): string =>
   toPrintable(text).replace(/[<>&"]/g, (character) => `&#${character.codePointAt(0)};`)

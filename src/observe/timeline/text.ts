@@ -1,14 +1,14 @@
-/** Timeline as text for a terminal. */
+/** Renders a timeline as text for a terminal. */
 
 import { toPrintable } from "../../core/base/displayText.ts"
 import { formatMillis } from "../history/labels.ts"
-import { type Lane, type Row, rowsOf, type SpanKind, spanKinds, type Timeline, wordsOfMarks } from "./Lane.ts"
-import { columnsOf, cut, roomOf } from "./textWidth.ts"
-import { barsOf, makeScale, type Scale, ticksOf } from "./timeScale.ts"
+import { flattenLanes, type Lane, markLegendLabels, type Row, type SpanKind, spanKinds, type Timeline } from "./Lane.ts"
+import { columnsOf, measureText, truncateToWidth } from "./textWidth.ts"
+import { layOutBars, makeAxisLabels, makeScale, type Scale } from "./timeScale.ts"
 
-/** Writes a timeline as text. `width` is the largest number of columns in a line. */
+/** `width` is the maximum line length, in terminal columns. */
 export const writeText = (timeline: Timeline, width: number): string => {
-  const rows = rowsOf(timeline.lanes).map((row) => makeRow(row, Math.floor(width * 0.15)))
+  const rows = flattenLanes(timeline.lanes).map((row) => makeRow(row, Math.floor(width * 0.15)))
   if (rows.length === 0) return "no events"
   const label = widest(rows, "label", Math.floor(width * 0.3))
   const duration = widest(rows, "duration", width)
@@ -18,10 +18,10 @@ export const writeText = (timeline: Timeline, width: number): string => {
     " ".repeat(label) + gap + drawTicks(timeline, scale),
     ...rows.map((row) =>
       [
-        inCell(row.label, label),
+        truncateOrPad(row.label, label),
         drawBar(row.lane, scale),
         row.duration.padStart(duration),
-        cut(row.notes, notes, columnsOf)
+        truncateToWidth(row.notes, notes, columnsOf)
       ]
         .join(gap)
         .trimEnd()
@@ -32,7 +32,7 @@ export const writeText = (timeline: Timeline, width: number): string => {
 
 const gap = "  "
 
-/** Texts of a line, without its bar. */
+/** The text columns of one row, without its bar. */
 interface Line {
   readonly lane: Lane
   readonly label: string
@@ -40,27 +40,25 @@ interface Line {
   readonly notes: string
 }
 
-const makeRow = ({ depth, lane }: Row, deepest: number): Line => ({
+const makeRow = ({ depth, lane }: Row, maxIndent: number): Line => ({
   lane,
-  label: " ".repeat(Math.min(2 * depth, deepest)) + plain(lane.label),
-  duration: `${lane.isOpen ? `${open} ` : ""}${formatMillis(lane.duration)}`,
-  notes: plain(lane.notes.join(", "))
+  label: " ".repeat(Math.min(2 * depth, maxIndent)) + sanitize(lane.label),
+  duration: `${lane.isOpen ? `${openEndMark} ` : ""}${formatMillis(lane.duration)}`,
+  notes: sanitize(lane.notes.join(", "))
 })
 
-/** Returns a text without direction characters, so that it stays in its column. */
-const plain = (text: string): string => toPrintable(text).replace(/\p{Bidi_Control}/gu, " ")
+/** Removes control and bidirectional characters, which could move text out of its column. */
+const sanitize = (text: string): string => toPrintable(text).replace(/\p{Bidi_Control}/gu, " ")
 
-/** Fits a text into a cell: cuts it off, or adds spaces. */
-const inCell = (text: string, columns: number): string => {
-  const shown = cut(text, columns, columnsOf)
-  return shown + " ".repeat(columns - roomOf(shown, columnsOf))
+const truncateOrPad = (text: string, columns: number): string => {
+  const shown = truncateToWidth(text, columns, columnsOf)
+  return shown + " ".repeat(columns - measureText(shown, columnsOf))
 }
 
-const widest = (lines: ReadonlyArray<Line>, cell: "label" | "duration" | "notes", limit: number): number =>
-  lines.reduce((most, line) => Math.min(limit, Math.max(most, roomOf(line[cell], columnsOf))), 0)
+const widest = (lines: ReadonlyArray<Line>, field: "label" | "duration" | "notes", limit: number): number =>
+  lines.reduce((maxWidth, line) => Math.min(limit, Math.max(maxWidth, measureText(line[field], columnsOf))), 0)
 
-/** Characters for the kinds of spans. */
-const characters = {
+const spanCharacters = {
   ran: "█",
   waited: "░",
   failed: "x",
@@ -68,25 +66,25 @@ const characters = {
   undone: "<"
 } as const satisfies Record<SpanKind, string>
 
-const open = ">"
+const openEndMark = ">"
 const signalMark = "!"
 
 const drawBar = ({ isOpen, marks, spans }: Lane, scale: Scale): string => {
   const { columns, position } = scale
   const cells = Array.from({ length: columns }, () => " ")
-  const bars = barsOf(spans, scale)
-  for (const { from, span, to } of bars) cells.fill(characters[span.kind], from, to)
-  if (isOpen) cells[bars.reduce((last, { to }) => Math.max(last, to), 1) - 1] = open
+  const bars = layOutBars(spans, scale)
+  for (const { from, span, to } of bars) cells.fill(spanCharacters[span.kind], from, to)
+  if (isOpen) cells[bars.reduce((last, { to }) => Math.max(last, to), 1) - 1] = openEndMark
   for (const { time } of marks) cells[Math.min(columns - 1, Math.floor(position(time)))] = signalMark
   return cells.join("")
 }
 
-/** Distance between the beginnings of two time labels, in columns. The labels are shorter. */
-const distance = 11
+/** Time labels start at least this many columns apart, which is more than any label's length. */
+const labelSpacing = 11
 
 const drawTicks = (timeline: Timeline, scale: Scale): string => {
   let line = ""
-  for (const { column, label } of ticksOf(timeline, scale, distance)) {
+  for (const { column, label } of makeAxisLabels(timeline, scale, labelSpacing)) {
     const start = Math.floor(column)
     if (start + label.length <= scale.columns) line = line.padEnd(start) + label
   }
@@ -97,9 +95,9 @@ const drawLegend = (lines: ReadonlyArray<Line>, width: number): ReadonlyArray<st
   const lanes = lines.map(({ lane }) => lane)
   const kinds = new Set(lanes.flatMap(({ spans }) => spans.map(({ kind }) => kind)))
   const words = [
-    ...spanKinds.filter((kind) => kinds.has(kind)).map((kind) => `${characters[kind]} ${kind}`),
-    ...(lanes.some(({ isOpen }) => isOpen) ? [`${open} in progress`] : []),
-    ...wordsOfMarks(lanes).map((word) => `${signalMark} ${word}`)
+    ...spanKinds.filter((kind) => kinds.has(kind)).map((kind) => `${spanCharacters[kind]} ${kind}`),
+    ...(lanes.some(({ isOpen }) => isOpen) ? [`${openEndMark} in progress`] : []),
+    ...markLegendLabels(lanes).map((word) => `${signalMark} ${word}`)
   ]
   const shown = [""]
   for (const word of words) {

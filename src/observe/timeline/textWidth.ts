@@ -1,6 +1,6 @@
-/** Width of a text, and the part of a text that fits. */
+/** Estimates how wide a string is in a terminal or an SVG, and truncates it to fit. */
 
-/** Function that returns the room for a character. */
+/** Returns the width of one character. */
 export type Measure = (character: string) => number
 
 const isMark = (character: string): boolean => /[\p{M}\p{Cf}]/u.test(character)
@@ -10,10 +10,10 @@ const isWide = (character: string): boolean =>
     character
   )
 
-/** Returns the number of columns for a character in a terminal. */
+/** Returns how many terminal columns a character occupies. */
 export const columnsOf: Measure = (character) => (isMark(character) ? 0 : isWide(character) ? 2 : 1)
 
-/** Returns the largest width of a character in a font without serifs, as a fraction of its height. */
+/** Returns an upper bound for a character's width in a sans-serif font, in ems. */
 export const emsOf: Measure = (character) => {
   if (isMark(character)) return 0
   if (/[ijlI.,:;'|!()[\] ]/.test(character)) return 0.4
@@ -21,21 +21,21 @@ export const emsOf: Measure = (character) => {
   return /[A-Z]/.test(character) && !/[MW]/.test(character) ? 0.8 : 1
 }
 
-export const roomOf = (text: string, measure: Measure): number => {
-  let room = 0
-  for (const character of text) room += measure(character)
-  return room
+export const measureText = (text: string, measure: Measure): number => {
+  let width = 0
+  for (const character of text) width += measure(character)
+  return width
 }
 
-/** Returns a text, or the part of it that fits. */
-export const cut = (text: string, room: number, measure: Measure): string => {
-  if (roomOf(text, measure) <= room) return text
-  let kept = ""
-  let left = room - measure("…")
+/** Shortens `text` with an ellipsis if it is wider than `maxWidth`. */
+export const truncateToWidth = (text: string, maxWidth: number, measure: Measure): string => {
+  if (measureText(text, measure) <= maxWidth) return text
+  let prefix = ""
+  let remaining = maxWidth - measure("…")
   for (const character of text) {
-    left -= measure(character)
-    if (left < 0) break
-    kept += character
+    remaining -= measure(character)
+    if (remaining < 0) break
+    prefix += character
   }
-  return `${kept}…`
+  return `${prefix}…`
 }

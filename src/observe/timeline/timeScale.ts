@@ -1,38 +1,37 @@
-/** Converts times to positions on a line of columns. */
+/** Maps times to the columns of a timeline, and lays out its bars and axis labels. */
 
 import { formatMillis } from "../history/labels.ts"
 import type { Row, Span, SpanKind, Timeline } from "./Lane.ts"
 
-/** Scale of a line, which converts times to columns. */
 export interface Scale {
   readonly columns: number
-  /** Returns the position of a moment, in columns and fractions of a column. */
+  /** Returns the fractional column at which a time is drawn. */
   readonly position: (time: number) => number
 }
 
-/** Returns the scale of a timeline for a number of columns. Times that are drawn short take at most three quarters of the columns. */
+/** Idle periods (`cuts`) are compressed so that together they take up at most three quarters of the columns. */
 export const makeScale = ({ cuts, end, start }: Timeline, columns: number): Scale => {
-  const cut = cuts.reduce((sum, { end, start }) => sum + end - start, 0)
-  const kept = cut === 0 ? 1 : Math.min(1, (3 * (end - start - cut)) / cut)
-  const drawn = (time: number) =>
-    cuts.reduce((sum, cut) => sum - (1 - kept) * Math.max(0, Math.min(time, cut.end) - cut.start), time - start)
-  const perMilli = end > start ? columns / drawn(end) : 0
-  return { columns, position: (time) => Math.max(0, Math.min(columns, drawn(time) * perMilli)) }
+  const idleMillis = cuts.reduce((sum, { end, start }) => sum + end - start, 0)
+  const idleScale = idleMillis === 0 ? 1 : Math.min(1, (3 * (end - start - idleMillis)) / idleMillis)
+  const compressedMillis = (time: number) =>
+    cuts.reduce((sum, cut) => sum - (1 - idleScale) * Math.max(0, Math.min(time, cut.end) - cut.start), time - start)
+  const perMilli = end > start ? columns / compressedMillis(end) : 0
+  return { columns, position: (time) => Math.max(0, Math.min(columns, compressedMillis(time) * perMilli)) }
 }
 
-/** Returns the times in which everything waits. */
-export const pausesIn = (
+/** Returns the periods in which every lane is waiting. */
+export const findIdlePeriods = (
   rows: ReadonlyArray<Row>,
   { end, start }: Pick<Timeline, "start" | "end">
 ): Timeline["cuts"] => {
   const work = rows.flatMap(({ lane }) => lane.spans.filter(({ kind }) => kind !== "waited"))
   const pauses: Array<Timeline["cuts"][number]> = []
-  let done = start
+  let busyUntil = start
   for (const span of [...work.sort((a, b) => a.start - b.start), { start: end, end }]) {
-    if (span.start > done) pauses.push({ start: done, end: span.start })
-    done = Math.max(done, span.end)
+    if (span.start > busyUntil) pauses.push({ start: busyUntil, end: span.start })
+    busyUntil = Math.max(busyUntil, span.end)
   }
-  // If there is only waiting, it may take the whole line.
+  // If the timeline contains nothing but waiting, there is no reason to compress it.
   return work.some(({ end, start }) => end > start) ? pauses : []
 }
 
@@ -44,14 +43,14 @@ export interface Bar {
   readonly to: number
 }
 
-/** Rank of spans. If several spans meet in one column, the one with the highest rank is shown. */
+/** If several spans fall in one column, the one with the highest rank is shown. */
 const rank: Readonly<Record<SpanKind, number>> = { failed: 2, interrupted: 1, undone: 1, ran: 0, waited: 0 }
 
 /**
- * Returns the bars for spans. Each span has at least one column, unless a span of a higher rank is there. If spans have the same rank, the
- * column shows the one with the largest part of it.
+ * Converts spans to bars. Each span gets at least one column, unless a higher-ranked span is there. Between spans of
+ * equal rank, the one that covers more of the column wins.
  */
-export const barsOf = (spans: ReadonlyArray<Span>, { columns, position }: Scale): ReadonlyArray<Bar> => {
+export const layOutBars = (spans: ReadonlyArray<Span>, { columns, position }: Scale): ReadonlyArray<Bar> => {
   const shown: Array<{ readonly span: Span; readonly share: number } | undefined> = Array.from({ length: columns })
   for (const span of spans) {
     const [start, end] = [position(span.start), position(span.end)]
@@ -59,22 +58,22 @@ export const barsOf = (spans: ReadonlyArray<Span>, { columns, position }: Scale)
     const last = Math.max(first, Math.ceil(end) - 1)
     for (let column = first; column <= last; column++) {
       const share = Math.min(end, column + 1) - Math.max(start, column)
-      const other = shown[column]
-      const more = other === undefined ? 1 : rank[span.kind] - rank[other.span.kind] || share - other.share
-      if (more > 0) shown[column] = { span, share }
+      const occupant = shown[column]
+      const advantage =
+        occupant === undefined ? 1 : rank[span.kind] - rank[occupant.span.kind] || share - occupant.share
+      if (advantage > 0) shown[column] = { span, share }
     }
   }
   const bars: Array<Bar> = []
-  shown.forEach((cell, column) => {
-    if (cell === undefined) return
+  shown.forEach((occupant, column) => {
+    if (occupant === undefined) return
     const last = bars.at(-1)
-    if (last?.span === cell.span && last.to === column) bars[bars.length - 1] = { ...last, to: column + 1 }
-    else bars.push({ span: cell.span, from: column, to: column + 1 })
+    if (last?.span === occupant.span && last.to === column) bars[bars.length - 1] = { ...last, to: column + 1 }
+    else bars.push({ span: occupant.span, from: column, to: column + 1 })
   })
   return bars
 }
 
-/** Label for a moment, with its position. */
 export interface TimeLabel {
   readonly column: number
   readonly label: string
@@ -85,14 +84,14 @@ const minute = 60 * second
 const hour = 60 * minute
 const day = 24 * hour
 
-/** Steps of time that are easy to read. */
+/** Intervals between axis labels that are easy to read. */
 const steps = [
   ...[1, 2, 5, 10, 15, 30].map((n) => n * second),
   ...[1, 2, 5, 10, 15, 30].map((n) => n * minute),
   ...[1, 2, 3, 6, 12].map((n) => n * hour)
 ]
 
-/** Returns a step of time that is easy to read, and at least as long as `millis`. */
+/** Rounds `millis` up to an easy-to-read interval, such as 5 seconds or 2 hours. */
 const roundStep = (millis: number): number => {
   const step = millis > second / 2 ? steps.find((step) => step >= millis) : undefined
   if (step !== undefined) return step
@@ -102,10 +101,10 @@ const roundStep = (millis: number): number => {
 }
 
 /**
- * Returns labels for moments at equal distances, at least `distance` columns apart. Each label is the time since the start. If some times
- * are drawn short, the labels are at the beginnings and ends of these times.
+ * Returns evenly spaced axis labels, at least `distance` columns apart, that show the time since the start. If idle
+ * periods are compressed, the labels mark their starts and ends instead.
  */
-export const ticksOf = (
+export const makeAxisLabels = (
   { cuts, end, start }: Timeline,
   { columns, position }: Scale,
   distance: number

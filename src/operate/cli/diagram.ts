@@ -4,7 +4,7 @@ import { CliError, Command, Flag } from "effect/cli"
 import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import * as Diagram from "../../observe/diagram/index.ts"
-import { mermaidNotes } from "../../observe/diagram/mermaid.ts"
+import { extractSizeWarnings } from "../../observe/diagram/mermaid.ts"
 import { writeJson } from "./graphJson.ts"
 import { source } from "./loadModule.ts"
 import { choose, findIn } from "./moduleExports.ts"
@@ -26,7 +26,7 @@ const draw = (graph: Graph, format: Format): Effect.Effect<string, Diagram.Graph
   switch (format) {
     case "mermaid":
       return Effect.tap(Effect.succeed(Diagram.mermaid({ graph })), (chart) =>
-        Effect.forEach(mermaidNotes(chart), (note) => Console.error(`Note: ${note}`))
+        Effect.forEach(extractSizeWarnings(chart), (note) => Console.error(`Note: ${note}`))
       )
     case "dot":
       return Effect.succeed(Diagram.dot({ graph }))

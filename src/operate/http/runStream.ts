@@ -5,9 +5,9 @@ import type { RunNotFound } from "../../core/base/Errors.ts"
 import { isEnded } from "../../core/base/status.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
-import { type AnyEntry, entriesOf, findStream, type ReadOptions } from "../../durable/client/readStream.ts"
+import { type AnyEntry, findRunForStream, type ReadOptions, streamEntries } from "../../durable/client/readStream.ts"
 import type { StreamOptions } from "../../durable/client/StreamEntry.ts"
-import { using } from "../../durable/client/service.ts"
+import { withClient } from "../../durable/client/service.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { remoteObjects } from "../../durable/journal/remoteObjects.ts"
@@ -22,15 +22,17 @@ export const streamOf = (
   { unlessBlocked, ...query }: ReadOptions,
   { accept, "last-event-id": last }: Headers.Headers
 ): Effect.Effect<HttpServerResponse.HttpServerResponse, RunNotFound, ServiceOf<AnyDefinition>> =>
-  using(definition, (client) =>
+  withClient(definition, (client) =>
     Effect.gen(function* () {
       let options = last === undefined ? query : { after: Number.parseInt(last, 10) }
       let run: LoadedRun | undefined
       const found = Effect.gen(function* () {
-        run ??= yield* findStream(client, id, options)
+        run ??= yield* findRunForStream(client, id, options)
         return run
       })
-      const entries = Stream.unwrap(Effect.map(found, (run) => entriesOf(client, run, { ...options, unlessBlocked })))
+      const entries = Stream.unwrap(
+        Effect.map(found, (run) => streamEntries(client, run, { ...options, unlessBlocked }))
+      )
       // The typed client sends neither header, and expects a stream.
       const reconnects = last !== undefined || accept?.includes("text/event-stream")
       const hasAll = Effect.flatMap(found, ({ status }) =>

@@ -4,13 +4,13 @@ import { HttpApiError } from "effect/http-api"
 import { priorities } from "../../core/base/status.ts"
 import type { Graph, GraphSignal } from "../../core/graph/Graph.ts"
 import { strictCoercion } from "../../core/graph/standardSchema/strictRequests.ts"
-import { type SignalStart, whyNoStart } from "../../durable/client/signalWithStart.ts"
+import { findStartProblem, type SignalStart } from "../../durable/client/signalWithStart.ts"
 import { type Exposure, exposedEndpoints } from "./exposure.ts"
 import { hasLatest, NewRunId } from "./requestSchemas.ts"
 
 /** Returns why the endpoint of a signal starts no run; `undefined` if it does. */
 export const whyNotOffered = (graph: Graph, signal: GraphSignal, exposure: Exposure): string | undefined =>
-  whyNoStart(signal, hasLatest(graph)) ??
+  findStartProblem(signal, hasLatest(graph)) ??
   (exposedEndpoints(graph, exposure).has("startBySignal")
     ? undefined
     : 'these signals start no runs: remove `start`, or add "startBySignal" to `endpoints` on the server')

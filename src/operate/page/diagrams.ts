@@ -4,7 +4,7 @@
 import { DateTime, Effect } from "effect"
 import type { RunEvent } from "../../core/types/Event.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/operatorActions.ts"
-import { makePicture } from "../../observe/diagram/DiagramModel.ts"
+import { makeDiagramModel } from "../../observe/diagram/DiagramModel.ts"
 import { writeDot } from "../../observe/diagram/dot.ts"
 import { dotToSvg } from "../../observe/diagram/graphviz.ts"
 import type { DiagramOptions, Drawable } from "../../observe/diagram/options.ts"
@@ -31,7 +31,7 @@ interface Overlay extends Pick<DiagramOptions, "run" | "now" | "notes"> {
  */
 export const drawDiagram = (workflow: Drawable, { blocked = [], notes, now, run }: Overlay): Effect.Effect<Html> =>
   Effect.gen(function* () {
-    const plain = makePicture(workflow.graph, [], notes)
+    const plain = makeDiagramModel(workflow.graph, [], notes)
     const nodes = plain.nodes.map((node) =>
       blocked.some((state) => state === node.place) ? { ...node, status: "blocked" as const } : node
     )

@@ -1,8 +1,8 @@
 /** The end of the stream of a run, with the events of each call together. */
 import { Effect } from "effect"
 import { type Graph, hasStream } from "../../core/graph/Graph.ts"
-import { type AnyEntry, findStream, readPage } from "../../durable/client/readStream.ts"
-import { using } from "../../durable/client/service.ts"
+import { type AnyEntry, findRunForStream, readPage } from "../../durable/client/readStream.ts"
+import { withClient } from "../../durable/client/service.ts"
 import { eventWriter, maxListedPayloadLength } from "../../durable/encoding/redaction.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { type Html, html } from "./html.ts"
@@ -14,7 +14,7 @@ const [mostEntries, mostGroups] = [500, 20]
 /** Returns a number that changes with each entry. */
 export const streamLength = (workflow: Shown, id: string): Asking<number | undefined> =>
   hasStream(workflow.graph)
-    ? using(workflow, (client) => Effect.map(findStream(client, id), ({ stream }) => stream?.next))
+    ? withClient(workflow, (client) => Effect.map(findRunForStream(client, id), ({ stream }) => stream?.next))
     : Effect.undefined
 
 export const drawStream = (workflow: Shown, run: LoadedRun): Asking<Html | undefined> => {
@@ -41,7 +41,7 @@ interface ShownGroup {
 }
 
 const readGroups = (workflow: Shown, run: LoadedRun): Asking<ReadonlyArray<ShownGroup>> =>
-  using(workflow, (client) =>
+  withClient(workflow, (client) =>
     Effect.gen(function* () {
       const end = run.stream?.next ?? 0
       const groups = new Map<number, ShownGroup>()

@@ -10,7 +10,7 @@ import { adExchange } from "../../../examples/ad-exchange/handlers.ts"
 import { BidRequest } from "../../../examples/ad-exchange/openrtb.ts"
 import { PartnerFailed, Partners } from "../../../examples/ad-exchange/partners.ts"
 import { Devices, Geo, Profiles, Sites, Tracking } from "../../../examples/ad-exchange/services.ts"
-import { calleesOf, keyOf, type RecordedRun, visitsOf } from "../../../src/observe/history/History.ts"
+import { childRunsOf, type RecordedRun, runKeyOf, visitsOf } from "../../../src/observe/history/History.ts"
 import { readHistory } from "../../../src/observe/history/readHistory.ts"
 import { observe } from "../../core/property/engine.ts"
 import { scenario } from "../../core/property/scenarios.ts"
@@ -297,7 +297,7 @@ describe("a random workflow", () => {
     return events
   }
 
-  const withCallees = (run: RecordedRun): ReadonlyArray<RecordedRun> => [run, ...calleesOf(run).flatMap(withCallees)]
+  const withCallees = (run: RecordedRun): ReadonlyArray<RecordedRun> => [run, ...childRunsOf(run).flatMap(withCallees)]
 
   /** Compares what the history knows of the runs of an id, a retried call being one more, with the events of them. */
   const compare = (runs: ReadonlyArray<RecordedRun>, events: ReadonlyArray<RunEvent>) => {
@@ -339,8 +339,8 @@ describe("a random workflow", () => {
     await fc.assert(
       fc.asyncProperty(scenario, async (random) => {
         const told = await tellOf(random)
-        const runs = Array.groupBy(readHistory(told).runs.flatMap(withCallees), keyOf)
-        const events = Array.groupBy(told, keyOf)
+        const runs = Array.groupBy(readHistory(told).runs.flatMap(withCallees), runKeyOf)
+        const events = Array.groupBy(told, runKeyOf)
         expect(new Set(Object.keys(runs))).toEqual(new Set(Object.keys(events)))
         for (const [key, ofKey] of Object.entries(events)) compare(runs[key]!, ofKey)
       }),
