@@ -20,7 +20,7 @@ export class RunQueue {
   readonly triggers: PendingTriggers
   /** Runs that other processes have started come first, followed by runs triggered manually in this process. */
   private waiting: ReadonlyArray<DueRun> = []
-  /** Run that the `Executor` has taken from the queue. */
+  /** The run that this process is currently executing or waiting for. */
   running: Running | undefined
   /**
    * Wakes the `Executor` when the queue changes. Opening the latch may resume its fiber immediately, so it must be the
@@ -43,12 +43,12 @@ export class RunQueue {
     return makeDueRun(job, tick, job.options.input, false)
   }
 
-  /** Run in progress, in this process or in another one. */
+  /** The job's run in progress, whether in this process or another. */
   get current(): CurrentRun | undefined {
-    return this.running ?? this.waiting.find(({ isStartedElsewhere: isGoingOn }) => isGoingOn)
+    return this.running ?? this.waiting.find(({ isStartedElsewhere }) => isStartedElsewhere)
   }
 
-  /** Whether a tick is queued and the job is not paused or stopped. */
+  /** Whether a scheduled tick is queued, and the job is not paused or stopped. */
   get hasTicks(): boolean {
     return this.shared.isTicking() && this.shared.state.queued !== undefined
   }
@@ -56,7 +56,7 @@ export class RunQueue {
   /** How many manually triggered runs are queued here and have not started yet. */
   get pendingTriggerCount(): number {
     return [...this.waiting, ...(this.running ? [this.running] : [])].filter(
-      ({ id, isStartedElsewhere: isGoingOn, triggered }) => triggered && !isGoingOn && !this.hasBegun(id)
+      ({ id, isStartedElsewhere, triggered }) => triggered && !isStartedElsewhere && !this.hasBegun(id)
     ).length
   }
 
@@ -111,9 +111,7 @@ export class RunQueue {
   offer(due: DueRun): boolean {
     if (!this.makeRoom(due)) return false
     this.waiting = [...this.waiting, due].toSorted(
-      (one, other) =>
-        Number(other.isStartedElsewhere) - Number(one.isStartedElsewhere) ||
-        scheduledMillis(one) - scheduledMillis(other)
+      (a, b) => Number(b.isStartedElsewhere) - Number(a.isStartedElsewhere) || scheduledMillis(a) - scheduledMillis(b)
     )
     return true
   }
