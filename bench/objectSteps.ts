@@ -3,7 +3,7 @@ import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { type ObjectStorage, openStorage } from "../src/durable/backends/cloudflare/storage.ts"
-import { givingWay } from "../src/durable/backends/cloudflare/yieldToRuntime.ts"
+import { yieldToRuntime } from "../src/durable/backends/cloudflare/yieldToRuntime.ts"
 
 class Count extends Workflow.define("Count").state("Step", Schema.Int, ["Step", "Done"]).exit("Done").start("Step") {}
 
@@ -20,7 +20,10 @@ export class Steps {
     const { pathname, searchParams } = new URL(url)
     const [, runs, steps] = pathname.split("/").map(Number)
     const { journal } = openStorage(this.storage)
-    const used = Layer.succeed(Durable.Journal, searchParams.has("hasty") ? journal : givingWay(journal, this.storage))
+    const used = Layer.succeed(
+      Durable.Journal,
+      searchParams.has("hasty") ? journal : yieldToRuntime(journal, this.storage)
+    )
     const one = Effect.flatMap(Durable.start(Count, steps!), (id) => Durable.wait(Count, id))
     const all = Effect.replicateEffect(one, runs!, { concurrency: "unbounded" })
     await Effect.runPromise(Effect.provide(all, Layer.provide(Durable.layer(count), used)))

@@ -1,13 +1,13 @@
 /** Processes that execute durable runs, one after another. When a process dies, the next one continues from its writes. */
 import { Context, Effect, Layer, Scope } from "effect"
-import { type Memory, make } from "../durable/backends/memory/MemoryJournal.ts"
+import { type MemoryDatabase, make } from "../durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../durable/journal/Journal.ts"
 import { type Mortality, MortalProcess } from "./SimulatedProcess.ts"
 
 /** Common parts of the processes. */
 export interface Processes<A, E> extends Mortality {
   /** Memory of the journal, which all processes share. */
-  readonly memory: Memory
+  readonly memory: MemoryDatabase
   /** Services of each process. */
   readonly layer: Layer.Layer<A, E, Journal>
   /** Called when a process has died, before the next one starts. */

@@ -5,14 +5,14 @@ import { join } from "node:path"
 import { Context, Effect, Layer, type Scope } from "effect"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
 
 /** Opens a journal as another process would: over the runs of those that were opened before. */
 export type Open = Effect.Effect<Journal, never, Scope.Scope>
 
 export const memoryJournal = Effect.sync((): Open => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   return Effect.sync(() => make(memory))
 })
 

@@ -5,7 +5,7 @@ import { PgClient } from "@effect/sql-pg"
 import { Context, Effect, Layer, Redacted } from "effect"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { afterAll, beforeAll } from "vitest"
-import { constant, identifier } from "../../src/durable/backends/postgres/quoting.ts"
+import { quoteIdentifier, quoteLiteral } from "../../src/durable/backends/postgres/quoting.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
 import type { Open } from "./kinds.ts"
 import { startServer } from "./server.ts"
@@ -61,7 +61,7 @@ export const until = <A, E, R>(look: Effect.Effect<A, E, R>, holds: (found: A) =
 
 /** The process of the server that holds a lock of a process that works on runs, as soon as that is another one than `before`. */
 export const holderOf = (client: PgClient.PgClient, schema: string, lock: number, before?: number) => {
-  const processes = constant(`${identifier(schema)}.sluice_process`)
+  const processes = quoteLiteral(`${quoteIdentifier(schema)}.sluice_process`)
   const holders = client.unsafe<{ pid: number }>(
     `select pid from pg_locks where locktype = 'advisory' and classid = ${processes}::regclass and objid::integer = ${lock}
       and mode = 'ExclusiveLock' and granted`

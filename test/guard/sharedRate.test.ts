@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import * as Guard from "sluice/guard"
 import type { SharedRateOptions } from "sluice/types"
 import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
-import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
 import { rateNoteName } from "../../src/durable/journal/storedNames.ts"
 import { passing } from "../support/processes.ts"
@@ -81,7 +81,7 @@ describe("Guard.sharedRate", () => {
 
 describe("Guard.sharedRate with a journal", () => {
   /** Floods from three processes. `before` precedes each statement. */
-  const fromThree = (before: Effect.Effect<unknown, JournalUnavailable>, memory = new Memory()) =>
+  const fromThree = (before: Effect.Effect<unknown, JournalUnavailable>, memory = new MemoryDatabase()) =>
     Effect.forEach(
       [make(memory), make(memory), make(memory)],
       (journal) =>
@@ -111,7 +111,7 @@ describe("Guard.sharedRate with a journal", () => {
   })
 
   play("stores no name of a tenant, and drops the counts that have passed", function* () {
-    const journal = make(new Memory())
+    const journal = make(new MemoryDatabase())
     for (const tenant of ["north", "south"]) {
       yield* Effect.sleep(1000)
       yield* Effect.provideService(

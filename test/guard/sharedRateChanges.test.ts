@@ -6,7 +6,7 @@ import { TestClock } from "effect/testing"
 import * as Guard from "sluice/guard"
 import type { SharedRateOptions } from "sluice/types"
 import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
-import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
 import { rateNoteName } from "../../src/durable/journal/storedNames.ts"
 import { passing, patientClock } from "../support/processes.ts"
@@ -32,7 +32,7 @@ const play = <A>(name: string, scenario: (warnings: Array<string>) => Effect.fn.
     )
   })
 
-const inNewProcess = (memory: Memory) => Effect.provideService(Journal, make(memory))
+const inNewProcess = (memory: MemoryDatabase) => Effect.provideService(Journal, make(memory))
 
 describe("retryAfter", () => {
   const retryAfter = (error: unknown) => (typeof error === "number" ? error : undefined)
@@ -41,7 +41,7 @@ describe("retryAfter", () => {
     Effect.flip(Guard.sharedRate("model", () => options)(Effect.fail(error)))
 
   play("stops the backlog of every process, apart from one reservation of each other process", function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const [own, other] = [inNewProcess(memory), inNewProcess(memory)]
     const backlogs = [own, other].map((inProcess) => inProcess(flood(100, () => ({ limits: { calls } }))))
     const both = yield* Effect.forkChild(Effect.all(backlogs, together))
@@ -92,7 +92,7 @@ describe("retryAfter", () => {
     })
 
   play("holds in its own process even if an outage prevents the write", function* () {
-    const journal = make(new Memory())
+    const journal = make(new MemoryDatabase())
     let isDown = false
     const down = Effect.fail(new JournalUnavailable({ reason: "down" }))
     const inProcess = Effect.provideService(Journal, {
@@ -160,7 +160,7 @@ describe("a limit that changes while calls wait", () => {
 describe("a wrong clock", () => {
   const options = { limits: { calls: perSecond(20) } }
   /** Makes calls from a process whose clock is ahead, and returns their true start times. */
-  const floodAhead = (memory: Memory, count: number, skew: () => number) =>
+  const floodAhead = (memory: MemoryDatabase, count: number, skew: () => number) =>
     Clock.clockWith((clock) => {
       const now = () => clock.currentTimeMillisUnsafe() + skew()
       const wrong = { ...clock, currentTimeMillisUnsafe: now, currentTimeMillis: Effect.sync(now) }
@@ -173,7 +173,7 @@ describe("a wrong clock", () => {
 
   for (const skew of [3000, 3_600_000])
     play(`that is ${skew} ms ahead leaves another process its share, and the limit holds`, function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const times = yield* Effect.all(
         [
           floodAhead(memory, 200, () => skew),
@@ -189,7 +189,7 @@ describe("a wrong clock", () => {
     })
 
   play("that has made one call does not delay the calls of a later process", function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     yield* floodAhead(memory, 1, () => 3_600_000)
     expect(Math.max(...(yield* floodAhead(memory, 5, () => 0)))).toBeLessThan(500)
   })
@@ -197,14 +197,14 @@ describe("a wrong clock", () => {
   for (const correctedAt of [500, 530, 560, 590])
     play(`that is corrected after ${correctedAt} ms does not stall its own backlog`, function* () {
       let skew = 3_600_000
-      const backlog = yield* Effect.forkChild(floodAhead(new Memory(), 40, () => skew))
+      const backlog = yield* Effect.forkChild(floodAhead(new MemoryDatabase(), 40, () => skew))
       yield* Effect.sleep(correctedAt)
       skew = 0
       expect(Math.max(...(yield* Fiber.join(backlog)))).toBeLessThan(2500)
     })
 
   play("is recorded in a note that version 0.3 can read, and a note of that version still counts", function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = make(memory)
     yield* floodAhead(memory, 1, () => 0)
     const text = (yield* journal.note(rateNoteName("model")))!

@@ -7,7 +7,7 @@ import { Context, Effect, Layer, Redacted, type Scope } from "effect"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { startServer } from "../durable/server.ts"
 import { inCalls } from "./calls.ts"
 
@@ -39,10 +39,10 @@ export const server = Effect.acquireRelease(
 )
 
 /** Memories of the journals that have one. */
-export const memories = new WeakMap<Journal, Memory>()
+export const memories = new WeakMap<Journal, MemoryDatabase>()
 
 const inMemory = Effect.sync((): Journal => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = make(memory)
   memories.set(journal, memory)
   return journal

@@ -4,7 +4,7 @@ import { Array, DateTime, Effect, Exit, Layer, Option, Schedule, Schema, Scope }
 import { TestClock } from "effect/testing"
 import { Scheduler, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Report extends Workflow.define("Report")
   .failure(Schema.String)
@@ -28,7 +28,7 @@ const begun = TestClock.adjust("1 second")
 const midnight = Scheduler.cron("0 0 * * *")
 
 /** The journal of a machine on which one process comes after another. */
-const journalOf = (memory: Memory) => Layer.sync(Durable.Journal, () => make(memory))
+const journalOf = (memory: MemoryDatabase) => Layer.sync(Durable.Journal, () => make(memory))
 
 /** The runs that there are: on which day each was due, and how it stands. */
 const runs = Effect.map(Durable.list(Report), (runs) =>
@@ -40,14 +40,14 @@ describe("a scheduler over durable workflows", () => {
     report: Scheduler.entry(Report, midnight, { input: day, trip: 2, backoff: Schedule.spaced("2 days") })
   }) {}
 
-  const process = (memory: Memory, workflow: ReturnType<typeof report>) =>
+  const process = (memory: MemoryDatabase, workflow: ReturnType<typeof report>) =>
     Effect.provide(
       Jobs.layer().pipe(Layer.provideMerge(Durable.layer(workflow)), Layer.provide(journalOf(memory)), Layer.fresh)
     )
 
   it.effect("does not wait for a run that stays blocked", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       yield* Effect.gen(function* () {
         yield* TestClock.adjust("25 hours")
         const [run] = yield* make(memory).list({ workflow: "Report" }, undefined, 1)
@@ -66,7 +66,7 @@ describe("a scheduler over durable workflows", () => {
 
   it.effect("goes on with the run in progress, and does not begin it twice", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       yield* TestClock.adjust("25 hours").pipe(process(memory, report("3 hours")))
       yield* Effect.gen(function* () {
         yield* begun
@@ -82,7 +82,7 @@ describe("a scheduler over durable workflows", () => {
 
   it.effect("takes the last of the ticks that came while there was no process", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       yield* TestClock.adjust("25 hours").pipe(process(memory, report("1 minute")))
       yield* TestClock.adjust("3 days")
       yield* Effect.andThen(begun, TestClock.adjust("1 hour")).pipe(process(memory, report("1 minute")))
@@ -95,7 +95,7 @@ describe("a scheduler over durable workflows", () => {
       class Jobs extends Scheduler.define("Jobs", {
         report: Scheduler.entry(Report, Scheduler.cron("0 12 * * *"), { input: day })
       }) {}
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       yield* TestClock.adjust("37 hours").pipe(process(memory, report("1 minute")))
       const later = Jobs.layer().pipe(
         Layer.provideMerge(Durable.layer(report("1 minute"))),
@@ -113,7 +113,7 @@ describe("a scheduler over durable workflows", () => {
 
   it.effect("is paused, has tripped and holds back as before", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const bad = report("1 minute", "1970-01-02", "1970-01-03")
       yield* TestClock.adjust("25 hours").pipe(process(memory, bad))
       const backoff = yield* Effect.map(Jobs.status("report"), ({ backoffUntil, failures }) => [
@@ -134,7 +134,7 @@ describe("a scheduler over durable workflows", () => {
 
   it.effect("cancels a run for good when it is told to, and leaves it when it stops", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       yield* Effect.gen(function* () {
         yield* TestClock.adjust("25 hours")
         yield* Jobs.cancel("report")
@@ -153,7 +153,7 @@ describe("a scheduler in two processes", () => {
   /** Two processes with the same journal and the same scheduler, which begin seven minutes apart. */
   const twice = <S>(jobs: Layer.Layer<S, never, Report>, workflow: ReturnType<typeof report>) =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const live = jobs.pipe(Layer.provideMerge(Durable.layer(workflow)), Layer.provide(journalOf(memory)), Layer.fresh)
       const scope = yield* Scope.make()
       const first = yield* Layer.buildWithScope(live, scope)
@@ -288,7 +288,7 @@ describe("missed", () => {
       class Jobs extends Scheduler.define("Jobs", {
         report: Scheduler.entry(Report, midnight, { input: day, missed, overlap: "queue" })
       }) {}
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const live = Jobs.layer().pipe(
         Layer.provideMerge(Durable.layer(report("1 minute"))),
         Layer.provide(journalOf(memory)),
@@ -327,7 +327,7 @@ describe("the input of a trigger", () => {
   const lives = {
     "in memory": Layer.mergeAll(Workflow.layer(any), Workflow.layer(orNull), Workflow.layer(texts)),
     durable: Layer.mergeAll(Durable.layer(any), Durable.layer(orNull), Durable.layer(texts)).pipe(
-      Layer.provide(Layer.sync(Durable.Journal, () => make(new Memory())))
+      Layer.provide(Layer.sync(Durable.Journal, () => make(new MemoryDatabase())))
     )
   }
 

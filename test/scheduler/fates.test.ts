@@ -6,8 +6,8 @@ import fc from "fast-check"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Scheduler from "sluice/scheduler"
-import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
-import { remove } from "../../src/durable/backends/memory/retention.ts"
+import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { deleteRuns } from "../../src/durable/backends/memory/retention.ts"
 import type { JobOptions, TimeOptions } from "../../src/scheduler/Job.ts"
 import { MortalProcess } from "../../src/testing/SimulatedProcess.ts"
 import { patientClock } from "../support/processes.ts"
@@ -26,7 +26,7 @@ type Options = Pick<JobOptions<typeof Bill, number, number>, "overlap" | "missed
 
 /** A journal, and processes with a job that ticks every ten minutes. The input of a run is the minute of its tick. */
 const business = (takes: Duration.Input, fails: (tick: number) => boolean = () => false) => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const charges = new Map<string, number>()
   const warnings: Array<string> = []
   const logger = Logger.layer([
@@ -81,7 +81,7 @@ it.effect.each(["a process", "calls of `work`"])("starts no deleted run again in
       where === "a process" ? Effect.asVoid(upUntil(end)) : Effect.asVoid(Effect.andThen(downUntil(end), work))
     yield* Effect.forEach([0, 11], until)
     // Another process ends the run, and its retention passes, while no scheduler is up.
-    expect(remove(memory, [...memory.runs.values()])).toBe(1)
+    expect(deleteRuns(memory, [...memory.runs.values()])).toBe(1)
     yield* Effect.forEach([15, 21], until)
     expect(billed()).toEqual([10, 20])
   })
@@ -252,7 +252,7 @@ describe("a triggered run", () => {
       const script = Effect.fnUntraced(function* (input: number) {
         yield* Effect.forkChild(Effect.provide(Jobs.trigger("bill", { input }), Layer.fresh(Jobs.layer())))
         for (let step = 0; step < 36; step++) yield* TestClock.adjust("5 seconds")
-        if (fate === "deleted") remove(memory, [...memory.runs.values()])
+        if (fate === "deleted") deleteRuns(memory, [...memory.runs.values()])
       })
       yield* up(Effect.all([script(-1), script(-2), TestClock.adjust("6 minutes")]))
       expect([billed(), warnings]).toEqual([[-1, -2, 10], []])

@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import fc from "fast-check"
 import { Scheduler, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { patientClock } from "../support/processes.ts"
 import { ended } from "../support/runs.ts"
 
@@ -55,7 +55,7 @@ const check = ({ overlap, runs, steps }: Scenario) =>
         backoff: Schedule.spaced("90 seconds")
       })
     }) {}
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const live = Jobs.layer().pipe(
       Layer.provideMerge(
         Durable.layer(Job.implement({ Work: ({ to }) => Effect.as(work, to.Done()) }), { stopWithin: "5 seconds" })

@@ -1,7 +1,7 @@
 /** Processes that work on durable runs, one after the other: when one dies, the next goes on with what it has written. */
 import { Effect, type Layer, type Scope } from "effect"
 import { TestClock } from "effect/testing"
-import type { Memory } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import type { MemoryDatabase } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../src/durable/journal/Journal.ts"
 import { keepUp as keepProcessUp } from "../../src/testing/processes.ts"
 import type { Boundary } from "../../src/testing/SimulatedProcess.ts"
@@ -65,7 +65,7 @@ export const everywhere = (pattern: ReadonlyArray<boolean> = [true]): DiesAt => 
 
 /** Keeps a process up as long as the scope lasts; gives what kills the present one. */
 export const keepUp = <A, E>(
-  memory: Memory,
+  memory: MemoryDatabase,
   layer: Layer.Layer<A, E, Journal>,
   witness: Witness = new Deeds(),
   diesAt: DiesAt = () => false

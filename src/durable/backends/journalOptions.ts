@@ -1,53 +1,60 @@
-/** Options of the journals. They have their own file, so that `sluice/types` needs no database driver. */
+/**
+ * Options for the SQLite and PostgreSQL journals. They are in a separate file so that `sluice/types` can export them
+ * without importing a database driver.
+ */
 import type { Duration } from "effect"
 import type { Codec } from "../journal/encodedJournal.ts"
 
-// The absent functions tell a list from a codec. Without them, the compiler does not name the function that a codec lacks.
+// Declaring `encode` and `decode` as absent lets the compiler tell a list from a single codec. Otherwise its error for
+// an incomplete codec would not name the missing function.
 type CodecList = readonly [Codec, ...ReadonlyArray<Codec>] & {
   readonly encode?: undefined
   readonly decode?: undefined
 }
 
-/** Options for the storage of runs in PostgreSQL, and for their recovery. */
+/** Options that control how runs are stored in PostgreSQL, and how they are recovered after a crash. */
 export interface PostgresOptions {
   /**
-   * Schema of the tables, written as it is stored: capitals, dots and quotes need no quoting. 1 to 63 bytes. Default: `sluice`. If the
-   * schema or the tables are missing, the first process creates them, and needs the right to do so.
+   * The PostgreSQL schema that holds the tables, 1 to 63 bytes long. Write the name exactly as it is stored: capitals,
+   * dots and quotes need no quoting. Default: `sluice`. If the schema or the tables are missing, the first process
+   * creates them, and needs permission to do so.
    */
   readonly schema?: string | undefined
   /**
-   * Time for which a process keeps its runs without a heartbeat, because it is suspended, its event loop is blocked or
-   * the network is cut. A finite duration of at least a millisecond. Default: 10 seconds. The runs of a process that
-   * has died are recovered at once, unless it has no `sessions`.
+   * How long a process keeps its runs while it sends no heartbeat, for example because it is suspended, its event loop
+   * is blocked or the network is down. Must be finite and at least a millisecond. Default: 10 seconds. If a process
+   * dies, its runs are recovered immediately, unless `sessions` is `false`.
    */
   readonly lease?: Duration.Input | undefined
   /**
-   * Whether a connection keeps its session. Without sessions, the runs of a process that has died continue after its `lease`, and the
-   * process asks for the changes of others five times a second. Default: `false` if there is a pooler or a proxy in between, otherwise `true`.
+   * Whether each connection keeps the same server session. Without sessions, a dead process's runs continue only after
+   * its `lease` expires, and each process polls for changes five times a second. Default: `false` if the connection
+   * goes through a pooler or proxy, otherwise `true`.
    */
   readonly sessions?: boolean | undefined
   /**
-   * Codec that encrypts or compresses the data of runs: payloads, inputs, store values, signals and failures. Without a codec, anyone who
-   * can read the server can read this data. Names, ids and tags are never encoded, as runs are found by them. With a list of codecs, the
-   * journal can read what each of them has written.
+   * Encrypts or compresses run data: payloads, inputs, store values, signals and failures. Without a codec, anyone with
+   * read access to the database can read this data. Names, ids and tags are never encoded, because runs are looked up
+   * by them. Given a list of codecs, the journal can read data written by any of them.
    */
   readonly codec?: Codec | CodecList | undefined
 }
 
-/** Options for the storage of runs in a file, and for their recovery. */
+/** Options that control how runs are stored in a SQLite file, and how they are recovered after a crash. */
 export interface SqliteOptions {
-  /** Path of the file. The file is created if it is missing, but its folder is not. */
+  /** The path of the database file. The file is created if it is missing, but its folder is not. */
   readonly filename: string
   /**
-   * Time for which the owner keeps its runs without a heartbeat, because it is suspended or its event loop is blocked.
-   * A finite duration of at least a millisecond. Default: 10 seconds. A process that is suspended while it writes keeps
-   * the file locked until it continues or crashes. The runs of a process that has crashed are recovered at once.
+   * How long the process that executes the runs keeps them while it sends no heartbeat, because it is suspended or its
+   * event loop is blocked. Must be finite and at least a millisecond. Default: 10 seconds. A process that is suspended
+   * during a write keeps the file locked until it resumes or crashes. If a process crashes, its runs are recovered
+   * immediately.
    */
   readonly lease?: Duration.Input | undefined
   /**
-   * Codec that encrypts or compresses the data of runs: payloads, inputs, store values, signals and failures. Without a codec, anyone who
-   * can read the file can read this data. Names, ids and tags are never encoded, as runs are found by them. With a list of codecs, the
-   * journal can read what each of them has written.
+   * Encrypts or compresses run data: payloads, inputs, store values, signals and failures. Without a codec, anyone who
+   * can read the file can read this data. Names, ids and tags are never encoded, because runs are looked up by them.
+   * Given a list of codecs, the journal can read data written by any of them.
    */
   readonly codec?: Codec | CodecList | undefined
 }

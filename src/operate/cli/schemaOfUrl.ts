@@ -2,7 +2,7 @@
 import type { PgClient } from "@effect/sql-pg/PgClient"
 import { Console, Effect } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
-import { identifier } from "../../durable/backends/postgres/quoting.ts"
+import { quoteIdentifier } from "../../durable/backends/postgres/quoting.ts"
 
 /** Returns the schema for the parameter `schema`. That is `sluice` if it names a schema of Prisma without a journal in use. */
 export const schemaFor = Effect.fnUntraced(function* (
@@ -31,7 +31,7 @@ export const schemaFor = Effect.fnUntraced(function* (
 
 /** Whether a journal has ever had a run or an owner. A role without rights for sequences sees only the present ones. */
 const isUsed = (sql: PgClient, schema: string): Effect.Effect<boolean, SqlError> => {
-  const tables = identifier(schema)
+  const tables = quoteIdentifier(schema)
   const query = `select 1 from ${tables}.sluice_run union all select 1 from ${tables}.sluice_process
     union all select 1 from pg_sequences
       where schemaname = $1 and sequencename in ('sluice_run_n_seq', 'sluice_process_n_seq') and last_value is not null

@@ -2,11 +2,11 @@
 import { type Context, Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import { type AnyLayers, chainLayers } from "../../core/builder/provideLayers.ts"
-import type { ObjectAnswer, ObjectCall } from "../../durable/backends/cloudflare/protocol.ts"
-import { answer } from "../../durable/backends/cloudflare/rpcServer.ts"
+import type { ObjectCall, ObjectResponse } from "../../durable/backends/cloudflare/protocol.ts"
+import { handleCall } from "../../durable/backends/cloudflare/rpcServer.ts"
 import type { Subscribers } from "../../durable/backends/cloudflare/Subscribers.ts"
 import { type ObjectStorage, type OpenStorage, openStorage } from "../../durable/backends/cloudflare/storage.ts"
-import { givingWay } from "../../durable/backends/cloudflare/yieldToRuntime.ts"
+import { yieldToRuntime } from "../../durable/backends/cloudflare/yieldToRuntime.ts"
 import { type Codecs, codecProblems } from "../../durable/journal/encodedJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
 import { workInContext } from "../../durable/worker/serverless/work.ts"
@@ -36,7 +36,7 @@ export class Tenant {
       const due = Effect.provideService(
         workInContext(chainLayers(layers())),
         Journal,
-        givingWay(subscribers.notifying(journal), storage)
+        yieldToRuntime(subscribers.withNotifications(journal), storage)
       )
       return Effect.raceFirst(due, Effect.as(whenDeleted, undefined))
     })
@@ -57,8 +57,8 @@ export class Tenant {
     return this.opened?.isDeleted() ?? false
   }
 
-  answer(call: ObjectCall): Promise<ObjectAnswer> {
-    return answer(
+  answer(call: ObjectCall): Promise<ObjectResponse> {
+    return handleCall(
       this.options.storage,
       () => this.open(),
       () => this.alarm.wake(),

@@ -1,13 +1,13 @@
 /** States of a search between two processes: plain data, which can be copied and compared. */
 import { isError } from "../../core/base/formatErrorLine.ts"
 import { isArrayBuffer, isMap, isRegExp, isSet } from "../../core/base/realms.ts"
-import { Memory } from "../../durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase } from "../../durable/backends/memory/MemoryJournal.ts"
 import { StoredParts } from "../../durable/backends/memory/StoredParts.ts"
-import { StoredWrites } from "../../durable/backends/memory/StoreHistory.ts"
+import { StoreHistory } from "../../durable/backends/memory/StoreHistory.ts"
 
 /** State between two processes. */
 export interface Situation<W> {
-  readonly memory: Memory
+  readonly memory: MemoryDatabase
   readonly now: number
   readonly world: W
   readonly release: number
@@ -35,11 +35,11 @@ export const storyOf = <W>(situation: Situation<W>): ReadonlyArray<string> => {
   return story.filter((text) => text !== "")
 }
 
-type Kept = Memory["runs"] extends Map<number, infer K> ? K : never
+type Kept = MemoryDatabase["runs"] extends Map<number, infer K> ? K : never
 
 /** Copies a memory, without the owners of runs. */
-export const copyOf = (memory: Memory): Memory => {
-  const copy = new Memory()
+export const copyOf = (memory: MemoryDatabase): MemoryDatabase => {
+  const copy = new MemoryDatabase()
   // The copy continues the count, so that numbers are never reused.
   Object.assign(copy, { count: (memory as unknown as { readonly count: number }).count })
   for (const [key, run] of memory.runs) copy.runs.set(key, copyRun(run))
@@ -54,7 +54,7 @@ const copyRun = (run: Kept): Kept => ({
   visits: [...run.visits],
   known: new Map(run.known),
   parts: new StoredParts(run.parts.toJSON()),
-  writes: new StoredWrites(run.writes.toJSON()),
+  writes: new StoreHistory(run.writes.toJSON()),
   ...(run.named && { named: [...run.named] })
 })
 

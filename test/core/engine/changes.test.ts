@@ -6,7 +6,7 @@ import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { succeedAfter } from "../../support/runs.ts"
 
 class Request extends Workflow.define("Request")
@@ -93,7 +93,7 @@ describe.each([
 
 it.effect("the changes of a run that another process works on are seen as well", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = () => Layer.succeed(Durable.Journal, make(memory))
     yield* Layer.build(Layer.provide(Durable.layer(request), journal()))
     const seen = yield* Effect.gen(function* () {

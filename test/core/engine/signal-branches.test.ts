@@ -4,7 +4,7 @@ import { Effect, Exit, Fiber, Layer, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { everywhere, keepUp, passing } from "../../support/processes.ts"
 import { defectsOf, ended } from "../../support/runs.ts"
 
@@ -130,7 +130,7 @@ describe("in a durable run, a branch that waits for a signal", () => {
     "keeps what it has taken, where processes die by %j",
     (pattern) =>
       Effect.gen(function* () {
-        const memory = new Memory()
+        const memory = new MemoryDatabase()
         const done = yield* passing(
           Effect.gen(function* () {
             yield* keepUp(memory, Durable.layer(payment, { stopWithin: 0 }), undefined, pattern && everywhere(pattern))
@@ -161,7 +161,7 @@ describe("in a durable run, a branch that waits for a signal", () => {
     ["a later branch needs the first signal", oneByOne]
   ] as const)("takes all signals and writes little, where %s", ([, workflow]) =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       let commits = 0
       const done = yield* passing(
         Effect.gen(function* () {
@@ -184,7 +184,7 @@ describe("in a durable run, a branch that waits for a signal", () => {
 
   it.effect("waits in its process beside a function whose value is not kept", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const done = yield* passing(
         Effect.gen(function* () {
           yield* keepUp(memory, Durable.layer(build(), { stopWithin: 0 }))

@@ -4,7 +4,7 @@
 import { Effect, Fiber, Layer, Logger } from "effect"
 import { TestClock } from "effect/testing"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { type DiesAt, keepUp } from "../../support/processes.ts"
 import { called, makeWorkflow } from "./machine.ts"
 import { endOfTime, runId, type Scenario } from "./model.ts"
@@ -39,7 +39,7 @@ export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Obser
       const recorder = new Recorder(() => clock.currentTimeMillisUnsafe() - begin)
       const workflow = makeWorkflow(scenario, recorder)
       const { definition } = workflow
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const { compensationTimeout, input, interruptAt, signals, timeout } = scenario
       const run = Effect.gen(function* () {
         yield* keepUp(memory, Layer.provide(layer(workflow, { keep, maxRecoveries }), called), recorder, diesAt)

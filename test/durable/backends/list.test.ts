@@ -2,10 +2,10 @@
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import fc from "fast-check"
-import { findKeys, type IndexRange, type Tables, waysTo } from "../../../src/durable/backends/list.ts"
+import { findKeys, type IndexRange, planSearches, type Tables } from "../../../src/durable/backends/list.ts"
 import type { RunFilter } from "../../../src/durable/journal/Journal.ts"
 
-const tables: Tables = { schema: "main", isHeld: "held", isLeft: "left" }
+const tables: Tables = { schema: "main", ownedCondition: "held", unownedCondition: "left" }
 
 const filter: RunFilter = { tags: { customer: "Ada" }, statuses: ["failed"] }
 
@@ -29,7 +29,7 @@ it("the newest runs are found among four times as many as the best index has bef
         looked += found.length === limit ? share.indexOf(found.at(-1)!) + 1 : share.length
         return { found, rest: all.length < most ? null : share.at(-1)! }
       }
-      const ways = waysTo(tables, filter, ["Order"], Number.POSITIVE_INFINITY)
+      const ways = planSearches(tables, filter, ["Order"], Number.POSITIVE_INFINITY)
       const finding = findKeys(ways, limit, (parts, most) => Effect.sync(() => parts.map((part) => look(part, most))))
       const found = Effect.runSync(finding)
       expect(found).toEqual(keys.filter(isWanted).slice(0, limit))

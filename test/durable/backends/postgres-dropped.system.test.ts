@@ -2,7 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import { vi } from "vitest"
-import { identifier } from "../../../src/durable/backends/postgres/quoting.ts"
+import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import { isLong, long } from "../../support/long.ts"
 import { newRun, standing, to } from "../journal/journal.ts"
 import { connect, forgetfulNetwork, holderOf, newSchema, openIn, serverOfTests, until } from "../postgres.ts"
@@ -46,7 +46,7 @@ describe("a process", () => {
           const watching = client.unsafe(
             `select from pg_locks where classid = $1::text::regclass and not granted
               and pid <> all ($2::integer[])`,
-            [`${identifier(schema)}.sluice_process`, [yield* holderOf(client, schema, -2)]]
+            [`${quoteIdentifier(schema)}.sluice_process`, [yield* holderOf(client, schema, -2)]]
           )
           yield* until(watching, ({ length }) => length > 0 && changes > 0)
         }),
@@ -94,7 +94,7 @@ describe("a process", () => {
           const journal = yield* openIn(network.url, { schema })
           yield* Effect.forkScoped(journal.awaitEnd(key))
           const listening = client.unsafe("select from pg_stat_activity where query = $1 and state = 'idle'", [
-            `LISTEN ${identifier(schema)}`
+            `LISTEN ${quoteIdentifier(schema)}`
           ])
           yield* until(listening, ({ length }) => length > 0)
           yield* network.drop

@@ -6,7 +6,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { vi } from "vitest"
-import { identifier } from "../../../src/durable/backends/postgres/quoting.ts"
+import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import { IsLongLived } from "../../../src/durable/journal/IsLongLived.ts"
 import { newRun, to } from "../journal/journal.ts"
 import { connect, holderOf, newSchema, openIn, openWith, serverOfTests, until } from "../postgres.ts"
@@ -23,12 +23,12 @@ const newRole = (settings: Readonly<Record<string, string>> = {}) =>
     const { url } = server()
     const client = yield* connect(url)
     const role = newSchema()
-    yield* client.unsafe(`create role ${identifier(role)} login`)
+    yield* client.unsafe(`create role ${quoteIdentifier(role)} login`)
     for (const [name, value] of Object.entries(settings))
-      yield* client.unsafe(`alter role ${identifier(role)} set ${name} = '${value}'`)
+      yield* client.unsafe(`alter role ${quoteIdentifier(role)} set ${name} = '${value}'`)
     const asRole = new URL(url)
     asRole.username = encodeURIComponent(role)
-    return { client, role: identifier(role), url: asRole.href }
+    return { client, role: quoteIdentifier(role), url: asRole.href }
   })
 
 describe("a process that joins after another one was killed", () => {
@@ -76,7 +76,7 @@ describe("a schema", () => {
   it.live.each(names)("that an administrator has created can be called '%s'", (schema) =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
-      if (schema !== "public") yield* client.unsafe(`create schema ${identifier(schema)}`)
+      if (schema !== "public") yield* client.unsafe(`create schema ${quoteIdentifier(schema)}`)
       for (const isNew of [true, false]) {
         const journal = yield* openWith(client, { schema })
         yield* journal.own(() => {})
@@ -110,11 +110,13 @@ describe("a schema", () => {
       const schema = newSchema()
       yield* Effect.scoped(openIn(url, { schema }))
       const client = yield* connect(url)
-      const table = `${identifier(schema)}.sluice_migration`
+      const table = `${quoteIdentifier(schema)}.sluice_migration`
       yield* client.unsafe(`insert into ${table} (migration_id, name) values (99, 'newer')`)
       // What this release knows is in it.
       yield* Effect.scoped(openIn(url, { schema }))
-      yield* client.unsafe(`update ${identifier(schema)}.sluice_note set text = '98' where name like 'oldest format%'`)
+      yield* client.unsafe(
+        `update ${quoteIdentifier(schema)}.sluice_note set text = '98' where name like 'oldest format%'`
+      )
       expect((yield* Effect.flip(openIn(url, { schema }))).reason).toMatch(
         /^The journal has table format 99, and this release of Sluice supports up to \d+: upgrade/
       )
@@ -132,7 +134,7 @@ describe("a role that may create nothing", () => {
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole()
       const name = newSchema()
-      const schema = identifier(name)
+      const schema = quoteIdentifier(name)
       // As the page says.
       yield* client.unsafe(`create schema ${schema}`)
       yield* client.unsafe(`grant usage on schema ${schema} to ${role}`)
@@ -206,7 +208,7 @@ describe("time limits of a role", () => {
         where wait_event_type = 'Lock' and query like '%sluice_write%' and clock_timestamp() > query_start + '100ms'`
       const writing = yield* client.withTransaction(
         Effect.gen(function* () {
-          yield* client.unsafe(`select from ${identifier(schema)}.sluice_run for update`)
+          yield* client.unsafe(`select from ${quoteIdentifier(schema)}.sluice_run for update`)
           const writing = yield* Effect.forkScoped(journal.commit({ run: key, seq: 0, next: to("Charge") }))
           yield* until(waiting, ({ length }) => length > 0 || writing.pollUnsafe() !== undefined)
           return writing
@@ -263,7 +265,7 @@ describe("time limits of a role", () => {
           for (const journal of journals) yield* journal.own(() => {})
           const before = yield* holders
           first = yield* mark("idle")
-          const beats = client.unsafe<{ beats: number }>(`select beats from ${identifier(schema)}.sluice_process`)
+          const beats = client.unsafe<{ beats: number }>(`select beats from ${quoteIdentifier(schema)}.sluice_process`)
           yield* until(beats, (rows) => rows.every(({ beats }) => beats >= 3))
           expect(yield* holders).toEqual(before)
           last = yield* mark("closing")

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Latch, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { identifier } from "../../../src/durable/backends/postgres/quoting.ts"
+import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import { kill, whileAlive } from "../../support/children.ts"
 import { isLong, long } from "../../support/long.ts"
 import { testStarts } from "../client/talk.ts"
@@ -201,7 +201,7 @@ describe("the option sessions", () => {
       yield* sendAll(yield* worker(new Partner(), url, { schema, sessions }), ["order"])
       const locks = yield* (yield* connect(server().url)).unsafe(
         "select from pg_locks where locktype = 'advisory' and classid = $1::text::regclass and mode = 'ExclusiveLock'",
-        [`${identifier(schema)}.sluice_process`]
+        [`${quoteIdentifier(schema)}.sluice_process`]
       )
       expect(locks.length > 0).toBe(hasLocks)
     })

@@ -8,7 +8,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { vi } from "vitest"
-import { constant, identifier } from "../../../src/durable/backends/postgres/quoting.ts"
+import { quoteIdentifier, quoteLiteral } from "../../../src/durable/backends/postgres/quoting.ts"
 import { Journal, type LoadedRun } from "../../../src/durable/journal/Journal.ts"
 import { freePort } from "../../support/ports.ts"
 import { newRun, standing, testJournal, to } from "../journal/journal.ts"
@@ -149,7 +149,7 @@ describe("a process", () => {
       const schema = newSchema()
       const client = yield* connect(url)
       yield* Effect.scoped(openWith(client, { schema }))
-      const role = identifier(schema)
+      const role = quoteIdentifier(schema)
       yield* client.unsafe(`create role ${role} login`)
       yield* client.unsafe(`grant usage on schema ${role} to ${role}`)
       yield* client.unsafe(`grant select, insert, update, delete on all tables in schema ${role} to ${role}`)
@@ -175,11 +175,11 @@ describe("a process", () => {
       const schema = newSchema()
       const journal = yield* openIn(url, { schema })
       const client = yield* connect(url)
-      const processes = `${identifier(schema)}.sluice_process`
+      const processes = `${quoteIdentifier(schema)}.sluice_process`
       const [row] = yield* client.unsafe<{ n: number }>(
         `insert into ${processes} (beats, beats_every, server) values (0, 3600000, pg_postmaster_start_time()) returning n`
       )
-      const lock = `select pg_advisory_lock(${constant(processes)}::regclass::oid::integer, ${row!.n})`
+      const lock = `select pg_advisory_lock(${quoteLiteral(processes)}::regclass::oid::integer, ${row!.n})`
       const sessions = yield* Effect.replicateEffect(
         Effect.flatMap(connect(url), ({ reserve }) => reserve),
         2
@@ -404,7 +404,7 @@ it.live("many large starts and transitions are written in transactions of at mos
       all
     )
     const transactions = yield* client.unsafe<{ count: number }>(
-      `select count(*)::integer from ${identifier(schema)}.sluice_step group by seq, xmin::text`
+      `select count(*)::integer from ${quoteIdentifier(schema)}.sluice_step group by seq, xmin::text`
     )
     expect(transactions.reduce((sum, { count }) => sum + count, 0)).toBe(40)
     expect(Math.max(...transactions.map(({ count }) => count))).toBe(8)
@@ -415,10 +415,12 @@ describe("tables that a newer release has upgraded", () => {
   /** Upgrades the tables to a made-up format, and returns what sets the oldest format that may write them. */
   const upgrade = (client: PgClient.PgClient, schema: string) =>
     Effect.as(
-      client.unsafe(`insert into ${identifier(schema)}.sluice_migration (migration_id, name) values (99, 'newer')`),
+      client.unsafe(
+        `insert into ${quoteIdentifier(schema)}.sluice_migration (migration_id, name) values (99, 'newer')`
+      ),
       (oldest: number) =>
         client.unsafe(
-          `update ${identifier(schema)}.sluice_note set text = '${oldest}' where name like 'oldest format%'`
+          `update ${quoteIdentifier(schema)}.sluice_note set text = '${oldest}' where name like 'oldest format%'`
         )
     )
 
@@ -506,11 +508,11 @@ it.live(
       yield* start("before")
       // These statements are those of that release.
       const [process] = yield* client.unsafe<{ n: number }>(
-        `insert into ${identifier(schema)}.sluice_process (beats, beats_every, server)
+        `insert into ${quoteIdentifier(schema)}.sluice_process (beats, beats_every, server)
         values (0, 3600000, pg_postmaster_start_time()) returning n`
       )
       const take = client.unsafe(
-        `select run as n, level as priority, due as wake_at from ${identifier(schema)}.sluice_take($1, $2, $3, $4, $5)`,
+        `select run as n, level as priority, due as wake_at from ${quoteIdentifier(schema)}.sluice_take($1, $2, $3, $4, $5)`,
         [process!.n, ["Order"], [1], 9000, 9]
       )
       const { key } = yield* start("alone")

@@ -4,7 +4,7 @@ import { Cause, Effect, Exit, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Deeds, keepUp, passing } from "../../support/processes.ts"
 
 class Order extends Workflow.define("Order")
@@ -32,7 +32,7 @@ const orderOf = (where: string, undone: Array<string>) =>
 describe.each(["Charge", "Ship"])("in state '%s'", (where) => {
   it.effect.each([0, 1])("by a process that dies %s times", (deaths) =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const undone: Array<string> = []
       let commits = 0
       const diesAt = ({ call, isWritten }: { readonly call: string; readonly isWritten: boolean }) =>

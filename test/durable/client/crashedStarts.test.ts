@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp, passing } from "../../support/processes.ts"
 
 class Till extends Workflow.define("Till")
@@ -27,7 +27,7 @@ const play = Effect.fnUntraced(function* (sent: "before the crash" | "after the 
     ending === "timeout"
       ? Till.implement({ Open: waiting.timeout("1 minute").catch(({ to }) => to.Closed()) })
       : Till.implement({ Open: waiting.after("1 minute", ({ to }) => to.Closed()) })
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   let processes = 0
   const late = Effect.suspend(() => Effect.sleep(processes++ * 600_000))
   const kill = yield* keepUp(memory, Layer.unwrap(Effect.as(late, Durable.layer(till))))

@@ -4,7 +4,7 @@ import { Effect, Layer, Logger, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler, ServiceOf } from "sluice/types"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../support/processes.ts"
 import { Bank } from "../Bank.ts"
 import { type DurableHost, durableHosts, serve } from "../hosts.ts"
@@ -282,7 +282,7 @@ it.effect("a rollback refunds nothing under a fork that has failed after a final
     yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
     bank.check("goods")
   }).pipe(
-    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new Memory())))),
+    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
     passing
   )
 })
@@ -306,7 +306,7 @@ it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
       Ship: Workflow.call(Letter, nothing, { Lost: ({ to }) => to.Done() })
     })
     const order = Order.implement({ Pay: ({ to }) => to.Ship(), Ship: indirect })
-    const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
     return Effect.gen(function* () {
       yield* Effect.exit(Order.run(undefined, { id: "o" }))
       bank.check("postage")
@@ -383,7 +383,7 @@ it.effect("a success during a cancellation without compensation is undone by a l
 })
 
 it.effect("a child that no code could read when its parent was cancelled continues with that parent", () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
     class Letter extends Workflow.define("Letter")
       .state("Pay", Schema.Void, ["Ship"])
@@ -436,7 +436,7 @@ it.effect("a grandchild that was retried alone is undone although its parent is 
     bank.check()
   }).pipe(
     Effect.provide(Layer.provideMerge(Durable.layer(order), children)),
-    Effect.provideService(Durable.Journal, make(new Memory())),
+    Effect.provideService(Durable.Journal, make(new MemoryDatabase())),
     passing
   )
 })

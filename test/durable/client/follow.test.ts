@@ -4,7 +4,7 @@ import { Effect, Fiber, Layer, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Count extends Workflow.define("Count")
   .signal("Go", Schema.Number)
@@ -20,7 +20,7 @@ const count = Count.implement({
 })
 
 const memory = () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = Layer.sync(Durable.Journal, () => make(memory))
   return { works: Layer.provide(Durable.layer(count), journal), looks: Layer.provide(Durable.client(Count), journal) }
 }

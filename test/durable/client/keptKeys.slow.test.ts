@@ -4,7 +4,7 @@ import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { handlersNoteName } from "../../../src/durable/journal/storedNames.ts"
 import { everywhere, keepUp, passing } from "../../support/processes.ts"
@@ -170,7 +170,7 @@ const retriedTwice = (bank: Bank) =>
     return [...statuses, (yield* retried).status]
   })
 
-const inMemory = () => Layer.succeed(Journal, make(new Memory()))
+const inMemory = () => Layer.succeed(Journal, make(new MemoryDatabase()))
 
 describe.each(Object.entries(places))("a retry that goes behind %s", (_, [Pay, ...kept]) => {
   for (const [name, journal] of Object.entries({ memoryJournal, storedJournal, sqliteJournal }))
@@ -188,7 +188,7 @@ describe.each(Object.entries(places))("a retry that goes behind %s", (_, [Pay, .
 
   it.effect("pays once although processes die", () =>
     Effect.gen(function* () {
-      const [bank, memory] = [new Bank(), new Memory()]
+      const [bank, memory] = [new Bank(), new MemoryDatabase()]
       const client = Layer.provide(Durable.client(Order), Layer.succeed(Journal, make(memory)))
       const statuses = yield* passing(
         Effect.andThen(
@@ -312,7 +312,7 @@ describe("a retry that goes back", () => {
     "keeps the keys of a callee that is called again in one visit, with deaths: %s",
     (dies) =>
       Effect.gen(function* () {
-        const [bank, memory] = [new Bank(), new Memory()]
+        const [bank, memory] = [new Bank(), new MemoryDatabase()]
         const Pay = Order.split("Pay", {
           transfer: Workflow.call(Transfer, () => 1),
           other: () =>
@@ -419,7 +419,7 @@ describe("a retry that goes back", () => {
     it.effect(`goes by the compensations of the code in a journal ${name}`, () => {
       const bank = new Bank()
       const [Pay, ...kept] = places["branches and their join"]
-      const journal = Layer.succeed(Journal, change(make(new Memory())))
+      const journal = Layer.succeed(Journal, change(make(new MemoryDatabase())))
       return Effect.map(play(layerOf(bank, Pay(bank)), retriedTwice(bank), journal), () =>
         bank.check("reserve", ...kept)
       )
@@ -439,6 +439,6 @@ describe("a retry that goes back", () => {
       assert.include(message, `${why}. Use \`from\` to continue in a later state, or \`visit: 0\``)
     )
     const [Pay] = places["a function of `.after`"]
-    return play(layerOf(bank, Pay(bank)), refused, Layer.succeed(Journal, change(make(new Memory()))))
+    return play(layerOf(bank, Pay(bank)), refused, Layer.succeed(Journal, change(make(new MemoryDatabase()))))
   })
 })

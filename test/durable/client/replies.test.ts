@@ -4,7 +4,7 @@ import { Effect, Exit, Fiber, Layer, Result, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, NotWaiting, RunNotFound, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change } from "../../../src/durable/journal/Journal.ts"
 import { Create, Onboarding, onboarding, Send } from "../../support/onboarding.ts"
 import { everywhere, keepUp, passing } from "../../support/processes.ts"
@@ -12,7 +12,7 @@ import { Boom, ended } from "../../support/runs.ts"
 
 /** Two processes with one journal. */
 const layers = () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = () => Layer.succeed(Durable.Journal, make(memory))
   return {
     works: Layer.provide(Durable.layer(onboarding), journal()),
@@ -81,7 +81,7 @@ describe("a signal that a durable run answers", () => {
         Effect.map(Effect.sleep("1 hour"), () => [to.Expired(), to.Create(), to.Send(payload)][0]!),
       Create
     })
-    const journal = make(new Memory())
+    const journal = make(new MemoryDatabase())
     // The run hears 5 milliseconds later that it has gone on.
     const commit = (change: Change) =>
       Effect.tap(journal.commit(change), change.next === undefined ? Effect.void : Effect.sleep(5))
@@ -121,7 +121,7 @@ describe("a signal that a durable run answers", () => {
         .catch(({ to }) => to.Expired()),
       Create
     })
-    const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
     return Effect.gen(function* () {
       yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
       yield* TestClock.adjust("1 minute")
@@ -148,7 +148,7 @@ describe("a signal that a durable run answers", () => {
           Confirm: ({ to }) => Effect.map(Effect.die("out of order"), () => to.Placed().reply())
         })
       })
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       let refusals = 0
       const journalOf = (journal = make(memory)) =>
         Layer.succeed(Durable.Journal, {
@@ -180,7 +180,7 @@ describe("a signal that a durable run answers", () => {
       .state("Send", Schema.Void, ["Created"])
       .exit("Created", Schema.Void)
       .start("Send") {}
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = () => Layer.succeed(Durable.Journal, make(memory))
     const later = Layer.provide(Durable.client(Later), journal())
     return Effect.gen(function* () {
@@ -197,7 +197,7 @@ describe("a signal that a durable run answers", () => {
 
   it.effect("has one answer, wherever the process dies that gives it", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const client = Layer.provide(Durable.client(Onboarding), Layer.succeed(Durable.Journal, make(memory)))
       const replies = yield* passing(
         Effect.gen(function* () {

@@ -4,7 +4,7 @@ import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Note extends Workflow.define("Note")
   .signal("Seen", Schema.Void)
@@ -18,7 +18,7 @@ class Note2 extends Workflow.define("Note", { version: 2 })
   .start("Show") {}
 
 it.effect("a run says why nobody goes on with it", () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = Layer.sync(Durable.Journal, () => make(memory))
   const stalled = Effect.map(Durable.get(Note, "n"), ({ stalled }) => stalled)
   return Effect.gen(function* () {

@@ -4,7 +4,7 @@ import { Effect, Fiber, Layer, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../src/durable/journal/Journal.ts"
 import { textsOf } from "../../support/streams.ts"
 
@@ -27,7 +27,7 @@ const chat = Chat.implement({
 /** Executes a test in another process than that of the worker. It gets the reads of its own journal. */
 const inClient = <E>(test: (reads: Array<string>) => Effect.Effect<void, E, Chat | Durable.Journal>) =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     yield* Layer.build(
       Layer.provide(Durable.layer(chat, { shutdownTimeout: 0 }), Layer.succeed(Durable.Journal, make(memory)))
     )

@@ -4,7 +4,7 @@ import { Duration, Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Order extends Workflow.define("Order")
   .failure(Schema.String)
@@ -28,7 +28,7 @@ class Changed extends Workflow.define("Order")
 
 it.effect("a summary has percentiles by state, failures by name, and blocked runs by reason", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = Layer.sync(Durable.Journal, () => make(memory))
     const ids = Array.from({ length: 20 }, (_, n) => `o-${n}`)
     yield* Effect.gen(function* () {

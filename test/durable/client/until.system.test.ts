@@ -7,7 +7,7 @@ import { Effect, Fiber, Layer } from "effect"
 import { TestClock } from "effect/testing"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { newFile } from "../files.ts"
 import { memoryJournal, sqliteJournal } from "../kinds.ts"
 import { postgresJournal, serverOfTests } from "../postgres.ts"
@@ -70,7 +70,7 @@ it.live("a state is told to another process than that of the run", () =>
 )
 
 it.effect("who waits for a state writes nothing, and reads what was before once", () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const called: Array<string> = []
   const journal = new Proxy(make(memory), {
     get: (journal, method: keyof Durable.Journal) => {

@@ -6,7 +6,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as v from "valibot"
 import { z } from "zod"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import type { Journal, LoadedRun } from "../../../src/durable/journal/Journal.ts"
 import { inheritFeatureMarkers } from "../../../src/durable/journal/optionalFeatures.ts"
@@ -52,7 +52,7 @@ const define = (lines: unknown = Lines, first = [line(0)]) => {
 }
 
 /** A journal that counts the items that are written and read. */
-const counting = (real: Journal = make(new Memory())) => {
+const counting = (real: Journal = make(new MemoryDatabase())) => {
   const items = { written: 0, read: 0, takes: 0 }
   const count = (text: string | null | undefined): number => JSON.parse(text ?? "[]").length
   const note = <Run extends LoadedRun | undefined>(run: Run): Run => {
@@ -75,7 +75,7 @@ const counting = (real: Journal = make(new Memory())) => {
   return { items, journal }
 }
 
-const over = <A, E>(layer: Layer.Layer<A, E, Journal>, journal: Journal = make(new Memory())) =>
+const over = <A, E>(layer: Layer.Layer<A, E, Journal>, journal: Journal = make(new MemoryDatabase())) =>
   Effect.provide(Layer.provide(layer, Layer.succeed(Durable.Journal, journal)))
 
 const test = (name: string, body: () => Effect.Effect<unknown, unknown>) =>
@@ -212,7 +212,7 @@ test("`keep.visits` deletes no item", () =>
 
 test("a process reads only what another one has added, and all that it has replaced", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const { items, journal } = counting(make(memory))
     const [here, there] = [over(Durable.layer(chat), journal), over(Durable.layer(chat), make(memory))]
     yield* here(Effect.andThen(start, next(1, 2)))
@@ -227,7 +227,7 @@ test("a process reads only what another one has added, and all that it has repla
 
 test("the key of a codec may change between two appends", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const codec = (key: string) => ({
       key,
       encode: (text: string) => key + text,
@@ -280,7 +280,7 @@ test("the old version does not continue a list that the new one has converted an
     })
   })
   const migration = Durable.migrate(Chat, Second, { cells: { lines: ({ value }) => numbers(value) } })
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const before = over(Durable.layer(chat), make(memory))
   const after = over(Durable.layer(second, { migrations: [migration] }), make(memory))
   return Effect.gen(function* () {
@@ -293,7 +293,7 @@ test("the old version does not continue a list that the new one has converted an
 })
 
 test("a journal that knows no appends gets whole lists", () => {
-  const real = make(new Memory())
+  const real = make(new MemoryDatabase())
   const journal: Journal = { ...real, commit: (change) => real.commit({ ...change, appended: undefined }) }
   return over(Durable.layer(chat), journal)(Effect.all([start, next(1, 2), expectLines([0, 1, 2])]))
 })
@@ -348,7 +348,7 @@ describe("stored items that append", () => {
 
   test("count once, wherever their process dies", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       yield* keepUp(memory, Durable.layer(gather), undefined, everywhere())
       yield* over(Durable.client(Gather), make(memory))(gathered)
     }).pipe(Effect.scoped))

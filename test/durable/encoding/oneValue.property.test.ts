@@ -6,7 +6,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { expect, it } from "vitest"
 import { z } from "zod"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Deeds, everywhere, keepUp, passing, patientClock } from "../../support/processes.ts"
 import { numberOf, seeds } from "../../support/seeds.ts"
 
@@ -141,7 +141,7 @@ const play = ({ list, row, values }: Case, pause: "1 second" | "1 minute", dies:
   })
 
   return Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     yield* keepUp(memory, Durable.layer(payouts), new Deeds(), dies ? everywhere() : undefined)
     const outcome = yield* Effect.gen(function* () {
       yield* Durable.start(Payouts, values, { id: "p" })

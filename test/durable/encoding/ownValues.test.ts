@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { z } from "zod"
 import { deepCopy } from "../../../src/core/base/deepCopy.ts"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../support/processes.ts"
 
 const Line = z.object({ cents: z.int() })
@@ -37,7 +37,7 @@ const implement = (Bill: ReturnType<typeof defineBill>) =>
 
 const Bill = defineBill(1)
 const durably = <A, E, R>(layer: Layer.Layer<A, E, R>) => Layer.provide(layer, MemoryJournal.layer)
-const over = (memory: Memory) => Layer.succeed(Durable.Journal, make(memory))
+const over = (memory: MemoryDatabase) => Layer.succeed(Durable.Journal, make(memory))
 const quietly = Effect.provide(Logger.layer([]))
 
 describe.each([
@@ -68,7 +68,7 @@ describe.each([
 describe("a run keeps the initial values with which it began", () => {
   it.effect("after a deploy that changes them", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const New = defineBill(2)
       yield* Effect.provide(
         Durable.start(Bill, { cents: 5 }, { id: "b" }),

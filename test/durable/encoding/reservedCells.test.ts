@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { expect, it } from "vitest"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { codecsOf } from "../../../src/durable/encoding/codecs.ts"
 import { migratedStoreChanges } from "../../../src/durable/encoding/migratedRun.ts"
 import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
@@ -19,7 +19,7 @@ it("the CLI shows no reserved entry as a value of the store", async () => {
   const all = [...reserved, names.eventEntryName("Step"), "total"]
   const cells = Object.fromEntries(all.map((name) => [name, "1"]))
   const run = { workflow: "Order", version: 1, cells } as LoadedRun
-  const { events, store } = await Effect.runPromise(readData(make(new Memory()), run))
+  const { events, store } = await Effect.runPromise(readData(make(new MemoryDatabase()), run))
   expect([Object.keys(events), Object.keys(store)]).toEqual([["Step"], ["total"]])
 })
 

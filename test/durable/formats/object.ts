@@ -2,7 +2,7 @@
 import { Effect, Scope } from "effect"
 import * as Durable from "sluice/durable"
 import { type ObjectStorage, openStorage } from "../../../src/durable/backends/cloudflare/storage.ts"
-import { givingWay } from "../../../src/durable/backends/cloudflare/yieldToRuntime.ts"
+import { yieldToRuntime } from "../../../src/durable/backends/cloudflare/yieldToRuntime.ts"
 import { continuedBy } from "./continued.ts"
 import * as marks from "./marks/runs.ts"
 import * as situations from "./situations/runs.ts"
@@ -11,7 +11,7 @@ const methodsOf = (storage: ObjectStorage) => {
   // Nothing closes the scope: the process is killed.
   const run = (program: Effect.Effect<unknown, unknown, Durable.Journal | Scope.Scope>) =>
     program.pipe(
-      Effect.provideService(Durable.Journal, givingWay(openStorage(storage).journal, storage)),
+      Effect.provideService(Durable.Journal, yieldToRuntime(openStorage(storage).journal, storage)),
       Scope.provide(Scope.makeUnsafe()),
       Effect.runPromise
     )

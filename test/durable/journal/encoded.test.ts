@@ -9,7 +9,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { CompensationFailed } from "sluice/Errors"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import { newRun, standing, to } from "./journal.ts"
 
@@ -106,7 +106,7 @@ it.effect("a write that is repeated is the same write for the journal", () =>
 
 it.effect("the key of a codec can change while runs are in flight, again and again", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     /** It writes colons, too. */
     const codecOf = (key?: string): SqliteJournal.Codec => ({
       key,
@@ -140,7 +140,7 @@ it.effect("the key of a codec can change while runs are in flight, again and aga
 
 it.effect("a run that the codec cannot read is blocked, and goes on when it can", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journalOf = (key: string) =>
       Layer.sync(Durable.Journal, () =>
         encodedJournal(make(memory), {

@@ -9,7 +9,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { identifier } from "../../../src/durable/backends/postgres/quoting.ts"
+import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import { statements } from "../../../src/durable/backends/sqlite/shared/statements.ts"
 import { firstReplySeq, toStoredPart } from "../../../src/durable/journal/replies.ts"
 import { connect, newSchema, openWith, serverOfTests, until } from "../postgres.ts"
@@ -38,7 +38,10 @@ const inFile = Effect.gen(function* () {
 const inServer = Effect.gen(function* () {
   const [client, schema] = [yield* connect(server().url), newSchema()]
   const journal = yield* openWith(client, { schema })
-  return { journal, query: (sql: (parts: string) => string) => client.unsafe(sql(`${identifier(schema)}.sluice_part`)) }
+  return {
+    journal,
+    query: (sql: (parts: string) => string) => client.unsafe(sql(`${quoteIdentifier(schema)}.sluice_part`))
+  }
 })
 
 describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {

@@ -7,7 +7,7 @@ import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { checkRuns } from "../../../src/durable/versions/checkRuns.ts"
 import type { DeployedWorkflow } from "../../../src/durable/versions/DryRun.ts"
 import { define, untyped } from "../../support/loose.ts"
@@ -187,7 +187,7 @@ const standings = ({ definition }: Program) =>
 const deploy = (table: Table, version: number, cases: object | undefined, isCancelled = false) =>
   Effect.gen(function* () {
     undone.length = 0
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
     const old = program(before, 1, true)
     const next = program(table, version)

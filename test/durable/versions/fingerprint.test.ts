@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Redacted, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Client } from "../../../src/durable/client/Client.ts"
 import { fingerprintNoteName } from "../../../src/durable/journal/storedNames.ts"
 import { describeChanges, fingerprint } from "../../../src/durable/versions/fingerprint.ts"
@@ -72,7 +72,7 @@ describe("the fingerprint of a definition", () => {
         .state("Pay", Schema.Struct({ card: Schema.Redacted(Schema.String) }), ["Closed"])
         .exit("Closed")
         .start("Open")
-      const journal = make(new Memory())
+      const journal = make(new MemoryDatabase())
       yield* journal.note(fingerprintNoteName("Stock", 1), JSON.stringify(fingerprint(graph)))
       const { codecs } = yield* Effect.provide(storedClient("Stock"), Layer.succeed(Durable.Journal, journal))
       expect(codecs.signal("Count").decode('{"lamp":1}')).toEqual({ lamp: 1 })
@@ -84,7 +84,7 @@ describe("the fingerprint of a definition", () => {
 
   it.effect("of the latest version that has one stands for later versions, too", () =>
     Effect.gen(function* () {
-      const journal = make(new Memory())
+      const journal = make(new MemoryDatabase())
       for (const version of [1, 2, 3]) {
         const Stock = Workflow.define("Stock", { version }).state("Open", Schema.Void, ["Closed"]).exit("Closed")
         const { graph } = Stock.start("Open")

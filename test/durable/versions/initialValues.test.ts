@@ -3,7 +3,7 @@ import { Effect, Layer, Logger } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { z } from "zod"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../support/processes.ts"
 
 const Old = Workflow.define("Job")
@@ -34,7 +34,7 @@ it.effect.each([
       .exit("Done")
       .start("Begin")
     const next = Next.implement({ Begin: ({ to }) => to.Report(), Report: ({ to }) => to.Done() })
-    const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
     const starting = Effect.andThen(Durable.start(Old, input, { id: "j" }), Effect.sleep("1 second"))
     yield* Effect.provide(starting, Layer.provide(Durable.layer(old), journal))
     const layer = Durable.layer(next, { migrations: [Durable.migrate(Old, Next, {})] })

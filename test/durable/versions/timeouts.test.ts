@@ -4,7 +4,7 @@ import { Clock, Effect, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Mail extends Workflow.define("Mail")
   .signal("Answer", Schema.Void)
@@ -54,7 +54,7 @@ it.effect.each([
   ]
 ] as const)("a timeout ends when it was to when %s", ([, before, after, exit, seconds]) =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const messages: Array<unknown> = []
     const services = Layer.merge(
       Layer.fresh(Layer.sync(Durable.Journal, () => make(memory))),

@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { vi } from "vitest"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { ChangeAuthor, UnwrittenKey } from "../../../src/durable/encoding/pendingStoreChanges.ts"
 import { growingWork } from "../../support/growingWork.ts"
 import { passing } from "../../support/processes.ts"
@@ -19,7 +19,7 @@ class Count extends Workflow.define("Count")
 
 /** Processes over one memory, with what they have asked of their journal since they were asked last, and how many steps were done. */
 const setUp = () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const asked: Array<string> = []
   let steps = 0
   const journal = Layer.sync(Durable.Journal, () => {
@@ -185,7 +185,7 @@ describe("with many workflows in one process", () => {
 
   it.effect("a busy one does not put off the search for runs of the others, of which no notification has come", () => {
     const [busy, quiet] = [many[0]!, many[1]!]
-    const journal = make(new Memory())
+    const journal = make(new MemoryDatabase())
     const silent = Layer.succeed(Durable.Journal, { ...journal, own: () => journal.own(() => {}) })
     const workers = [busy, quiet].map(({ workflow }) => Durable.layer(workflow, { shutdownTimeout: 0 }))
     return Effect.gen(function* () {
@@ -225,7 +225,7 @@ describe("at ten times the size", () => {
     ({ layer, run }) =>
       Effect.gen(function* () {
         const costOf = Effect.fnUntraced(function* (size: number) {
-          const real = make(new Memory())
+          const real = make(new MemoryDatabase())
           let parts = 0
           const take: Durable.Journal["take"] = (...given) =>
             Effect.tap(real.take(...given), (runs) =>
@@ -289,7 +289,7 @@ it.effect.each(["its join", "a later state"])(
       Book: ({ to }) => (failing === "a later state" ? Effect.fail("down") : Effect.succeed(to.Done()))
     })
     const inProcess = Effect.provide(
-      Layer.provide(Durable.layer(collect), Layer.succeed(Durable.Journal, make(new Memory())))
+      Layer.provide(Durable.layer(collect), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))
     )
     const send = (from: number, to: number) =>
       Effect.gen(function* () {

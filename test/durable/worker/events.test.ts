@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { type Event, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { collecting, step } from "../../support/events.ts"
 import { keepUp } from "../../support/processes.ts"
 
@@ -25,7 +25,7 @@ const orderOf = (work: Effect.Effect<void>) =>
 
 /** Processes over one memory that tell a list what happens; each has a Layer of its own. */
 const setUp = (work: Effect.Effect<void> = Effect.void, instead: (journal: Durable.Journal) => object = () => ({})) => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const events: Array<Event.RunEvent> = []
   const logged: Array<unknown> = []
   const journal = Layer.sync(Durable.Journal, () => {

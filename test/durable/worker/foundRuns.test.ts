@@ -4,7 +4,7 @@ import { DateTime, Effect, Latch, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { logsOf } from "../../setups/logs.ts"
 
 class Job extends Workflow.define("Job")
@@ -26,7 +26,7 @@ const cases = ["start", "late answer", "client", "signal"].flatMap((way) =>
 
 it.effect.each(cases)("has $earlier runs, and no new one: $way, with a slow $slow", ({ earlier, slow, way }) =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const client = Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))
     const later = Durable.start(Job, 0, { at: DateTime.makeUnsafe("2200-01-01") })
     yield* Effect.provide(Effect.replicateEffect(later, earlier), client)

@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Note extends Workflow.define("Note")
   .failure(Schema.String)
@@ -18,7 +18,7 @@ const note = Note.implement({
 })
 
 /** A process over a memory. */
-const over = (memory: Memory) => Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
+const over = (memory: MemoryDatabase) => Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
 
 describe("keep", () => {
   it.effect("deletes runs when their time has come, by how they have ended", () =>
@@ -30,7 +30,9 @@ describe("keep", () => {
         (yield* Durable.list(Note)).map(({ id }) => id),
         ["failed"]
       )
-    }).pipe(Effect.provide(Durable.layer(note, { keep: { done: "2 days" } }).pipe(Layer.provide(over(new Memory())))))
+    }).pipe(
+      Effect.provide(Durable.layer(note, { keep: { done: "2 days" } }).pipe(Layer.provide(over(new MemoryDatabase()))))
+    )
   )
 })
 
@@ -58,7 +60,7 @@ const deskWith = (undone: Array<string>) =>
 describe("keep.visits", () => {
   it.effect("leaves a request its id and its reply for 7 days", () =>
     Effect.gen(function* () {
-      const live = Durable.layer(deskWith([]), { keep: { visits: 2 } }).pipe(Layer.provide(over(new Memory())))
+      const live = Durable.layer(deskWith([]), { keep: { visits: 2 } }).pipe(Layer.provide(over(new MemoryDatabase())))
       const askAfterTrim = (payload: number) =>
         Effect.gen(function* () {
           const id = yield* Durable.start(Desk, "room 7", { id: "desk" })
@@ -77,7 +79,9 @@ describe("keep.visits", () => {
   it.effect("leaves a run its last steps, all that may have to be undone, its store and its id", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
-      const live = Durable.layer(deskWith(undone), { keep: { visits: 5 } }).pipe(Layer.provide(over(new Memory())))
+      const live = Durable.layer(deskWith(undone), { keep: { visits: 5 } }).pipe(
+        Layer.provide(over(new MemoryDatabase()))
+      )
       yield* Effect.gen(function* () {
         const id = yield* Durable.start(Desk, "room 7", { id: "desk" })
         for (let n = 0; n < 30; n++) assert.strictEqual(yield* Desk.signal(id, "Ask", n), 2 * n)
@@ -127,9 +131,9 @@ const claim = Claim.implement({
 })
 
 describe("payloadLimit", () => {
-  const claimsOver = (memory: Memory, payloadLimit: number) =>
+  const claimsOver = (memory: MemoryDatabase, payloadLimit: number) =>
     Durable.layer(claim, { payloadLimit }).pipe(Layer.provide(over(memory)))
-  const clientOver = (memory: Memory) => Layer.provide(Durable.client(Claim), over(memory))
+  const clientOver = (memory: MemoryDatabase) => Layer.provide(Durable.client(Claim), over(memory))
   /** What somebody is told who gives a run too much. */
   const refusal = <R>(asked: Effect.Effect<unknown, unknown, R>) =>
     Effect.map(Effect.exit(asked), (exit) => {
@@ -150,7 +154,7 @@ describe("payloadLimit", () => {
         const { state, status } = yield* Durable.get(Claim, id)
         assert.deepStrictEqual([status, state], ["failed", "File"])
       }
-    }).pipe(Effect.provide(claimsOver(new Memory(), 100)))
+    }).pipe(Effect.provide(claimsOver(new MemoryDatabase(), 100)))
   )
 
   it.effect("refuses an input, another payload and a signal when they come", () =>
@@ -165,12 +169,12 @@ describe("payloadLimit", () => {
         (yield* Durable.list(Claim)).map((run) => run.id),
         [id]
       )
-    }).pipe(Effect.provide(claimsOver(new Memory(), 100)))
+    }).pipe(Effect.provide(claimsOver(new MemoryDatabase(), 100)))
   )
 
   it.effect("is known to processes that only start runs", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       yield* Effect.provide(Effect.void, claimsOver(memory, 100))
       yield* Effect.gen(function* () {
         assert.strictEqual(yield* refusal(Durable.start(Claim, large)), "The input has 102")
@@ -200,7 +204,7 @@ it("a Layer lists everything that a journal could not keep", () => {
 
 it.effect("a Layer says how the runs stand that it goes on with", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const start = Effect.gen(function* () {
       const at = DateTime.add(yield* DateTime.now, { days: 1 })
       yield* Effect.forEach(["a", "b"], (id) => Durable.start(Note, "later", { id, at }))
@@ -234,7 +238,9 @@ describe("readBack", () => {
         }
       })
       const run = (readBack: boolean) =>
-        Copy.run(given).pipe(Effect.provide(Durable.layer(copy, { readBack }).pipe(Layer.provide(over(new Memory())))))
+        Copy.run(given).pipe(
+          Effect.provide(Durable.layer(copy, { readBack }).pipe(Layer.provide(over(new MemoryDatabase()))))
+        )
       yield* run(false)
       yield* run(true)
       assert.strictEqual(seen[0], given)
@@ -261,7 +267,7 @@ describe("what cannot be stored", () => {
       })
       const exit = yield* Effect.exit(
         Draw.run(undefined, { id: "d" }).pipe(
-          Effect.provide(Durable.layer(draw).pipe(Layer.provide(over(new Memory()))))
+          Effect.provide(Durable.layer(draw).pipe(Layer.provide(over(new MemoryDatabase()))))
         )
       )
       assert.match(
@@ -292,7 +298,7 @@ describe("metrics", () => {
       assert.deepStrictEqual(yield* runs("failed"), [1])
     }).pipe(
       Effect.provide(
-        Durable.metrics(Note).pipe(Layer.provideMerge(Durable.layer(note)), Layer.provide(over(new Memory())))
+        Durable.metrics(Note).pipe(Layer.provideMerge(Durable.layer(note)), Layer.provide(over(new MemoryDatabase())))
       ),
       Effect.provideService(Metric.MetricRegistry, new Map())
     )
@@ -307,7 +313,7 @@ describe("metrics", () => {
       assert.deepStrictEqual([yield* gauge("workflow.backlog"), yield* gauge("workflow.backlog.age")], [[2], [60]])
     }).pipe(
       Effect.provide(
-        Durable.metrics(Note).pipe(Layer.provideMerge(Durable.client(Note)), Layer.provide(over(new Memory())))
+        Durable.metrics(Note).pipe(Layer.provideMerge(Durable.client(Note)), Layer.provide(over(new MemoryDatabase())))
       ),
       Effect.provideService(Metric.MetricRegistry, new Map())
     )

@@ -4,7 +4,7 @@ import { Effect, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Bank } from "../Bank.ts"
 
 export const Failure = Schema.Union([CompensationFailed, Rejected, Schema.String])
@@ -26,7 +26,7 @@ export const ends: ReadonlyArray<End> = ["stop", "crash"]
 export class Office {
   readonly bank = new Bank()
   readonly warnings: Array<string> = []
-  private readonly memory = new Memory()
+  private readonly memory = new MemoryDatabase()
   /** Names of payments whose answers never come, or are failures. */
   readonly hanging = new Set<string>()
   readonly failing = new Set<string>()

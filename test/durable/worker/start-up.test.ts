@@ -4,7 +4,7 @@ import { Duration, Effect, Latch, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { newRun } from "../journal/journal.ts"
 import { sqliteJournal } from "../kinds.ts"
 
@@ -74,7 +74,7 @@ it.effect("a process with a migration continues due runs while it searches the w
 
 it.effect("starts search the waiting runs for a removed signal only until the deploy is over", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     /** Starts a process for some hours, and returns how often it has searched. */
     const searchesOf = <A, E>(layer: Layer.Layer<A, E, Durable.Journal>, hours: number) => {
       const journal = make(memory)

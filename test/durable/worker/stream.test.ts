@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { Join, Rejected, StateTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change, Journal } from "../../../src/durable/journal/Journal.ts"
 import { inheritFeatureMarkers } from "../../../src/durable/journal/optionalFeatures.ts"
 import { keepUp } from "../../../src/testing/processes.ts"
@@ -49,7 +49,7 @@ const ending = Effect.gen(function* () {
 const play = (
   worker: Worker,
   meanwhile: Effect.Effect<unknown, unknown, Chat> = Effect.void,
-  journal: Journal = make(new Memory())
+  journal: Journal = make(new MemoryDatabase())
 ) => start.pipe(Effect.andThen(meanwhile), Effect.andThen(ending), Effect.provide(Layer.provide(worker, over(journal))))
 
 const texts = (...given: Parameters<typeof play>) => Effect.map(play(...given), ({ entries }) => textsOf(entries))
@@ -58,7 +58,7 @@ const later = <A, E, R>(millis: number, effect: Effect.Effect<A, E, R>) =>
   Effect.andThen(TestClock.adjust(millis), effect)
 
 const watching = (around: (change: Change, commit: ReturnType<Journal["commit"]>) => ReturnType<Journal["commit"]>) => {
-  const real = make(new Memory())
+  const real = make(new MemoryDatabase())
   return inheritFeatureMarkers(real, { ...real, commit: (change) => around(change, real.commit(change)) })
 }
 
@@ -163,7 +163,7 @@ describe("after a crash before or after any write, the kept events are those of 
       for (; hasDied; moment++) {
         let left = moment
         hasDied = false
-        const memory = new Memory()
+        const memory = new MemoryDatabase()
         const died = () => {
           hasDied = true
         }
@@ -241,7 +241,7 @@ describe("after a crash before or after any write, the kept events are those of 
 
 it.effect("a run that is terminated without being executed discards what a crash has left", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
     const kill = yield* keepUp({ memory, layer, died: () => {}, diesAt: () => false })
     const meanwhile = Effect.gen(function* () {
@@ -311,7 +311,7 @@ describe("a function dies, and no retry repeats it,", () => {
 
   it.effect("if its journal might drop the events", () =>
     Effect.gen(function* () {
-      const real = make(new Memory())
+      const real = make(new MemoryDatabase())
       expect(
         yield* defectOf((emit) => emit.Token("a"), { ...real, commit: (change) => real.commit(change) })
       ).toContain("its journal has no streams")

@@ -1,6 +1,6 @@
 /** What one play shows to others: the keys that the external service gets, and the writes that the journal gets. */
 import { Effect } from "effect"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { type Journal, memories } from "../journals.ts"
 import type { World } from "../World.ts"
 
@@ -16,7 +16,7 @@ export class Recording {
 
   /** Makes an empty journal in memory whose writes are recorded. */
   journal(): Journal {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const real = make(memory)
     const recorded = writing.map((name) => [
       name,

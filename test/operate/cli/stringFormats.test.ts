@@ -7,7 +7,7 @@ import * as Durable from "sluice/durable"
 import * as v from "valibot"
 import { expect, it } from "vitest"
 import * as z from "zod"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
 import { issueOf } from "../../../src/operate/cli/jsonArguments.ts"
 import { storedGraph } from "../../../src/operate/cli/storedGraphs.ts"
@@ -21,7 +21,7 @@ const describedInJournal = async (schema: unknown) => {
     .exit("Booked")
     .start("Wait")
   const visit = Visit.implement({ Wait: Visit.wait("Wait", { Book: ({ to }) => to.Booked() }) })
-  const journal = make(new Memory())
+  const journal = make(new MemoryDatabase())
   await Effect.runPromise(Durable.work(Layer.provide(Durable.layer(visit), Layer.succeed(Durable.Journal, journal))))
   const graph = await Effect.runPromise(storedGraph(journal, "Visit", 1))
   return (value: unknown) => {

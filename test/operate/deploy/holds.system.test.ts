@@ -7,7 +7,7 @@ import * as Durable from "sluice/durable"
 import { afterAll } from "vitest"
 import { PartsKey, type WorkflowParts } from "../../../src/core/builder/Implementation.ts"
 import type { HasGraph } from "../../../src/core/graph/Graph.ts"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
 import { checkRuns } from "../../../src/durable/versions/checkRuns.ts"
 import * as platform from "../../../src/operate/cli/platform.ts"
@@ -158,7 +158,7 @@ const send = (model: Model, definition: never, id: string) =>
 const deploy = Effect.fnUntraced(function* (old: Model, next: Model, migrations: ReadonlyArray<never>) {
   const undone: Array<string> = []
   const [before, now] = [programOf(old, true), programOf(next, false, undone)]
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
   const within = (layer: unknown) => Effect.provide(Layer.provide(layer as Layer.Layer<unknown>, journal))
   const definition = before.definition as never

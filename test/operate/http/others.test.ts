@@ -6,7 +6,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { send, served } from "./shop.ts"
 
 class Nightly extends Workflow.define("Nightly")
@@ -39,7 +39,7 @@ it.live("nothing is shown of a payload that the definition cannot read", () => {
   class Login extends table.state("Enter", Schema.String, ["Done"]).start("Enter") {}
   class Api extends HttpApi.make("Logins").add(Http.group(Login, { path: "/logins" })) {}
 
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = Layer.sync(Durable.Journal, () => make(memory))
   const old = Layer.provide(Durable.client(Old), journal)
   const routes = HttpApiBuilder.layer(Api).pipe(
@@ -76,7 +76,7 @@ it.live("two versions of a workflow are in one API, each under a name", () => {
     Http.group(Pay, { path: "/v2/pay" })
   ) {}
 
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const runs = Layer.merge(
     Durable.layer(Old.implement({ Ask: ({ payload, to }) => to.Paid(payload) })),
     Durable.layer(Pay.implement({ Ask: ({ payload, to }) => to.Paid(payload) }))

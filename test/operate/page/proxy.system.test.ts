@@ -10,7 +10,7 @@ import { HttpApi, HttpApiBuilder } from "effect/http-api"
 import * as Durable from "sluice/durable"
 import * as Http from "sluice/http"
 import * as Page from "sluice/page"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Chrome, open } from "../../support/chrome.ts"
 import { nginx } from "../../support/nginx.ts"
 import { freePort } from "../../support/ports.ts"
@@ -30,7 +30,7 @@ interface Seen {
 
 it.live("forms are sent, events come at once, and both go on when the server has been restarted", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const port = yield* Effect.promise(freePort)
     const runs = ordersIn(Layer.sync(Durable.Journal, () => make(memory)))
     const routes = Layer.merge(

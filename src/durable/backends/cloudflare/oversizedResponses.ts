@@ -1,22 +1,26 @@
-/** Answers above the 32 MiB of one call, such as a run with a full list. Their long texts travel as streams, which have no such limit. */
+/**
+ * Works around Cloudflare's limit of 32 MiB per RPC response, which a run with a very long list can exceed. Long
+ * strings are sent as streams, which have no size limit.
+ */
 import { Record } from "effect"
 import { isPlainObject } from "../../../core/graph/jsonDataLoss.ts"
 
-/** In characters. */
-const longText = 16 * 1024
+const maxInlineCharacters = 16 * 1024
 
-const mapLeaves = (data: unknown, change: (leaf: unknown) => unknown): unknown => {
-  if (Array.isArray(data)) return data.map((item) => mapLeaves(item, change))
-  if (typeof data !== "object" || data === null || !isPlainObject(data)) return change(data)
-  return Record.map({ ...data }, (part) => mapLeaves(part, change))
+const mapLeaves = (data: unknown, transform: (leaf: unknown) => unknown): unknown => {
+  if (Array.isArray(data)) return data.map((item) => mapLeaves(item, transform))
+  if (typeof data !== "object" || data === null || !isPlainObject(data)) return transform(data)
+  return Record.map({ ...data }, (property) => mapLeaves(property, transform))
 }
 
-export const withStreams = (data: unknown): unknown =>
-  mapLeaves(data, (leaf) => (typeof leaf === "string" && leaf.length > longText ? new Response(leaf).body : leaf))
+export const longStringsToStreams = (data: unknown): unknown =>
+  mapLeaves(data, (leaf) =>
+    typeof leaf === "string" && leaf.length > maxInlineCharacters ? new Response(leaf).body : leaf
+  )
 
-export const withTexts = async (data: unknown): Promise<unknown> => {
+export const streamsToStrings = async (data: unknown): Promise<unknown> => {
   const streams: Array<ReadableStream> = []
   mapLeaves(data, (leaf) => leaf instanceof ReadableStream && streams.push(leaf))
-  const texts = await Promise.all(streams.map((stream) => new Response(stream).text()))
-  return mapLeaves(data, (leaf) => (leaf instanceof ReadableStream ? texts.shift() : leaf))
+  const strings = await Promise.all(streams.map((stream) => new Response(stream).text()))
+  return mapLeaves(data, (leaf) => (leaf instanceof ReadableStream ? strings.shift() : leaf))
 }

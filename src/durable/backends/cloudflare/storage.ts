@@ -1,18 +1,21 @@
-/** Journal in the SQLite of a Durable Object. The platform lets one instance of an object live, so there are no locks and no leases. */
+/**
+ * A journal in the SQLite storage of a Durable Object. Cloudflare runs only one instance of an object at a time, so
+ * this journal needs no locks or leases.
+ */
 import { Effect, Latch } from "effect"
 import { isError } from "../../../core/base/formatErrorLine.ts"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { type Codecs, encodedJournal } from "../../journal/encodedJournal.ts"
 import type { Counts, Journal } from "../../journal/Journal.ts"
-import { checkFormat, formatOf, newest, upgrade } from "../sqlite/shared/formats.ts"
-import { makeRules } from "../sqlite/shared/index.ts"
-import { methodsOf, type SqliteHost } from "../sqlite/shared/journalMethods.ts"
+import { checkFormat, latestFormat, readFormat, upgrade } from "../sqlite/shared/formats.ts"
+import { makeOperations } from "../sqlite/shared/index.ts"
+import { makeJournalMethods, type SqliteHost } from "../sqlite/shared/journalMethods.ts"
 import type { Sql } from "../sqlite/shared/Sql.ts"
-import { longParts } from "./oversizedParts.ts"
+import { oversizedParts } from "./oversizedParts.ts"
 import type { Subscribers } from "./Subscribers.ts"
 
-/** What Sluice uses of `ctx.storage`. */
+/** The methods that Sluice uses from a Durable Object's `ctx.storage`. */
 export interface ObjectStorage {
   readonly sql: {
     exec(text: string, ...values: Array<string | number | null>): { toArray(): Array<Record<string, unknown>> }
@@ -25,65 +28,77 @@ export interface ObjectStorage {
 
 export interface OpenStorage {
   readonly journal: Journal
-  /** Whether the object had no tables before. */
+  /** Whether the tables were created just now, when the storage was opened. */
   readonly isNew: boolean
-  /** Tells the workers and the waiters of the object that a caller from outside has written something. */
+  /**
+   * Call this after a write from outside the Durable Object. It wakes the object's workers, and callers that are
+   * waiting for a run to end.
+   */
   notify(): void
-  /** Returns a text that changes with each write. It reads no row. */
+  /** Returns a string that changes with every write. It is cheap because it reads no rows. */
   revision(): string
-  /** Looks whether `deleteAll()` has removed the tables. This journal then stays closed, as new tables give its keys to other runs. */
+  /**
+   * Checks whether `deleteAll()` has removed the tables. If so, this journal stays closed for good, because new tables
+   * would reuse its run keys for other runs.
+   */
   isDeleted(): boolean
-  /** Waits until a use of the journal, or `isDeleted`, has noticed that. */
+  /** Waits until a journal operation or `isDeleted` notices that the tables have been removed. */
   readonly whenDeleted: Effect.Effect<void>
 }
 
 export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?: Subscribers): OpenStorage => {
-  const db = sqlOf(storage)
-  const format = formatOf(db)
+  const db = adaptSql(storage)
+  const format = readFormat(db)
   checkFormat(db, format)
-  if (format < newest) storage.transactionSync(() => upgrade(db))
-  const rules = makeRules(db, () => {}, longParts(db))
+  if (format < latestFormat) storage.transactionSync(() => upgrade(db))
+  const rules = makeOperations(db, () => {}, oversizedParts(db))
   const { ownership, reader, tables } = rules
-  const ends = new EndWaiters()
+  const endWaiters = new EndWaiters()
   const owners = new Set<{ readonly changed: () => void; readonly lost: (() => void) | undefined }>()
   const turns: { held: Set<number> | undefined } = { held: undefined }
-  const deleted = Latch.makeUnsafe()
+  const deletedLatch = Latch.makeUnsafe()
   const isDeleted = (): boolean => {
-    if (!deleted.isOpen() && !hasTables(storage)) {
-      deleted.openUnsafe()
+    if (!deletedLatch.isOpen() && !hasTables(storage)) {
+      deletedLatch.openUnsafe()
       for (const { lost } of owners) lost?.()
-      for (const run of ends.runs) ends.notify(run)
+      for (const run of endWaiters.runs) endWaiters.notify(run)
     }
-    return deleted.isOpen()
+    return deletedLatch.isOpen()
   }
-  const database = databaseOf(
+  const database = makeDatabase(
     storage,
     () => subscribers?.afterWrite(journal),
-    (use) =>
+    (operation) =>
       Effect.suspend(() =>
-        deleted.isOpen()
+        deletedLatch.isOpen()
           ? Effect.interrupt
-          : Effect.catchDefect(attempt(use), (defect) => (isDeleted() ? Effect.interrupt : Effect.die(defect)))
+          : Effect.catchDefect(tryStorage(operation), (defect) => (isDeleted() ? Effect.interrupt : Effect.die(defect)))
       )
   )
-  const opening = crypto.randomUUID()
-  const revision = (): string => `${opening}/${db.prepare("select total_changes() as n").get()!.n}`
-  const methods = methodsOf({ database, ends, join: (_, otherwise) => otherwise, rules, turns })
+  const instanceId = crypto.randomUUID()
+  const revision = (): string => `${instanceId}/${db.prepare("select total_changes() as n").get()!.n}`
+  const methods = makeJournalMethods({
+    database,
+    endWaiters,
+    inCallerTransaction: (_, otherwise) => otherwise,
+    operations: rules,
+    owner: turns
+  })
 
   const journal: Journal = {
     ...methods,
-    counts: remembered(methods.counts, revision),
-    // Whatever makes a run due also sets the alarm.
+    counts: cacheCounts(methods.counts, revision),
+    // Always true, because every write that makes a run due also sets the alarm that wakes the Durable Object.
     hasWorkers: Effect.succeed(true),
     awaitEnd: (run) =>
-      ends.wait(
+      endWaiters.wait(
         run,
-        database.read(() => reader.ended([run]).length > 0)
+        database.read(() => reader.filterEnded([run]).length > 0)
       ),
     own: (changed, lost) => {
       const owner = { changed, lost }
-      const begin = database.write(() => {
-        // A new epoch writes rows, which are billed. It is only needed after a death.
+      const acquire = database.write(() => {
+        // Changing the owner writes billed rows, so only do it if a crashed instance has left runs to recover.
         if (turns.held === undefined && db.prepare("select 1 from sluice_run where held = 1 limit 1").get())
           ownership.changeOwner(tables.epoch(), tables.epoch() + 1)
         database.afterCommit(() => {
@@ -91,11 +106,11 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
           owners.add(owner)
         })
       })
-      const end = Effect.sync(() => {
+      const release = Effect.sync(() => {
         owners.delete(owner)
         if (owners.size === 0) turns.held = undefined
       })
-      return Effect.acquireRelease(begin, () => end)
+      return Effect.acquireRelease(acquire, () => release)
     }
   }
   return {
@@ -103,10 +118,10 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
     isNew: format === 0,
     revision,
     isDeleted,
-    whenDeleted: deleted.await,
+    whenDeleted: deletedLatch.await,
     notify: () => {
       for (const { changed } of owners) changed()
-      if (ends.runs.length > 0) for (const run of reader.ended(ends.runs)) ends.notify(run)
+      if (endWaiters.runs.length > 0) for (const run of reader.filterEnded(endWaiters.runs)) endWaiters.notify(run)
     }
   }
 }
@@ -120,26 +135,30 @@ const hasTables = ({ sql }: ObjectStorage): boolean => {
   }
 }
 
-/** Keeps counts until the next write, as each counted run is a billed row. */
-const remembered = (counts: Journal["counts"], revision: () => string): Journal["counts"] => {
-  let last = { revision: "", known: new Map<string, Counts>() }
-  return (...given) =>
+/** Caches run counts until the next write, because Cloudflare bills a row read for each run counted. */
+const cacheCounts = (counts: Journal["counts"], revision: () => string): Journal["counts"] => {
+  let cache = { revision: "", known: new Map<string, Counts>() }
+  return (...args) =>
     Effect.suspend(() => {
-      if (last.revision !== revision()) last = { revision: revision(), known: new Map() }
-      const { known } = last
-      const key = JSON.stringify(given)
-      const found = known.get(key)
-      return found === undefined
-        ? Effect.tap(counts(...given), (counted) => Effect.sync(() => known.set(key, { ...counted })))
-        : Effect.succeed({ ...found })
+      if (cache.revision !== revision()) cache = { revision: revision(), known: new Map() }
+      const { known: countsByArgs } = cache
+      const key = JSON.stringify(args)
+      const cached = countsByArgs.get(key)
+      return cached === undefined
+        ? Effect.tap(counts(...args), (result) => Effect.sync(() => countsByArgs.set(key, { ...result })))
+        : Effect.succeed({ ...cached })
     })
 }
 
-/** The platform caches prepared statements. Its `rowsWritten` includes indexes, so `changes` needs a query, which few callers cause. */
-const sqlOf = ({ sql }: ObjectStorage): Sql => {
-  const ask = (what: string) => Number(sql.exec(`select ${what}() as n`).toArray()[0]!.n)
+/**
+ * Adapts the Durable Object's SQL API. `prepare` does no work, because Cloudflare caches statements itself.
+ * Cloudflare's `rowsWritten` includes index rows, so `changes` needs an extra query, which only runs if the property is
+ * read.
+ */
+const adaptSql = ({ sql }: ObjectStorage): Sql => {
+  const callSqlFunction = (functionName: string) => Number(sql.exec(`select ${functionName}() as n`).toArray()[0]!.n)
   return {
-    // The platform refuses a text that has only a comment, as the upgrade to format 6 does.
+    // Cloudflare rejects SQL that consists only of a comment, such as the upgrade to format 6.
     exec: (text) => void sql.exec(text.replaceAll(/^--.*$/gm, "select 1")).toArray(),
     prepare: (text) => ({
       all: (...values) => sql.exec(text, ...values).toArray(),
@@ -148,10 +167,10 @@ const sqlOf = ({ sql }: ObjectStorage): Sql => {
         sql.exec(text, ...values).toArray()
         return {
           get changes() {
-            return ask("changes")
+            return callSqlFunction("changes")
           },
           get lastInsertRowid() {
-            return ask("last_insert_rowid")
+            return callSqlFunction("last_insert_rowid")
           }
         }
       }
@@ -159,31 +178,34 @@ const sqlOf = ({ sql }: ObjectStorage): Sql => {
   }
 }
 
-/** No write waits for the disk here. The platform holds back all that the object sends until the writes before it are safe. */
-const databaseOf = (
+/**
+ * Writes do not wait for the disk here, because Cloudflare holds back a Durable Object's outgoing messages until its
+ * earlier writes are durable.
+ */
+const makeDatabase = (
   storage: ObjectStorage,
-  written: () => void,
+  onWritten: () => void,
   read: SqliteHost["database"]["read"]
 ): SqliteHost["database"] => {
-  let followUps: Array<() => void> = []
+  let commitCallbacks: Array<() => void> = []
   return {
     read,
     write: (write) =>
       read(() => {
-        followUps = []
+        commitCallbacks = []
         const result = storage.transactionSync(write)
-        for (const followUp of followUps.splice(0)) followUp()
-        written()
+        for (const callback of commitCallbacks.splice(0)) callback()
+        onWritten()
         return result
       }),
-    afterCommit: (followUp) => void followUps.push(followUp)
+    afterCommit: (callback) => void commitCallbacks.push(callback)
   }
 }
 
-const attempt = <A>(use: () => A): Effect.Effect<A, JournalUnavailable> =>
+const tryStorage = <A>(operation: () => A): Effect.Effect<A, JournalUnavailable> =>
   Effect.suspend(() => {
     try {
-      return Effect.succeed(use())
+      return Effect.succeed(operation())
     } catch (error) {
       return isError(error) && /SQLITE_(FULL|NOMEM|IOERR)/.test(error.message)
         ? Effect.fail(new JournalUnavailable({ reason: error.message }))

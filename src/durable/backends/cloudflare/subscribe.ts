@@ -1,20 +1,24 @@
-/** The Worker's side of `Subscribers`. */
+/** Lets a Worker listen for changes to a run over a WebSocket. `Subscribers` is the Durable Object's side. */
 import { Effect } from "effect"
 import { type Stub, subscriptionUrl, takesSubscriptions } from "./protocol.ts"
 
-/** Calls `changed` when the socket has opened, and at each message. Ends when it is lost, and returns whether it had opened. */
-export const subscribe = (stub: () => Stub, run: number, changed: () => void): Effect.Effect<boolean> =>
+/**
+ * Calls `onChange` once the socket opens, and again for each message. Completes when the connection is lost, and
+ * returns whether it was ever open.
+ */
+export const subscribe = (makeStub: () => Stub, run: number, onChange: () => void): Effect.Effect<boolean> =>
   Effect.tryPromise(async (signal) => {
-    if (!("value" in (await stub().journal(takesSubscriptions)))) return false
-    const socket = (await stub().fetch?.(subscriptionUrl + run, { headers: { upgrade: "websocket" } }))?.webSocket
+    if (!("value" in (await makeStub().journal(takesSubscriptions)))) return false
+    const socket = (await makeStub().fetch?.(subscriptionUrl + run, { headers: { upgrade: "websocket" } }))?.webSocket
     if (!socket) return false
     socket.accept()
     if (!signal.aborted)
       await new Promise<unknown>((resolve) => {
         signal.addEventListener("abort", resolve)
-        for (const end of ["close", "error"] as const) socket.addEventListener(end, () => resolve(end))
-        socket.addEventListener("message", changed)
-        changed()
+        for (const eventType of ["close", "error"] as const)
+          socket.addEventListener(eventType, () => resolve(eventType))
+        socket.addEventListener("message", onChange)
+        onChange()
       })
     socket.close(1000)
     return true

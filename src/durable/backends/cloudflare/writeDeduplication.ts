@@ -1,12 +1,18 @@
-/** Answers to the writes of Workers. A write whose answer was lost is repeated, and gets its first answer. */
+/**
+ * Makes it safe for a Worker to retry a write whose response was lost. The Durable Object stores each response as a
+ * receipt, and answers a retry from that receipt.
+ */
 import type { ObjectCall } from "./protocol.ts"
 import type { ObjectStorage } from "./storage.ts"
 
-/** Time for which a receipt stays, in milliseconds. It is far longer than the repetitions, as the clocks of two machines differ. */
-const keptFor = 600_000
+/** Receipts are kept far longer than a Worker retries, because the Worker's and the object's clocks may differ. */
+const receiptRetentionMillis = 600_000
 
-/** Executes a write, unless it was executed with this ticket before. The write and its receipt are one commit. */
-export const onlyOnce = (
+/**
+ * Executes a write, or returns the stored result if a write with the same ticket has already been executed. The write
+ * and its receipt are committed together.
+ */
+export const deduplicateWrite = (
   storage: ObjectStorage,
   { at, id }: NonNullable<ObjectCall["ticket"]>,
   write: () => unknown
@@ -19,7 +25,7 @@ export const onlyOnce = (
     const [receipt] = sql.exec("select answer from sluice_receipt where at = ? and id = ?", at, id).toArray()
     if (receipt !== undefined) return JSON.parse(String(receipt.answer)).value
     const value = write()
-    sql.exec("delete from sluice_receipt where at < ?", Date.now() - keptFor)
+    sql.exec("delete from sluice_receipt where at < ?", Date.now() - receiptRetentionMillis)
     sql.exec("insert into sluice_receipt values (?, ?, ?)", at, id, JSON.stringify({ value }))
     return value
   })

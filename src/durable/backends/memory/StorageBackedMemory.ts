@@ -1,34 +1,46 @@
-/** Memory of journals that is also an item of a storage. Other pages may change the item at any time. */
+/**
+ * Keeps a `MemoryDatabase` in sync with one item in browser storage. Other tabs can change the item at any time, so
+ * every operation checks it first.
+ */
 import { Effect, Exit } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../../core/base/status.ts"
 import { randomId } from "./browserApis.ts"
 import { removeCancelled, trimHistories } from "./eviction.ts"
-import { Memory } from "./MemoryDatabase.ts"
+import { MemoryDatabase } from "./MemoryDatabase.ts"
 import type { TextStorage } from "./TextStorage.ts"
 import type { WriteLock } from "./WriteLock.ts"
 
-/** Spaces at the end of the item. They hold the room that a cancellation needs in a full storage. */
-const reserve = " ".repeat(2048)
+/**
+ * Padding that is appended to the storage item. When the storage is full, dropping it frees enough space to cancel a
+ * run.
+ */
+const reservePadding = " ".repeat(2048)
 
-/** `growth` adds data of the program, and leaves the reserve alone. `upkeep` may use it. */
-export type Purpose = "growth" | "upkeep"
+/**
+ * A `growth` write adds application data, and must leave the reserved space free. An `upkeep` write, such as a
+ * cancellation, may use that space.
+ */
+export type WritePurpose = "growth" | "upkeep"
 
-export class StoredItem {
-  readonly memory = new Memory()
-  /** Number of visits that the runs of a workflow keep, by workflow. */
-  readonly keptVisits = new Map<string, number>()
-  /** Changes of the memory that can wait for the next write. They are repeated if the item is read again before that. */
-  readonly unwritten: Array<Effect.Effect<unknown, unknown>> = []
-  /** Called when the memory has received the changes of another page. */
+export class StorageBackedMemory {
+  readonly memory = new MemoryDatabase()
+  /** For each workflow, how many visits of history its runs keep. Older visits are deleted when the storage is full. */
+  readonly visitLimits = new Map<string, number>()
+  /**
+   * In-memory changes that need not be saved until the next write. They are replayed if the item is reloaded before
+   * then.
+   */
+  readonly deferredChanges: Array<Effect.Effect<unknown, unknown>> = []
+  /** Called after changes from another tab have been loaded. */
   onChange: () => void = () => {}
   private readonly storage: TextStorage
   private readonly name: string
   private readonly lock: WriteLock | undefined
-  /** The item, as this page has last seen it. */
-  private seen: string | null = null
-  /** Text of the memory at that time. */
-  private text: string = this.memory.text
+  /** The raw storage item, including padding, as this tab last read or wrote it. */
+  private lastSeenItem: string | null = null
+  /** The database's JSON after the last load or save. A failed write rolls back to this. */
+  private savedJson: string = this.memory.json
 
   constructor(storage: TextStorage, name: string, lock: WriteLock | undefined) {
     this.storage = storage
@@ -36,89 +48,89 @@ export class StoredItem {
     this.lock = lock
   }
 
-  /** Reads the item again if another page has changed it. */
+  /** Reloads the database if another tab has changed the storage item. */
   refresh(): Exit.Exit<void, JournalUnavailable> {
     const { memory, name } = this
     try {
       const item = this.storage.getItem(name)
-      if (item === this.seen) return Exit.void
-      memory.read(item ?? new Memory().text)
-      this.seen = item
+      if (item === this.lastSeenItem) return Exit.void
+      memory.loadJson(item ?? new MemoryDatabase().json)
+      this.lastSeenItem = item
     } catch (error) {
-      memory.read(this.text)
+      memory.loadJson(this.savedJson)
       const reason = `'${name}' in the storage cannot be read as runs of Sluice: remove it, or choose another name (${error})`
       return Exit.fail(new JournalUnavailable({ reason }))
     }
-    this.text = memory.text
-    for (const change of this.unwritten) Effect.runSyncExit(change)
+    this.savedJson = memory.json
+    for (const change of this.deferredChanges) Effect.runSyncExit(change)
     this.onChange()
-    for (const run of memory.ends.runs)
-      if (isEnded(memory.runs.get(run)?.standing.status ?? "done")) memory.ends.notify(run)
+    for (const run of memory.endWaiters.runs)
+      if (isEnded(memory.runs.get(run)?.standing.status ?? "done")) memory.endWaiters.notify(run)
     return Exit.void
   }
 
-  /** Executes a method of a journal that only reads. */
-  read<A>(method: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A, JournalUnavailable> {
-    return Effect.suspend(() => Effect.andThen(this.refresh(), method))
+  /** Runs a read-only journal operation on up-to-date data. */
+  read<A>(operation: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A, JournalUnavailable> {
+    return Effect.suspend(() => Effect.andThen(this.refresh(), operation))
   }
 
-  /** Executes a method of a journal, and stores its changes. If they cannot be stored, the memory is as it was before. */
-  write<A>(change: Effect.Effect<A, JournalUnavailable>, purpose: Purpose): Effect.Effect<A, JournalUnavailable> {
+  /** Runs a journal operation and saves its changes. If saving fails, the in-memory data is rolled back. */
+  write<A>(change: Effect.Effect<A, JournalUnavailable>, purpose: WritePurpose): Effect.Effect<A, JournalUnavailable> {
     const write = () => this.writeNow(change, purpose)
     return this.lock?.whenHeld(write) ?? Effect.suspend(write)
   }
 
-  /** Stores a change if that is possible without waiting. */
+  /** Applies and saves a change, but skips it if this tab would have to wait for the write lock. */
   tryWrite(change: () => void): void {
     if (this.lock?.isHeld !== false) this.writeNow(Effect.sync(change), "upkeep")
   }
 
   private writeNow<A>(
     change: Effect.Effect<A, JournalUnavailable>,
-    purpose: Purpose
+    purpose: WritePurpose
   ): Exit.Exit<A, JournalUnavailable> {
     const refreshed = this.refresh()
     if (Exit.isFailure(refreshed)) return Exit.failCause(refreshed.cause)
-    // All methods of a journal in memory are synchronous.
-    const changed = Effect.runSyncExit(change)
+    // Running this synchronously is safe because the in-memory journal never suspends.
+    const result = Effect.runSyncExit(change)
     try {
-      this.store(purpose)
-      return changed
+      this.saveOrEvict(purpose)
+      return result
     } catch (error) {
-      this.memory.read(this.text)
-      this.text = this.memory.text
+      this.memory.loadJson(this.savedJson)
+      this.savedJson = this.memory.json
       const reason = `'${this.name}' cannot be written to the storage, which may be full: cancel runs, delete other items, or keep fewer runs and steps (${error})`
       return Exit.fail(new JournalUnavailable({ reason }))
     }
   }
 
-  /** Stores the memory. In a full storage, it gives up what may go, the least valuable first. */
-  private store(purpose: Purpose): void {
+  /** Saves the database. If the storage is full, frees space by dropping the least valuable data first. */
+  private saveOrEvict(purpose: WritePurpose): void {
     const { memory } = this
     try {
-      this.set(reserve)
+      this.save(reservePadding)
     } catch {
-      trimHistories(memory, this.keptVisits)
+      trimHistories(memory, this.visitLimits)
       try {
-        this.set(reserve)
+        this.save(reservePadding)
       } catch {
         if (purpose === "growth") removeCancelled(memory)
-        this.set(purpose === "growth" ? reserve : "")
+        this.save(purpose === "growth" ? reservePadding : "")
       }
     }
   }
 
-  private set(padding: string): void {
+  private save(padding: string): void {
     const { memory, name, storage } = this
-    let { text } = memory
-    if (text === this.text) return
+    let { json } = memory
+    if (json === this.savedJson) return
     if (memory.id === undefined) {
       memory.id = randomId()
-      text = memory.text
+      json = memory.json
     }
-    storage.setItem(name, text + padding)
-    this.seen = storage.getItem(name)
-    this.text = text
-    this.unwritten.length = 0
+    storage.setItem(name, json + padding)
+    this.lastSeenItem = storage.getItem(name)
+    this.savedJson = json
+    this.deferredChanges.length = 0
   }
 }

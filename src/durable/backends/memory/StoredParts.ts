@@ -1,20 +1,22 @@
-/** Parts of a run in memory. No operation but `trim` reads the parts that it does not return. */
+/**
+ * Holds a run's parts in the in-memory journal: its branch results, replies and steps to undo. They are kept sorted so
+ * that common operations need not scan a long history.
+ */
 
 import type { Part, PartKey, Step } from "../../journal/Journal.ts"
 import { afterVisitsKey, toStoredPart, visitOfReply } from "../../journal/replies.ts"
-import { firstWhere } from "./binarySearch.ts"
+import { binarySearch } from "./binarySearch.ts"
 
 export class StoredParts {
-  /** Parts of visits, in order of their keys. Most are added and removed at the end. */
+  /** All parts except replies, sorted by key. Most insertions and removals happen at the end. */
   private ordered: Array<Part> = []
-  /** Replies, by the numbers of their messages. */
+  /** Replies to requests, keyed by the request's message number. */
   readonly replies = new Map<number, Part>()
 
   constructor(parts: ReadonlyArray<Part> = []) {
     for (const part of parts) this.add(part)
   }
 
-  /** All parts, for the text of a memory. */
   toJSON(): ReadonlyArray<Part> {
     return [...this.ordered, ...this.replies.values()]
   }
@@ -25,21 +27,21 @@ export class StoredParts {
     else if (!this.replies.has(Number(part.name))) this.replies.set(Number(part.name), toStoredPart(part))
   }
 
-  /** Removes a part, and returns whether it was there. */
+  /** Removes a part, and returns whether it existed. */
   remove(key: PartKey): boolean {
     const index = this.indexOf(key)
     const part = this.ordered[index]
     return part !== undefined && compare(part, key) === 0 && this.ordered.splice(index, 1).length === 1
   }
 
-  /** Returns the parts of a visit, without its replies. */
-  ofVisit(seq: number): ReadonlyArray<Part> {
-    const at = (seq: number) => firstWhere(this.ordered, (part) => part.seq >= seq)
-    return this.ordered.slice(at(seq), at(seq + 1))
+  /** Returns the parts that were stored during visit number `seq`, except for replies. */
+  inVisit(seq: number): ReadonlyArray<Part> {
+    const firstIndexAt = (seq: number) => binarySearch(this.ordered, (part) => part.seq >= seq)
+    return this.ordered.slice(firstIndexAt(seq), firstIndexAt(seq + 1))
   }
 
-  /** Parts of the signals that are set aside. */
-  get aside(): ReadonlyArray<Part> {
+  /** The dead-lettered signals, which are stored under keys that sort after all visits. */
+  get deadLetters(): ReadonlyArray<Part> {
     return this.ordered.slice(this.indexOf(afterVisitsKey))
   }
 
@@ -61,24 +63,24 @@ export class StoredParts {
     return steps
   }
 
-  /** Numbers of the visits that have a step to undo. */
+  /** The numbers of the visits that contain work that a rollback would have to undo. */
   get visitsToUndo(): ReadonlySet<number> {
     return new Set(this.ordered.flatMap(({ seq, undo }) => (undo ? seq : [])))
   }
 
-  /** Deletes the parts of deleted visits, except the replies to `messages`. */
-  trim(isDeleted: (seq: number) => boolean, messages: ReadonlySet<number>): void {
+  /** Deletes the parts that belong to deleted visits, but keeps the replies to `keptMessages`. */
+  trim(isDeleted: (seq: number) => boolean, keptMessages: ReadonlySet<number>): void {
     this.ordered = this.ordered.filter(({ seq }) => !isDeleted(seq))
     for (const [message, reply] of this.replies)
-      if (isDeleted(visitOfReply(reply)) && !messages.has(message)) this.replies.delete(message)
+      if (isDeleted(visitOfReply(reply)) && !keptMessages.has(message)) this.replies.delete(message)
   }
 
   private indexOf(key: PartKey): number {
-    return firstWhere(this.ordered, (part) => compare(part, key) >= 0)
+    return binarySearch(this.ordered, (part) => compare(part, key) >= 0)
   }
 }
 
 const isStep = (part: Part): part is Step => part.undo
 
-/** Compares two parts by the order of their completion. */
-const compare = (one: PartKey, other: PartKey): number => one.seq - other.seq || one.n - other.n
+/** Orders parts by when they completed. */
+const compare = (a: PartKey, b: PartKey): number => a.seq - b.seq || a.n - b.n

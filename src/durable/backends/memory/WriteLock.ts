@@ -1,84 +1,98 @@
 /**
- * Right of one tab to write an item of `localStorage`. A tab keeps the lock until another one asks for it, so a single tab writes
- * synchronously.
+ * Lets one tab at a time write a `localStorage` item. A tab keeps the lock until another tab asks for it, so a lone tab
+ * can write synchronously.
  *
- * A lock alone would lose updates: each process has its own copy of the storage, which may be behind when the lock arrives. So a tab that
- * hands the lock over leaves a receipt, a further lock whose name has the digest of the item. The next tab waits for an item with this digest.
+ * A lock alone would lose updates, because each browser process caches the storage, and its copy may be stale when it
+ * gets the lock. So a tab that hands over the lock leaves a receipt: a second lock whose name contains a hash of the
+ * item. The next tab waits until its own copy has that hash.
  */
 import { Effect, type Exit, Hash } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { holdLock, listenToPage } from "./browserApis.ts"
 
-/** Time for the last write of a tab to arrive if the tab has left no receipt, because it was closed. In milliseconds. */
-const withoutReceipt = 100
+/**
+ * How long to wait for the previous tab's last write to become visible, if that tab was closed and so left no hash to
+ * compare with.
+ */
+const waitWithoutReceiptMillis = 100
 
-/** Longest wait for the item of a receipt, in milliseconds. It never arrives if other code has changed the item since. */
-const withReceipt = 5000
+/**
+ * How long to wait for the storage item to match the previous tab's hash. It never will if other code has changed the
+ * item since.
+ */
+const maxReceiptWaitMillis = 5000
 
-/** A write that waits for the lock. It returns the function that continues its fiber. */
+/**
+ * A write that is waiting for the lock. Calling it performs the write, and returns a function that resumes the writer's
+ * fiber.
+ */
 type QueuedWrite = () => () => void
 
 export class WriteLock {
   private readonly locks: LockManager
-  private readonly item: string
-  private readonly name: string
-  private readonly waiting = new Set<QueuedWrite>()
+  private readonly itemName: string
+  private readonly lockName: string
+  private readonly queuedWrites = new Set<QueuedWrite>()
   private readonly stopListening: () => void
-  /** Channel on which tabs ask for the lock; `undefined` while the page is away. */
+  /** The channel on which tabs ask each other for the lock. `undefined` while this page is unloaded or frozen. */
   private channel: BroadcastChannel | undefined
-  /** Gives up the lock, or the request for it; `undefined` without either. */
+  /** Releases the lock, or cancels the pending request for it. `undefined` if this tab has neither. */
   private release: (() => void) | undefined
   private dropReceipt: (() => void) | undefined
-  private isAskedFor = false
+  private isWantedByOtherTab = false
   private isClosed = false
-  /** Whether this tab may write now. */
   isHeld = false
 
-  constructor(locks: LockManager, item: string) {
+  constructor(locks: LockManager, itemName: string) {
     this.locks = locks
-    this.item = item
-    this.name = `sluice/write/${JSON.stringify(item)}`
-    this.stopListening = listenToPage({ left: () => this.leave(), returned: () => this.join() })
-    this.join()
+    this.itemName = itemName
+    this.lockName = `sluice/write/${JSON.stringify(itemName)}`
+    this.stopListening = listenToPage({ onSuspend: () => this.disconnect(), onResume: () => this.connect() })
+    this.connect()
   }
 
-  /** Executes a synchronous write as soon as this tab has the lock and the newest item. */
+  /** Executes a synchronous write as soon as this tab holds the lock and its copy of the storage item is up to date. */
   whenHeld<A>(write: () => Exit.Exit<A, JournalUnavailable>): Effect.Effect<A, JournalUnavailable> {
     return Effect.suspend(() => {
       if (this.isHeld) return write()
       if (this.isClosed)
-        return Effect.fail(new JournalUnavailable({ reason: `The Layer of '${this.item}' is closed: build it again` }))
+        return Effect.fail(
+          new JournalUnavailable({ reason: `The Layer of '${this.itemName}' is closed: build it again` })
+        )
       return Effect.callback<A, JournalUnavailable>((resume) => {
-        const waiting: QueuedWrite = () => {
+        const queuedWrite: QueuedWrite = () => {
           const exit = Effect.runSyncExit(Effect.suspend(write))
           return () => resume(exit)
         }
-        this.waiting.add(waiting)
+        this.queuedWrites.add(queuedWrite)
         this.request()
-        return Effect.sync(() => this.waiting.delete(waiting))
+        return Effect.sync(() => this.queuedWrites.delete(queuedWrite))
       })
     })
   }
 
   close(): void {
     this.stopListening()
-    this.leave()
+    this.disconnect()
     this.isHeld = false
     this.isClosed = true
   }
 
-  private join(): void {
+  private connect(): void {
     this.isHeld = false
-    this.channel = new BroadcastChannel(this.name)
+    this.channel = new BroadcastChannel(this.lockName)
     this.channel.onmessage = () => {
-      this.isAskedFor = true
-      if (this.isHeld) this.passOn()
+      this.isWantedByOtherTab = true
+      if (this.isHeld) this.handOver()
     }
     this.request()
   }
 
-  /** Gives up all locks. `isHeld` stays, so that listeners of `pagehide` can still write: the next tab waits for that. */
-  private leave(): void {
+  /**
+   * Releases all Web Locks. `isHeld` is not reset, so that `pagehide` listeners can still write. That is safe because
+   * the next tab waits briefly for such writes.
+   */
+  private disconnect(): void {
     this.channel?.close()
     this.release?.()
     this.dropReceipt?.()
@@ -86,61 +100,62 @@ export class WriteLock {
   }
 
   private request(): void {
-    if (this.release !== undefined || this.channel === undefined || this.waiting.size === 0) return
-    this.isAskedFor = false
-    const release = holdLock(this.locks, this.name, async () => {
+    if (this.release !== undefined || this.channel === undefined || this.queuedWrites.size === 0) return
+    this.isWantedByOtherTab = false
+    const release = holdLock(this.locks, this.lockName, async () => {
       await this.catchUp()
       if (this.release === release) this.writeAll()
     })
     this.release = release
-    // After the query, the request is in the queue of the lock. So each tab before this one receives the message.
+    // Once `query` resolves, our request is in the lock's queue, so every tab ahead of us will receive the message.
     void this.locks.query().then(() => this.channel?.postMessage("wanted"))
   }
 
   private writeAll(): void {
     this.isHeld = true
-    const waiting = [...this.waiting]
-    this.waiting.clear()
-    // A fiber that continues may write again, and must not overtake the others.
-    for (const resume of waiting.map((write) => write())) resume()
-    if (this.isAskedFor && this.isHeld) this.passOn()
+    const queuedWrites = [...this.queuedWrites]
+    this.queuedWrites.clear()
+    // Perform all queued writes before resuming any fiber, because a resumed fiber could write again and jump the
+    // queue.
+    for (const resume of queuedWrites.map((write) => write())) resume()
+    if (this.isWantedByOtherTab && this.isHeld) this.handOver()
   }
 
-  private passOn(): void {
+  private handOver(): void {
     this.isHeld = false
-    this.dropReceipt = holdLock(this.locks, this.receipt, () => {
+    this.dropReceipt = holdLock(this.locks, this.receiptName, () => {
       this.release?.()
       this.release = undefined
       this.request()
     })
   }
 
-  /** Name of the receipt for the item, as this tab sees it now. */
-  private get receipt(): string {
-    const text = localStorage.getItem(this.item) ?? ""
-    return `${this.name}/${text.length}/${Hash.string(text)}`
+  /** A lock name that contains a hash of the storage item as this tab currently sees it. */
+  private get receiptName(): string {
+    const text = localStorage.getItem(this.itemName) ?? ""
+    return `${this.lockName}/${text.length}/${Hash.string(text)}`
   }
 
-  /** Waits until this tab sees the last write of the tab that had the lock before. */
+  /** Waits until the previous lock holder's last write is visible in this tab. */
   private async catchUp(): Promise<void> {
     const { held = [] } = await this.locks.query()
-    const receipt = held.find(({ name }) => name?.startsWith(`${this.name}/`))?.name
-    if (receipt === undefined) return storageShows(() => false, withoutReceipt)
-    await storageShows(() => this.receipt === receipt, withReceipt)
+    const receipt = held.find(({ name }) => name?.startsWith(`${this.lockName}/`))?.name
+    if (receipt === undefined) return waitForStorage(() => false, waitWithoutReceiptMillis)
+    await waitForStorage(() => this.receiptName === receipt, maxReceiptWaitMillis)
     await this.locks.request(receipt, { steal: true }, () => {})
   }
 }
 
-/** Waits until a condition on the storage holds, at most for `limit` milliseconds. */
-const storageShows = (holds: () => boolean, limit: number): Promise<void> =>
+/** Waits until `condition` is true or the timeout expires, checking again on each `storage` event. */
+const waitForStorage = (condition: () => boolean, timeoutMillis: number): Promise<void> =>
   new Promise((resolve) => {
-    const end = () => {
+    const finish = () => {
       clearTimeout(timer)
       removeEventListener("storage", check)
       resolve()
     }
-    const check = () => holds() && end()
-    const timer = setTimeout(end, limit)
+    const check = () => condition() && finish()
+    const timer = setTimeout(finish, timeoutMillis)
     addEventListener("storage", check)
     check()
   })

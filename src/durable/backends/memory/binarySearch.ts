@@ -1,9 +1,12 @@
-/** Returns the index of the first item for which a condition holds, or the length of the list. The condition holds for all later items. */
-export const firstWhere = <A>(items: ReadonlyArray<A>, holds: (item: A) => boolean): number => {
+/**
+ * Returns the index of the first item that satisfies `predicate`, or the array's length if none does. Once the
+ * predicate is true for an item, it must be true for all later items.
+ */
+export const binarySearch = <A>(items: ReadonlyArray<A>, predicate: (item: A) => boolean): number => {
   let [low, high] = [0, items.length]
   while (low < high) {
     const middle = (low + high) >>> 1
-    if (holds(items[middle]!)) high = middle
+    if (predicate(items[middle]!)) high = middle
     else low = middle + 1
   }
   return low

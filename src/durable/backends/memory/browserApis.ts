@@ -1,55 +1,63 @@
-/** The page of a browser, as a journal needs it. Other runtimes have none. */
+/** Wraps the browser APIs that the storage journal needs, so that it also works in runtimes that lack them. */
 
 const hasPage = (): boolean => typeof document === "object" && typeof addEventListener === "function"
 
-/** Returns which storage of the page an object is; `undefined` for any other object. */
-export const kindOf = (storage: object): "local" | "session" | undefined => {
+/**
+ * Tells whether an object is the browser's `localStorage` or `sessionStorage`. Returns `undefined` for anything else.
+ */
+export const storageKind = (storage: object): "local" | "session" | undefined => {
   if (!hasPage() || typeof Storage !== "function" || !(storage instanceof Storage)) return undefined
   return storage === localStorage ? "local" : storage === sessionStorage ? "session" : undefined
 }
 
-/** Returns the Web Locks of the page. Browsers have them only in secure contexts. */
+/** Returns the Web Locks API, which browsers provide only in secure contexts such as HTTPS. */
 export const webLocks = (): LockManager | undefined => globalThis.navigator?.locks
 
-/** Requests a lock, and calls `granted` when the page has it. The returned function releases the lock, or withdraws the request. */
-export const holdLock = (locks: LockManager, name: string, granted: () => void): (() => void) => {
+/**
+ * Requests a Web Lock, and calls `onGranted` once it is held. The returned function releases the lock, or cancels the
+ * pending request.
+ */
+export const holdLock = (locks: LockManager, name: string, onGranted: () => void): (() => void) => {
   const controller = new AbortController()
   const { signal } = controller
   const hold = () =>
     new Promise<unknown>((release) => {
       if (signal.aborted) return release(undefined)
       signal.addEventListener("abort", release)
-      granted()
+      onGranted()
     })
-  // A request that is withdrawn, and a lock that another page takes away, are rejected.
+  // The Promise rejects if the request is cancelled or another tab steals the lock. Both are expected.
   locks.request(name, { signal }, hold).catch(() => {})
   return () => controller.abort()
 }
 
 export interface PageListener {
-  /** Another page has changed a storage. */
-  readonly changed?: () => void
-  /** The page is about to be closed, frozen, or put into the back/forward cache. */
-  readonly left: () => void
-  /** The page continues after `left`. */
-  readonly returned: () => void
+  /** Called when another tab has changed the browser storage. */
+  readonly onStorageChange?: () => void
+  /** Called just before the page is closed, frozen, or put into the back/forward cache. */
+  readonly onSuspend: () => void
+  /** Called when the page is unfrozen or restored from the back/forward cache. */
+  readonly onResume: () => void
 }
 
-/** Listens to the page, if there is one, until the returned function is called. */
-export const listenToPage = ({ changed = () => {}, left, returned }: PageListener): (() => void) => {
+/**
+ * Subscribes to the page's storage and lifecycle events, and returns a function that unsubscribes. Does nothing outside
+ * a browser.
+ */
+export const listenToPage = ({ onStorageChange = () => {}, onSuspend, onResume }: PageListener): (() => void) => {
   if (!hasPage()) return () => {}
-  let isAway = false
-  const moved = (away: boolean, notify: () => void) => () => {
-    if (isAway === away) return
-    isAway = away
+  let isSuspended = false
+  const transitionTo = (suspended: boolean, notify: () => void) => () => {
+    if (isSuspended === suspended) return
+    isSuspended = suspended
     notify()
   }
   const events: ReadonlyArray<readonly [EventTarget, string, () => void]> = [
-    [window, "storage", changed],
-    [window, "pagehide", moved(true, left)],
-    [document, "freeze", moved(true, left)],
-    [window, "pageshow", moved(false, returned)],
-    [document, "resume", moved(false, returned)]
+    [window, "storage", onStorageChange],
+    [window, "pagehide", transitionTo(true, onSuspend)],
+    [document, "freeze", transitionTo(true, onSuspend)],
+    [window, "pageshow", transitionTo(false, onResume)],
+    [document, "resume", transitionTo(false, onResume)]
   ]
   for (const [target, name, listener] of events) target.addEventListener(name, listener)
   return () => {
@@ -57,5 +65,5 @@ export const listenToPage = ({ changed = () => {}, left, returned }: PageListene
   }
 }
 
-/** Returns a random text. `crypto.randomUUID` is missing in insecure contexts. */
+/** Avoids `crypto.randomUUID`, which browsers provide only in secure contexts. */
 export const randomId = (): string => crypto.getRandomValues(new Uint32Array(2)).join("-")

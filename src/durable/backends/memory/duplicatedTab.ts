@@ -1,69 +1,75 @@
 /**
- * Copies of `sessionStorage`. A browser makes one for `window.open`, and for a duplicated tab. The runs continue in the first tab, so their
- * copies must not continue by themselves.
+ * Keeps a run from executing twice when the browser copies `sessionStorage`, as it does for `window.open` and for a
+ * duplicated tab. The runs continue in the original tab, so their copies must not resume on their own.
  */
 import { Effect, Latch, Option, type Scope } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../../core/base/status.ts"
 import { holdLock, listenToPage, randomId, webLocks } from "./browserApis.ts"
-import type { Memory } from "./MemoryDatabase.ts"
-import type { StoredItem } from "./StorageBackedMemory.ts"
+import type { MemoryDatabase } from "./MemoryDatabase.ts"
+import type { StorageBackedMemory } from "./StorageBackedMemory.ts"
 
-/** Time in which the last page of the same tab releases its lock. */
-const releaseWithin = "1 second"
+/** After a reload or navigation, how long the tab's previous page may take to release its lock. */
+const lockReleaseTimeout = "1 second"
 
-const lockOf = ({ id }: Memory): string => `sluice/tab/${id}`
+const tabLockName = ({ id }: MemoryDatabase): string => `sluice/tab/${id}`
 
-/** Frames share the storage of their tab, so only the top page stands for the tab. */
+/** Iframes share their tab's `sessionStorage`, so only the top-level page takes the lock that represents the tab. */
 const tabLocks = (): LockManager | undefined => (window.top === window ? webLocks() : undefined)
 
-/** Whether the tab that has opened this one has the same item. */
-const isOfOpener = ({ id }: Memory, name: string): boolean => {
+/** Whether the tab that opened this one has a storage item with the same id, which means that ours is a copy. */
+const isCopiedFromOpener = ({ id }: MemoryDatabase, name: string): boolean => {
   try {
     return JSON.parse(window.top?.opener.sessionStorage.getItem(name)).id === id
   } catch {
-    // There is no opener, it has another origin, or it has no such item.
+    // There is no opener, it is cross-origin, or it does not have this item.
     return false
   }
 }
 
-/** Whether another tab executes the runs of the same item. */
-const isInOtherTab = (memory: Memory): Effect.Effect<boolean> => {
+/** Whether another tab is executing the runs of a storage item with the same id. */
+const isInOtherTab = (memory: MemoryDatabase): Effect.Effect<boolean> => {
   const locks = tabLocks()
   if (locks === undefined || memory.owner === undefined) return Effect.succeed(false)
   const granted = Latch.makeUnsafe()
   return Effect.acquireUseRelease(
-    Effect.sync(() => holdLock(locks, lockOf(memory), () => granted.openUnsafe())),
-    () => Effect.map(Effect.timeoutOption(granted.await, releaseWithin), Option.isNone),
+    Effect.sync(() => holdLock(locks, tabLockName(memory), () => granted.openUnsafe())),
+    () => Effect.map(Effect.timeoutOption(granted.await, lockReleaseTimeout), Option.isNone),
     (release) => Effect.sync(release)
   )
 }
 
-/** Stops the copied runs. One that waits for a signal continues with the next signal in this tab. The others are paused. */
-const detach = (memory: Memory): void => {
+/**
+ * Stops the copied runs from continuing on their own. A run that is waiting for a signal continues when this tab sends
+ * one. Other runs are paused.
+ */
+const detachCopiedRuns = (memory: MemoryDatabase): void => {
   memory.id = randomId()
   memory.owner = undefined
   for (const run of memory.runs.values()) {
     const { status, waitsFor } = run.standing
     if (isEnded(status)) continue
-    const isAtRest = status === "waiting" && waitsFor.length > 0 && run.inbox.length === 0
-    // A rollback cannot be paused. Without an owner and a time, no page takes it.
-    const keepsStatus = isAtRest || status === "undoing" || status === "blocked"
+    const isAwaitingSignal = status === "waiting" && waitsFor.length > 0 && run.inbox.length === 0
+    // A rollback cannot be paused, but it will not continue either, because it is left without an owner or a due time.
+    const keepsStatus = isAwaitingSignal || status === "undoing" || status === "blocked"
     run.holder = undefined
     run.standing = { ...run.standing, status: keepsStatus ? status : "paused", wakeAt: undefined }
   }
 }
 
-/** Stops the runs of an item that is a copy. Until the scope closes, copies of this tab can then recognize themselves. */
+/**
+ * Stops the runs if this tab's `sessionStorage` was copied from another tab. Then holds a lock until the scope closes,
+ * so that copies of this tab can detect that they are copies.
+ */
 export const separateFromCopies = (
-  item: StoredItem,
+  item: StorageBackedMemory,
   name: string
 ): Effect.Effect<void, JournalUnavailable, Scope.Scope> =>
   Effect.gen(function* () {
     const { memory } = item
-    if (memory.id !== undefined && (isOfOpener(memory, name) || (yield* isInOtherTab(memory)))) {
+    if (memory.id !== undefined && (isCopiedFromOpener(memory, name) || (yield* isInOtherTab(memory)))) {
       yield* item.write(
-        Effect.sync(() => detach(memory)),
+        Effect.sync(() => detachCopiedRuns(memory)),
         "upkeep"
       )
       yield* Effect.logInfo(
@@ -75,11 +81,11 @@ export const separateFromCopies = (
     item.tryWrite(() => {
       memory.id ??= randomId()
     })
-    const hold = () => holdLock(locks, lockOf(memory), () => {})
+    const hold = () => holdLock(locks, tabLockName(memory), () => {})
     let release = hold()
     const stopListening = listenToPage({
-      left: () => release(),
-      returned: () => {
+      onSuspend: () => release(),
+      onResume: () => {
         release = hold()
       }
     })

@@ -1,18 +1,18 @@
 /**
- * Journals in memory. One is for development and tests, and its runs end with the process. The other one is for browsers, and a storage
- * keeps its runs.
+ * Journals that need no database. `layer` is for development and tests, and loses its runs when the process exits.
+ * `inStorage` is for browsers, and saves its runs in `localStorage` or `sessionStorage`.
  */
 import { Effect, Layer } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { Journal } from "../../journal/Journal.ts"
-import { openStored } from "./browserStorage.ts"
-import { Memory, make } from "./MemoryJournal.ts"
+import { openBrowserStorage } from "./browserStorage.ts"
+import { MemoryDatabase, make } from "./MemoryJournal.ts"
 import type { TextStorage } from "./TextStorage.ts"
 
 export type { TextStorage } from "./TextStorage.ts"
 
 /**
- * Journal in memory. It is empty each time that the Layer is built.
+ * A journal that keeps its runs in memory. It starts empty each time the Layer is built.
  *
  * ```ts
  * import { Layer, Schema } from "effect"
@@ -32,23 +32,26 @@ export type { TextStorage } from "./TextStorage.ts"
 export const layer: Layer.Layer<Journal> = Layer.effect(
   Journal,
   Effect.suspend(() => {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     return Effect.as(
-      Effect.addFinalizer(() => memory.ends.close),
+      Effect.addFinalizer(() => memory.endWaiters.close),
       make(memory)
     )
   })
 )
 
 /**
- * Journal for a browser. It stores its runs as one item of `localStorage` or `sessionStorage`. After a reload, the runs continue with the
- * same state, payload, store, deadlines and compensations. A state in progress is restarted, as after a crash.
+ * A journal for browsers, which saves its runs as one item in `localStorage` or `sessionStorage`. After a reload, each
+ * run continues with the same state, payload, store, deadlines and compensations. A state that was in progress
+ * restarts, as it would after a crash.
  *
- * Each change writes the whole item. The journal is therefore for few runs. All tabs share the runs in `localStorage`: one tab executes
- * them, and each tab can start, signal and read them. Each tab has its own `sessionStorage`.
+ * Every change rewrites the whole item, so use this journal for only a few runs. Runs in `localStorage` are shared by
+ * all tabs: one tab executes them, and any tab can start, signal and read them. With `sessionStorage`, each tab has its
+ * own runs.
  *
- * Fails with `JournalUnavailable` if the item cannot be read as runs, and leaves the item unchanged. If the storage is full, runs wait
- * until `keep` or a cancellation makes room. A call that starts a run or sends a signal then fails with the same error.
+ * Fails with `JournalUnavailable` if the item does not contain valid runs, and leaves the item unchanged. If the
+ * storage is full, runs wait until `keep` or a cancellation frees some space. Meanwhile, starting a run or sending a
+ * signal fails with the same error.
  *
  * ```ts
  * import { Layer, Schema } from "effect"
@@ -72,9 +75,9 @@ export const layer: Layer.Layer<Journal> = Layer.effect(
  *
  * declare const localStorage: MemoryJournal.TextStorage
  * const forms = Durable.layer(form).pipe(Layer.provide(MemoryJournal.inStorage(localStorage, "form")))
- * // After a reload, this is the same run, where it was.
+ * // After a reload, this returns the same run, which continues where it left off.
  * const again = Form.fork({ name: "" }, { id: "form" })
  * ```
  */
 export const inStorage = (storage: TextStorage, name: string): Layer.Layer<Journal, JournalUnavailable> =>
-  Layer.effect(Journal, openStored(storage, name))
+  Layer.effect(Journal, openBrowserStorage(storage, name))

@@ -1,4 +1,7 @@
-/** Connections of a journal to one server. If the address leads to another server, all of them are given up at once. */
+/**
+ * A journal's pooled connections to one PostgreSQL server. If the address starts pointing to a different server, as
+ * after a failover, they are all abandoned together.
+ */
 import type { PgClient } from "@effect/sql-pg/PgClient"
 import type { PgConnection } from "@effect/sql-pg/PgConnection"
 import { type Context, Effect, Exit, Fiber, Function, Scope } from "effect"
@@ -6,32 +9,33 @@ import type { SqlError } from "effect/sql/SqlError"
 import { connectionLost } from "./connection.ts"
 import type { Pools } from "./Pools.ts"
 
-/** A reserved connection. */
-export interface Link {
-  /** Whether no statement has used the connection before. */
+export interface ReservedConnection {
+  /** Whether this is the connection's first use. */
   readonly isNew: boolean
   query(sql: string, parameters: ReadonlyArray<unknown>): Effect.Effect<ReadonlyArray<object>, SqlError>
-  /** Closes the connection when its reservation ends. */
+  /** Closes the connection when it is released, instead of returning it to the pool. */
   readonly discard: Effect.Effect<void>
 }
 
-/** Preparation of each new connection. */
-export interface Greeting {
-  /** Whether a connection keeps its session, so that statements may stay prepared. */
+/** Sets up each new connection before its first use. */
+export interface ConnectionInitializer {
+  /** Whether a connection stays attached to one server session, so that prepared statements can be reused. */
   readonly hasSessions: boolean
-  greet(connection: PgConnection): Effect.Effect<void, SqlError>
+  initialize(connection: PgConnection): Effect.Effect<void, SqlError>
 }
 
 export class Connections {
-  readonly reserve: Effect.Effect<Link, SqlError, Scope.Scope>
-  /** Reserves a connection for one operation, at less cost. */
-  readonly use: <A>(operation: (link: Link) => Effect.Effect<A, SqlError>) => Effect.Effect<A, SqlError>
-  /** Keeps later callers of `own` from getting the same pool. */
+  readonly reserve: Effect.Effect<ReservedConnection, SqlError, Scope.Scope>
+  /** Borrows a connection for a single operation, which is cheaper than `reserve`. */
+  readonly use: <A>(
+    operation: (reserved: ReservedConnection) => Effect.Effect<A, SqlError>
+  ) => Effect.Effect<A, SqlError>
+  /** Marks the pool as obsolete, so that later calls to `dedicated` create a new one. */
   readonly retire: () => void
   private readonly scope: Scope.Closeable
-  /** Functions that end the waits for answers. */
-  private readonly waiting = new Set<() => void>()
-  isGivenUp = false
+  /** One callback for each operation in flight, which makes that operation fail. */
+  private readonly abortCallbacks = new Set<() => void>()
+  isAbandoned = false
   private isClosed = false
 
   private constructor(
@@ -46,67 +50,79 @@ export class Connections {
     this.scope = scope
   }
 
-  /** Uses a pool that only journals use. */
-  static own(pools: Pools, greeting: Greeting): Effect.Effect<Connections, SqlError> {
+  /** Uses a pool that is reserved for journals, separate from the application's. */
+  static dedicated(pools: Pools, initializer: ConnectionInitializer): Effect.Effect<Connections, SqlError> {
     return Effect.gen(function* () {
       const scope = Scope.makeUnsafe()
-      const { pool, retire } = yield* Scope.provide(pools.present, scope)
-      const greeted = new WeakSet<PgConnection>()
-      const linkOf = (connection: PgConnection, view = connection): Effect.Effect<Link, SqlError> => {
-        const link: Link = {
-          isNew: !greeted.has(connection),
+      const { pool, retire } = yield* Scope.provide(pools.current, scope)
+      const initialized = new WeakSet<PgConnection>()
+      const wrapConnection = (
+        connection: PgConnection,
+        view = connection
+      ): Effect.Effect<ReservedConnection, SqlError> => {
+        const reserved: ReservedConnection = {
+          isNew: !initialized.has(connection),
           query: (sql, parameters) =>
-            Effect.map(view.query(sql, parameters.map(ofOneType), greeting.hasSessions), ({ rows }) => rows),
+            Effect.map(
+              view.query(sql, parameters.map(normalizeNumberArray), initializer.hasSessions),
+              ({ rows }) => rows
+            ),
           discard: pool.invalidate(connection)
         }
-        if (!link.isNew) return Effect.succeed(link)
+        if (!reserved.isNew) return Effect.succeed(reserved)
         return Effect.map(
-          Effect.tapError(greeting.greet(view), () => link.discard),
+          Effect.tapError(initializer.initialize(view), () => reserved.discard),
           () => {
-            greeted.add(connection)
-            return link
+            initialized.add(connection)
+            return reserved
           }
         )
       }
       const reserve = Effect.flatMap(pool.get, (connection) =>
-        Effect.flatMap(connection.pin, (pinned) => linkOf(connection, pinned))
+        Effect.flatMap(connection.pin, (pinned) => wrapConnection(connection, pinned))
       )
       return new Connections(reserve, scope, retire, (operation) =>
-        pool.use((connection) => Effect.flatMap(linkOf(connection), operation))
+        pool.use((connection) => Effect.flatMap(wrapConnection(connection), operation))
       )
     }).pipe(Effect.uninterruptible)
   }
 
-  /** Uses the connections of the program, and leaves nothing in their sessions. */
-  static shared(program: PgClient): Connections {
+  /**
+   * Borrows connections from the application's pool, and leaves no settings or prepared statements in their sessions.
+   */
+  static shared(appClient: PgClient): Connections {
     const reserve = Effect.map(
-      program.reserve,
-      (connection): Link => ({
+      appClient.reserve,
+      (connection): ReservedConnection => ({
         isNew: true,
-        query: (sql, parameters) => connection.executeUnprepared(sql, parameters.map(ofOneType), undefined),
+        query: (sql, parameters) => connection.executeUnprepared(sql, parameters.map(normalizeNumberArray), undefined),
         discard: Effect.void
       })
     )
     return new Connections(reserve, Scope.makeUnsafe())
   }
 
-  /** Fails as soon as the connections are given up. It does not wait for the end of `effect` then, as the old server may never answer. */
-  whileUsed<A, R>(effect: Effect.Effect<A, SqlError, R>): Effect.Effect<A, SqlError, R> {
+  /**
+   * Runs `effect`, but fails immediately if these connections are abandoned. It does not wait for `effect` to stop,
+   * because the old server may never respond.
+   */
+  failIfAbandoned<A, R>(effect: Effect.Effect<A, SqlError, R>): Effect.Effect<A, SqlError, R> {
     return Effect.contextWith((context: Context.Context<R>) =>
       Effect.callback<A, SqlError>((resume) => {
         const fail = () => resume(Effect.fail(connectionLost("The address leads to another server now")))
-        if (this.isGivenUp) return fail()
+        if (this.isAbandoned) return fail()
         const fiber = Effect.runForkWith(context)(effect)
-        const giveUp = () => {
+        const abort = () => {
           fail()
           fiber.interruptUnsafe()
         }
-        this.waiting.add(giveUp)
+        this.abortCallbacks.add(abort)
         fiber.addObserver((exit) => {
-          this.waiting.delete(giveUp)
-          // A pool or a connection that closes interrupts its users. The caller would end in silence, although its journal is open.
-          const isCut = Exit.hasInterrupts(exit) && !this.isClosed
-          resume(isCut ? Effect.fail(connectionLost("The connection was closed")) : exit)
+          this.abortCallbacks.delete(abort)
+          // A closing pool or connection interrupts its users. Turn that into an error, or the caller would stop
+          // silently while its journal is still open.
+          const wasDisconnected = Exit.hasInterrupts(exit) && !this.isClosed
+          resume(wasDisconnected ? Effect.fail(connectionLost("The connection was closed")) : exit)
         })
         return Fiber.interrupt(fiber)
       })
@@ -120,17 +136,17 @@ export class Connections {
     })
   }
 
-  get giveUp(): Effect.Effect<void> {
+  get abandon(): Effect.Effect<void> {
     return Effect.suspend(() => {
-      this.isGivenUp = true
-      for (const giveUp of this.waiting) giveUp()
+      this.isAbandoned = true
+      for (const abort of this.abortCallbacks) abort()
       return Effect.asVoid(Effect.forkDetach(this.close))
     })
   }
 }
 
-/** The client refuses a list that has numbers both within and beyond 32 bits. */
-const ofOneType = (parameter: unknown): unknown =>
+/** The driver rejects an array that mixes 32-bit and larger numbers, so such an array is converted to bigints. */
+const normalizeNumberArray = (parameter: unknown): unknown =>
   Array.isArray(parameter) && parameter.some((item) => typeof item === "number" && item >= 2 ** 31)
     ? parameter.map(BigInt)
     : parameter

@@ -1,108 +1,120 @@
-/** Connections beside those of the pool. They hold locks or receive notifications, and each of their statements has a time limit. */
+/**
+ * Long-lived connections outside the pool, used to hold advisory locks and receive notifications. Every statement on
+ * them has a timeout.
+ */
 
 import type * as PgConnection from "@effect/sql-pg/PgConnection"
 import { Clock, Deferred, Effect, Exit, Fiber, type Queue, Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { answered, failure, longestAnswer, pause } from "./connection.ts"
-import type { Server } from "./ServerProbe.ts"
+import { failOrDie, reconnectDelayMillis, shortQueryTimeoutMillis, withResponseTimeout } from "./connection.ts"
+import type { ServerProbe } from "./ServerProbe.ts"
 
-export class Session {
+export class DedicatedConnection {
   private readonly connection: PgConnection.PgConnection
-  /** Fiber of the last statement. It has not ended if the statement was interrupted, or got no answer in time. */
+  /** The most recent statement. It may still be running if its caller timed out or was interrupted. */
   private statement: Fiber.Fiber<unknown, SqlError> | undefined
 
   private constructor(connection: PgConnection.PgConnection) {
     this.connection = connection
   }
 
-  /** Uses a session with the settings of the journal. Fails as soon as the address leads to another server. */
-  static use(server: Server, use: (session: Session) => Effect.Effect<void, SqlError>): Effect.Effect<void, SqlError> {
+  /**
+   * Opens a connection with the journal's settings for the duration of `use`. Fails as soon as the address points to a
+   * different server.
+   */
+  static use(
+    server: ServerProbe,
+    use: (session: DedicatedConnection) => Effect.Effect<void, SqlError>
+  ): Effect.Effect<void, SqlError> {
     return Effect.suspend(() => {
       const { connections } = server
       return Effect.scoped(
-        Effect.flatMap(Session.open(server), (session) => connections.whileUsed(Effect.suspend(() => use(session))))
+        Effect.flatMap(DedicatedConnection.open(server), (session) =>
+          connections.failIfAbandoned(Effect.suspend(() => use(session)))
+        )
       )
     })
   }
 
-  private static open(server: Server): Effect.Effect<Session, SqlError, Scope.Scope> {
+  private static open(server: ServerProbe): Effect.Effect<DedicatedConnection, SqlError, Scope.Scope> {
     return Effect.gen(function* () {
-      let session: Session | undefined
+      let session: DedicatedConnection | undefined
       const scope = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => {
         const close = Effect.andThen(session?.cancel ?? Effect.void, Scope.close(scope, Exit.void))
-        // The client takes 5 seconds to give up a statement without an answer. The next session must start before the lease ends.
+        // After a failure, close in the background. The driver takes 5 seconds to abandon an unanswered statement, and
+        // we must reconnect before the lease expires.
         return Exit.hasFails(exit) ? Effect.forkDetach(close, { startImmediately: true }) : close
       })
       const { pin } = yield* Scope.provide(server.pools.connect, scope)
-      const pinned = yield* endingWithConnection(pin)
-      session = new Session(pinned)
-      yield* session.execute(server.greet(pinned), longestAnswer)
+      const pinned = yield* acquireWithoutRelease(pin)
+      session = new DedicatedConnection(pinned)
+      yield* session.execute(server.initialize(pinned), shortQueryTimeoutMillis)
       return session
     })
   }
 
-  /** Executes a statement. `longest` is its time limit in milliseconds. */
   query(
     sql: string,
     parameters: ReadonlyArray<unknown> = [],
-    { longest = longestAnswer, prepare = true } = {}
+    { timeoutMillis = shortQueryTimeoutMillis, prepare = true } = {}
   ): Effect.Effect<PgConnection.Result, SqlError> {
-    return this.execute(this.connection.query(sql, parameters, prepare), longest)
+    return this.execute(this.connection.query(sql, parameters, prepare), timeoutMillis)
   }
 
-  /** Receives the notifications of a channel, as long as the session lasts. */
+  /** Subscribes to a notification channel for as long as this connection lasts. */
   listen(channel: string): Effect.Effect<Queue.Dequeue<PgConnection.Notification, SqlError>, SqlError> {
-    return this.execute(endingWithConnection(this.connection.listen(channel)), longestAnswer)
+    return this.execute(acquireWithoutRelease(this.connection.listen(channel)), shortQueryTimeoutMillis)
   }
 
-  private execute<A>(statement: Effect.Effect<A, SqlError>, longest: number): Effect.Effect<A, SqlError> {
+  private execute<A>(statement: Effect.Effect<A, SqlError>, timeoutMillis: number): Effect.Effect<A, SqlError> {
     return Effect.withFiber(({ context }) => {
       const fiber = Effect.runForkWith(context)(statement)
       this.statement = fiber
-      return answered(Fiber.join(fiber), longest)
+      return withResponseTimeout(Fiber.join(fiber), timeoutMillis)
     })
   }
 
   /**
-   * Cancels the last statement, unless it has ended. The wait has a limit, because the client follows a cancelled `LISTEN` by `UNLISTEN`, whose
-   * answer may be lost. The limit is a second longer than that of the client for a cancelled statement.
+   * Cancels the last statement if it is still running. The wait is limited because the driver follows a cancelled
+   * `LISTEN` with `UNLISTEN`, which may never be answered. We allow one second more than the driver's own cancellation
+   * timeout.
    */
   private get cancel(): Effect.Effect<unknown> {
     const { statement } = this
     if (statement === undefined) return Effect.void
     const interrupt = Effect.sync(() => statement.interruptUnsafe())
-    return Effect.andThen(interrupt, Effect.timeoutOption(Fiber.await(statement), longestAnswer + 1000))
+    return Effect.andThen(interrupt, Effect.timeoutOption(Fiber.await(statement), shortQueryTimeoutMillis + 1000))
   }
 }
 
 /**
- * Keeps a resource until its connection ends. Its release would execute `UNLISTEN`. If the network has lost the connection without telling
- * either side, this would wait for an answer for ever.
+ * Acquires a resource and never releases it, so that it ends with its connection. Releasing it would send `UNLISTEN`,
+ * which hangs forever if the network has silently dropped the connection.
  */
-const endingWithConnection = <A, E>(effect: Effect.Effect<A, E, Scope.Scope>): Effect.Effect<A, E> =>
+const acquireWithoutRelease = <A, E>(effect: Effect.Effect<A, E, Scope.Scope>): Effect.Effect<A, E> =>
   Effect.flatMap(Scope.make(), (neverClosed) => Scope.provide(effect, neverClosed))
 
 /**
- * Keeps a session with the server until the scope closes, and starts a new one whenever the connection was lost. Succeeds when the first
- * session has called `begun`, and fails if that session fails before. All times are those of the machine.
+ * Runs `session` in the background, and restarts it whenever its connection is lost, until the scope closes. Succeeds
+ * once the first session runs `markReady`, and fails if that session fails earlier. Delays use the real clock.
  */
-export const keepSession = (
-  session: (begun: Effect.Effect<unknown>) => Effect.Effect<void, SqlError>
+export const keepConnected = (
+  session: (markReady: Effect.Effect<unknown>) => Effect.Effect<void, SqlError>
 ): Effect.Effect<void, JournalUnavailable, Scope.Scope> =>
   Effect.gen(function* () {
-    const begun = Deferred.makeUnsafe<void, JournalUnavailable>()
-    let isUp = false
-    const begin = Effect.suspend(() => {
-      isUp = true
-      return Deferred.succeed(begun, undefined)
+    const ready = Deferred.makeUnsafe<void, JournalUnavailable>()
+    let wasReady = false
+    const signalReady = Effect.suspend(() => {
+      wasReady = true
+      return Deferred.succeed(ready, undefined)
     })
-    const sessions = Effect.catch(session(begin), (error) => {
-      // If only the connection was lost, the server can be reached at once.
-      const wait = isUp ? 0 : pause
-      isUp = false
-      return Effect.andThen(Deferred.completeWith(begun, failure(error)), Effect.sleep(wait))
+    const sessions = Effect.catch(session(signalReady), (error) => {
+      // If the connection was working until now, the server is probably still up, so reconnect without a delay.
+      const delayMillis = wasReady ? 0 : reconnectDelayMillis
+      wasReady = false
+      return Effect.andThen(Deferred.completeWith(ready, failOrDie(error)), Effect.sleep(delayMillis))
     })
     yield* Effect.forkScoped(Effect.forever(sessions))
-    yield* Deferred.await(begun)
+    yield* Deferred.await(ready)
   }).pipe(Effect.provideService(Clock.Clock, Clock.Clock.defaultValue()))

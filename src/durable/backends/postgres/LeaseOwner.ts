@@ -1,162 +1,188 @@
 /**
- * Membership of a process without sessions: each statement may get another connection of the server. So the process holds no lock, and
- * asks for news in place of notifications.
+ * Keeps a process registered as an owner of runs when it has no sessions, such as behind a pooler. Each statement may
+ * use a different server connection, so the process cannot hold locks or receive notifications, and polls instead.
  *
- * Its row has the time of its last heartbeat, by the clock of the server. It is dead when its lease has passed since then. A process with
- * sessions gets such a time, too, as soon as it has lost its locks. Earlier releases take that time for a restart of the server, and count
- * the heartbeats.
+ * Its row records its last heartbeat, by the server's clock, and it counts as dead once its lease has passed since
+ * then. A process with sessions is put on a lease too if it loses its locks. Older releases mistake that timestamp for
+ * a server restart, and count heartbeats instead.
  */
 
 import { Effect, Schedule, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Served } from "../../journal/Journal.ts"
-import { failure, isBehind, longestAnswer, longestStatement, pause } from "./connection.ts"
-import { type Joined, Membership, Stay } from "./Membership.ts"
-import { beats } from "./statements.ts"
+import {
+  failOrDie,
+  isLostWritesError,
+  reconnectDelayMillis,
+  shortQueryTimeoutMillis,
+  statementTimeoutMillis
+} from "./connection.ts"
+import { Membership, Registration, type RegistrationRow } from "./Membership.ts"
+import { heartbeatsPerLease } from "./statements.ts"
 
-/** Time between two questions for the changes of other processes, in milliseconds. */
-export const pollEvery = 200
+/** How often a process without sessions polls for changes made by other processes. */
+export const pollIntervalMillis = 200
 
-/** Longest time between two heartbeats, which also bring the rarer news, in milliseconds. */
-const longestBeat = 1000
+/**
+ * Heartbeats are at least this frequent even with a long lease, because they also fetch the list of newly blocked runs.
+ */
+const maxHeartbeatIntervalMillis = 1000
 
-/** Largest difference between the clocks of two processes that is expected, in milliseconds. */
-const mostSkew = 60_000
+const maxClockSkewMillis = 60_000
 
-/** Row of a heartbeat. */
-interface Beaten {
+interface HeartbeatRow {
   readonly is_member: boolean
   readonly server: string | null
-  /** Processes with sessions. */
+  /** The other processes that use sessions, with their heartbeat count and interval. */
   readonly others: ReadonlyArray<{ readonly n: number; readonly beats: number; readonly beats_every: number }>
-  /** Runs that were blocked lately, or have set a signal aside. Each text has the key, and what tells this event from others. */
+  /**
+   * Runs that were recently blocked or dead-lettered a signal. Each string is the run's key, followed by a value that
+   * is unique to the event.
+   */
   readonly news: ReadonlyArray<string>
 }
 
-/** Row of a poll. */
-interface Polled {
+interface PollRow {
   readonly has_todo: boolean
   readonly has_dead: boolean
   readonly has_missing: boolean
   readonly is_due: boolean
-  /** Numbers of the messages that the runs of this process have not taken. */
+  /** The numbers of the unhandled messages for the runs that this process is executing. */
   readonly messages: ReadonlyArray<number>
 }
 
 export class LeaseOwner extends Membership {
   private readonly served = new Map<string, readonly [workflow: string, version: number]>()
-  private messages: ReadonlySet<number> = new Set()
-  private news: ReadonlySet<string> = new Set()
-  /** Last number of heartbeats of each process with sessions, and the time at which it was first seen. */
-  private seen: ReadonlyMap<number, { readonly beats: number; readonly at: number }> = new Map()
-  /** Time of the last heartbeat. */
-  private beatenAt = performance.now()
-  /** Time until which this process declares no other process dead. After an outage, the others have had no chance to renew their leases. */
-  private patientUntil = 0
+  private seenMessages: ReadonlySet<number> = new Set()
+  private seenEvents: ReadonlySet<string> = new Set()
+  /** For each process with sessions, its latest heartbeat count and when we first saw that count. */
+  private peerHeartbeats: ReadonlyMap<number, { readonly beats: number; readonly at: number }> = new Map()
+  private lastHeartbeatAt = performance.now()
+  /**
+   * Until this time, no other process is declared dead. After an outage, the others need a chance to renew their
+   * leases.
+   */
+  private graceUntil = 0
 
   override serve = (served: Served): void => {
     for (const [workflow, versions] of Object.entries(served))
       for (const version of versions) this.served.set(`${version} ${workflow}`, [workflow, version])
   }
 
-  protected get keep(): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
+  protected get keepRegistered(): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
-      yield* Effect.catch(this.begin, failure)
-      // The time between two calls of `work` is no outage.
-      this.beatenAt = performance.now()
-      const wait = Effect.timeoutOption(this.over.await, Math.min(this.interval, longestBeat))
-      const beat = Effect.retry(this.beat, Schedule.spaced(pause))
-      yield* Effect.forkScoped(Effect.forever(Effect.andThen(wait, beat)))
-      // A call of `work` may end before a poll in the background has freed the runs of a dead process.
+      yield* Effect.catch(this.register, failOrDie)
+      // Reset the timer so that the gap since the previous `Durable.work` call is not mistaken for an outage.
+      this.lastHeartbeatAt = performance.now()
+      const wait = Effect.timeoutOption(
+        this.endedLatch.await,
+        Math.min(this.heartbeatIntervalMillis, maxHeartbeatIntervalMillis)
+      )
+      const heartbeat = Effect.retry(this.sendHeartbeat, Schedule.spaced(reconnectDelayMillis))
+      yield* Effect.forkScoped(Effect.forever(Effect.andThen(wait, heartbeat)))
+      // Poll once up front, because a short `Durable.work` call could return before the background poll frees a dead
+      // process's runs.
       yield* Effect.ignore(this.poll)
-      yield* Effect.forkScoped(Effect.schedule(Effect.ignore(this.poll), Schedule.spaced(pollEvery)))
+      yield* Effect.forkScoped(Effect.schedule(Effect.ignore(this.poll), Schedule.spaced(pollIntervalMillis)))
     })
   }
 
-  /** `Row` describes the columns, and the statement has to return them. */
+  /** The cast is unchecked, so `Row` must match the columns that the statement returns. */
   private query<Row>(
     sql: string,
     parameters: ReadonlyArray<unknown> = [],
-    longest = longestAnswer
+    timeoutMillis = shortQueryTimeoutMillis
   ): Effect.Effect<ReadonlyArray<Row>, SqlError> {
-    return this.server.execute(sql, parameters, { longest }) as Effect.Effect<ReadonlyArray<Row>, SqlError>
+    return this.server.execute(sql, parameters, { timeoutMillis }) as Effect.Effect<ReadonlyArray<Row>, SqlError>
   }
 
-  private get begin(): Effect.Effect<void, SqlError> {
+  private get register(): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
-      this.over.closeUnsafe()
-      if (this.outdated !== undefined) yield* this.query(this.sql.leaveOutdated, [this.outdated], longestStatement)
-      this.outdated = undefined
+      this.endedLatch.closeUnsafe()
+      if (this.staleProcess !== undefined)
+        yield* this.query(this.sql.removeStaleProcess, [this.staleProcess], statementTimeoutMillis)
+      this.staleProcess = undefined
       const token = crypto.randomUUID()
-      const [joined] = yield* this.query<Joined>(this.sql.lease, [this.interval, token])
-      this.stay = new Stay(joined!, token)
-      yield* this.server.notice(joined!.server)
+      const [joined] = yield* this.query<RegistrationRow>(this.sql.joinWithLease, [this.heartbeatIntervalMillis, token])
+      this.registration = new Registration(joined!, token)
+      yield* this.server.recordIdentity(joined!.server)
       this.listener.changed()
     })
   }
 
-  private get beat(): Effect.Effect<void, SqlError> {
+  private get sendHeartbeat(): Effect.Effect<void, SqlError> {
     return Effect.suspend(() => {
-      const { stay } = this
-      if (stay === undefined) return Effect.map(this.begin, () => this.bePatient())
+      const { registration } = this
+      if (registration === undefined) return Effect.map(this.register, () => this.startGracePeriod())
       const workflows = [...this.served.values()].map(([workflow]) => workflow)
-      const renewing = this.query<Beaten>(this.sql.renew, [stay.n, stay.lastReceipt, workflows, mostSkew])
+      const renewing = this.query<HeartbeatRow>(this.sql.renewLease, [
+        registration.n,
+        registration.lastReceipt,
+        workflows,
+        maxClockSkewMillis
+      ])
       return Effect.catchIf(
-        Effect.flatMap(renewing, ([row]) => this.beaten(stay, row!)),
-        isBehind,
-        () => Effect.sync(() => this.conclude(stay, "behind"))
+        Effect.flatMap(renewing, ([row]) => this.handleHeartbeatResult(registration, row!)),
+        isLostWritesError,
+        () => Effect.sync(() => this.reconcile(registration, "behind"))
       )
     })
   }
 
-  private beaten(stay: Stay, { is_member, news, others, server }: Beaten): Effect.Effect<void, SqlError> {
+  private handleHeartbeatResult(
+    registration: Registration,
+    { is_member, news, others, server }: HeartbeatRow
+  ): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
-      yield* this.server.notice(server)
-      if (stay.server !== server || this.hadOutage) this.bePatient()
+      yield* this.server.recordIdentity(server)
+      if (registration.server !== server || this.hadOutage) this.startGracePeriod()
       const now = performance.now()
-      this.beatenAt = now
-      this.conclude(stay, is_member ? "all" : "nothing")
-      for (const text of news) if (!this.news.has(text)) this.listener.changed(Number.parseInt(text, 10))
-      this.news = new Set(news)
-      const sinceWhen = (n: number, count: number) => (this.seen.get(n)?.beats === count ? this.seen.get(n)!.at : now)
-      this.seen = new Map(others.map((other) => [other.n, { beats: other.beats, at: sinceWhen(other.n, other.beats) }]))
-      // A frozen process keeps its locks.
+      this.lastHeartbeatAt = now
+      this.reconcile(registration, is_member ? "all" : "nothing")
+      for (const event of news) if (!this.seenEvents.has(event)) this.listener.changed(Number.parseInt(event, 10))
+      this.seenEvents = new Set(news)
+      const firstSeenAt = (n: number, count: number) =>
+        this.peerHeartbeats.get(n)?.beats === count ? this.peerHeartbeats.get(n)!.at : now
+      this.peerHeartbeats = new Map(
+        others.map((other) => [other.n, { beats: other.beats, at: firstSeenAt(other.n, other.beats) }])
+      )
+      // A frozen process still holds its locks, so it can only be detected by its heartbeats stopping.
       for (const { beats_every, n } of others)
-        if (now >= Math.max(this.patientUntil, this.seen.get(n)!.at + beats * beats_every))
-          yield* this.query(this.sql.leave, [n])
+        if (now >= Math.max(this.graceUntil, this.peerHeartbeats.get(n)!.at + heartbeatsPerLease * beats_every))
+          yield* this.query(this.sql.removeProcess, [n])
     })
   }
 
   private get hadOutage(): boolean {
-    return performance.now() - this.beatenAt > (beats / 2) * this.interval
+    return performance.now() - this.lastHeartbeatAt > (heartbeatsPerLease / 2) * this.heartbeatIntervalMillis
   }
 
-  private bePatient(): void {
-    this.patientUntil = performance.now() + (beats / 2) * this.interval
+  private startGracePeriod(): void {
+    this.graceUntil = performance.now() + (heartbeatsPerLease / 2) * this.heartbeatIntervalMillis
   }
 
-  /** One statement that only reads. The workers search only if it has found something. */
+  /** Checks for work with one read-only query, and wakes the workers only if there is some. */
   private get poll(): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
       const served = [...this.served.values()]
       const columns = [served.map(([workflow]) => workflow), served.map(([, version]) => version)]
-      const [found] = yield* this.query<Polled>(this.sql.poll, [this.n, ...columns])
+      const [found] = yield* this.query<PollRow>(this.sql.poll, [this.n, ...columns])
       const { has_dead, has_missing, has_todo, is_due, messages } = found!
-      // Numbers do not rise in the order of the commits.
-      const fresh = messages.filter((n) => !this.messages.has(n))
-      this.messages = new Set(messages)
-      for (const n of this.late) if (!this.messages.has(n)) this.late.delete(n)
-      for (const n of fresh) this.late.add(n)
-      // Before the first search, any run may be one for this process.
-      if (is_due || fresh.length > 0 || served.length === 0) this.listener.changed()
-      const isPatient =
-        this.hadOutage || performance.now() < this.patientUntil || this.stay?.server !== this.server.identity
-      const buries = has_dead && !isPatient
-      if (has_missing) yield* this.query(this.sql.miss)
-      if (buries) yield* this.query(this.sql.bury, [this.n], longestStatement)
-      if (has_todo) yield* this.query(this.sql.look, [], longestStatement)
-      if (buries || has_todo) this.listener.changed()
+      // Messages can commit out of order, so compare with the previous set rather than with the highest number seen.
+      const newMessages = messages.filter((n) => !this.seenMessages.has(n))
+      this.seenMessages = new Set(messages)
+      for (const n of this.lateMessages) if (!this.seenMessages.has(n)) this.lateMessages.delete(n)
+      for (const n of newMessages) this.lateMessages.add(n)
+      // `served` is empty until the workers first look for runs, so until then any run might be one for this process.
+      if (is_due || newMessages.length > 0 || served.length === 0) this.listener.changed()
+      const isInGracePeriod =
+        this.hadOutage || performance.now() < this.graceUntil || this.registration?.server !== this.server.identity
+      const shouldEvict = has_dead && !isInGracePeriod
+      if (has_missing) yield* this.query(this.sql.markMissed)
+      if (shouldEvict) yield* this.query(this.sql.evictDeadProcesses, [this.n], statementTimeoutMillis)
+      if (has_todo) yield* this.query(this.sql.processTodos, [], statementTimeoutMillis)
+      if (shouldEvict || has_todo) this.listener.changed()
     })
   }
 }

@@ -1,34 +1,37 @@
-/** Answers the reads of one moment by one statement. Unlike a batch of writes, it waits for no earlier one. */
+/**
+ * Combines concurrent reads into one query. Unlike a batch of writes, a batch of reads does not wait for the previous
+ * one to finish.
+ */
 import { Cause, Effect, Fiber, Request, RequestResolver, Scope } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 
-interface Read<Given, Found> extends Request.Request<Found, JournalUnavailable> {
-  readonly given: Given
+interface Read<Input, Output> extends Request.Request<Output, JournalUnavailable> {
+  readonly input: Input
 }
 
-/** Each answer may have megabytes. */
-const mostReads = 64
+/** Kept low because each result can be several megabytes. */
+const maxReadsPerBatch = 64
 
-/** `readAll` returns the answers in the order of the questions. Its statements end with the scope. */
-export const together = <Given, Found>(
-  readAll: (all: ReadonlyArray<Given>) => Effect.Effect<ReadonlyArray<Found>, JournalUnavailable>
-): Effect.Effect<(given: Given) => Effect.Effect<Found, JournalUnavailable>, never, Scope.Scope> =>
+/** `readAll` must return one result per input, in order. Queries in flight are interrupted when the scope closes. */
+export const batchReads = <Input, Output>(
+  readAll: (inputs: ReadonlyArray<Input>) => Effect.Effect<ReadonlyArray<Output>, JournalUnavailable>
+): Effect.Effect<(input: Input) => Effect.Effect<Output, JournalUnavailable>, never, Scope.Scope> =>
   Effect.map(Effect.flatMap(Effect.scope, Scope.fork), (scope) => {
-    const answer = (
-      entries: ReadonlyArray<Request.Entry<Read<Given, Found>>>
+    const resolveAll = (
+      entries: ReadonlyArray<Request.Entry<Read<Input, Output>>>
     ): Effect.Effect<unknown, JournalUnavailable> =>
-      Effect.suspend(() => readAll(entries.map(({ request }) => request.given))).pipe(
-        Effect.flatMap((found) => Effect.forEach(entries, (entry, at) => Request.succeed(entry, found[at]!))),
-        // A mistake in one question must not fail the others.
+      Effect.suspend(() => readAll(entries.map(({ request }) => request.input))).pipe(
+        Effect.flatMap((results) => Effect.forEach(entries, (entry, index) => Request.succeed(entry, results[index]!))),
+        // Retry each read separately, so that one invalid input does not fail the others.
         Effect.catchDefect((defect) =>
           Effect.forEach(entries, (entry) =>
-            entries.length > 1 ? answer([entry]) : Request.failCause(entry, Cause.die(defect))
+            entries.length > 1 ? resolveAll([entry]) : Request.failCause(entry, Cause.die(defect))
           )
         )
       )
-    const resolver = RequestResolver.make<Read<Given, Found>>((entries) =>
-      Effect.flatMap(Effect.forkIn(Effect.asVoid(answer(entries)), scope, { startImmediately: true }), Fiber.join)
-    ).pipe(RequestResolver.batchN(mostReads))
-    const read = Request.of<Read<Given, Found>>()
-    return (given) => Effect.request(read({ given }), resolver)
+    const resolver = RequestResolver.make<Read<Input, Output>>((entries) =>
+      Effect.flatMap(Effect.forkIn(Effect.asVoid(resolveAll(entries)), scope, { startImmediately: true }), Fiber.join)
+    ).pipe(RequestResolver.batchN(maxReadsPerBatch))
+    const read = Request.of<Read<Input, Output>>()
+    return (input) => Effect.request(read({ input }), resolver)
   })

@@ -1,5 +1,5 @@
-/** Older names of `sluice/durable/postgres`. */
+/** Deprecated exports of `sluice/durable/postgres`. */
 import type { PostgresOptions } from "../journalOptions.ts"
 
-/** @deprecated Write `import type { PostgresOptions } from "sluice/types"`. */
+/** @deprecated Use `import type { PostgresOptions } from "sluice/types"` instead. */
 export type Options = PostgresOptions

@@ -1,6 +1,6 @@
 /**
- * Hides the rows of the journal from the type parsers, plugins and transforms of a program's driver. Each row travels as one text that
- * looks like no JSON, number or date.
+ * Protects the journal's rows from the type parsers, plugins and transforms of the application's driver. Each row is
+ * sent as one hex string that cannot be mistaken for JSON, a number or a date.
  */
 import { Buffer } from "node:buffer"
 import { invalidTransactionError } from "../../journal/transaction.ts"
@@ -8,8 +8,9 @@ import { invalidTransactionError } from "../../journal/transaction.ts"
 const tokens = /'[^']*'|"[^"]*"|[()]|\bselect\b|\$\d+/g
 
 /**
- * Converts a statement that ends in a `select`. Its `with` stays in front, as it may write only there. A list of numbers becomes a text,
- * because postgres.js knows no lists without `fetch_types`.
+ * Rewrites a statement so that its final `select` returns encoded rows. A `with` clause stays at the top level, because
+ * it can only write there. Array parameters are sent as strings, because postgres.js does not support arrays without
+ * `fetch_types`.
  */
 export const toOpaque = (sql: string, parameters: ReadonlyArray<unknown>): [text: string, values: Array<unknown>] => {
   let depth = 0
@@ -25,7 +26,7 @@ export const toOpaque = (sql: string, parameters: ReadonlyArray<unknown>): [text
   return [`${text}) as opaque`, parameters.map((value) => (Array.isArray(value) ? `{${value}}` : value))]
 }
 
-/** Reads a row of such a statement. Its column may have any name. */
+/** Decodes a row produced by `toOpaque`. The column is found by its value, because the driver may have renamed it. */
 export const fromOpaque = (row: unknown): object => {
   const text = Object.values(row ?? {})
     .map(String)

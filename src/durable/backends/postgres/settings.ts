@@ -1,11 +1,11 @@
 /**
- * Settings of a server, a database or a role on which the journal depends. It changes them by statements, as a pooler may refuse them at the
- * start of a connection.
+ * The PostgreSQL settings that the journal depends on, and which a server, database or role may have overridden. They
+ * are applied with SQL statements, because a pooler may reject them as connection parameters.
  */
-import { constant } from "./quoting.ts"
+import { quoteLiteral } from "./quoting.ts"
 
-/** The journal waits longer than most programs for locks and notifications. */
-const limits = {
+/** Timeouts are disabled because the journal waits for locks and notifications longer than most applications do. */
+const timeoutSettings = {
   statement_timeout: "0",
   lock_timeout: "0",
   transaction_timeout: "0",
@@ -13,36 +13,39 @@ const limits = {
   idle_session_timeout: "0"
 }
 
-/** Settings without which statements have wrong results. */
-const meanings = {
-  // A function locks a run, and then has to read what others have written before.
+/** Without these settings, the journal's statements would give wrong results. */
+const correctnessSettings = {
+  // After locking a run, a function must see what other transactions have committed in the meantime.
   default_transaction_isolation: "read committed",
-  // Times and keys in JSON need all their digits.
+  // Timestamps and keys must not be rounded when they are converted to JSON.
   extra_float_digits: "1",
   standard_conforming_strings: "on",
   "plpgsql.extra_errors": "none"
 }
 
-const differing = (settings: Readonly<Record<string, string>>): string => `from (
-    values ${Object.entries(settings).map(([name, value]) => `(${constant(name)}, ${constant(value)})`)}
+const fromDifferingSettings = (settings: Readonly<Record<string, string>>): string => `from (
+    values ${Object.entries(settings).map(([name, value]) => `(${quoteLiteral(name)}, ${quoteLiteral(value)})`)}
   ) as needed (name, value) where current_setting(name, true) <> value`
 
-/** Returns the statement that makes all settings, for a session or for its present transaction. */
-export const setAll = (scope: "session" | "transaction"): string =>
-  `select set_config(name, value, ${scope === "transaction"}) ${differing({ ...limits, ...meanings })}`
+/** Builds the statement that applies all the journal's settings, to the session or only to the current transaction. */
+export const applySettingsSql = (scope: "session" | "transaction"): string =>
+  `select set_config(name, value, ${scope === "transaction"}) ${fromDifferingSettings({ ...timeoutSettings, ...correctnessSettings })}`
 
-/** Whether a statement would have a wrong result with the present settings. */
-export const areUnfit = `exists (select ${differing(meanings)})`
+/** A SQL condition that the current settings would make the journal's statements give wrong results. */
+export const hasUnsafeSettings = `exists (select ${fromDifferingSettings(correctnessSettings)})`
 
-/** Condition that is always true. It makes the commit of its transaction wait for the disk. */
-export const onDisk = `case current_setting('synchronous_commit')
+/**
+ * A SQL condition that is always true. As a side effect, it turns on `synchronous_commit` for the transaction, so that
+ * its commit waits for the disk.
+ */
+export const forceSynchronousCommit = `case current_setting('synchronous_commit')
         when 'off' then set_config('synchronous_commit', 'on', true) = 'on' else true
       end`
 
 /**
- * Settings of the server functions. Planning a statement takes longer than executing it, so each session keeps one plan. The plan has
- * to use indexes from each run to the next, as the session may have made it when the tables were empty. With a million runs, the server
- * expects many results, and would compile the plan each time.
+ * Settings for the server functions. Planning takes longer than executing, so each session caches one plan. That plan
+ * may be made while the tables are empty, so we force it to use indexes. JIT is off because, with a million runs,
+ * PostgreSQL overestimates the result size and would compile the plan on every call.
  */
 export const functionSettings = `set search_path from current set plan_cache_mode to force_generic_plan set jit to off
     set enable_seqscan to off set enable_hashjoin to off set enable_mergejoin to off`

@@ -1,21 +1,27 @@
-/** Resources that all callers with equal settings share within a process. */
+/** Lets callers in one process share a resource, such as a connection pool, if they ask for it with equal settings. */
 import { Effect, Equal, Hash, Predicate, RcMap, Redacted, Scope } from "effect"
 import { isUint8Array, localPrototypeOf } from "../../../core/base/realms.ts"
 
-type Sharing<A, E> = (settings: unknown, open: Effect.Effect<A, E, Scope.Scope>) => Effect.Effect<A, E, Scope.Scope>
+type SharedOpener<A, E> = (
+  settings: unknown,
+  open: Effect.Effect<A, E, Scope.Scope>
+) => Effect.Effect<A, E, Scope.Scope>
 
-/** Returns a function that opens a resource, unless one with these settings is open. The resource closes with the scope of its last user. */
-export const sharing = <A, E>(): Sharing<A, E> => {
-  const making = RcMap.make({ lookup: ({ open }: Wanted<A, E>) => open })
-  const resources = Effect.runSync(Scope.provide(making, Scope.makeUnsafe()))
+/**
+ * Returns a function that opens a resource, or reuses one that is open with the same settings. The resource is closed
+ * when its last user's scope closes.
+ */
+export const makeSharedOpener = <A, E>(): SharedOpener<A, E> => {
+  const makeMap = RcMap.make({ lookup: ({ open }: ResourceKey<A, E>) => open })
+  const resources = Effect.runSync(Scope.provide(makeMap, Scope.makeUnsafe()))
   return (settings, open) =>
-    // There, a socket belongs to the request that has opened it.
+    // Nothing is shared on Cloudflare Workers, because a socket there can only be used by the request that opened it.
     globalThis.navigator?.userAgent === "Cloudflare-Workers"
       ? open
-      : RcMap.get(resources, new Wanted(JSON.stringify(comparable(settings)), open))
+      : RcMap.get(resources, new ResourceKey(JSON.stringify(toComparable(settings)), open))
 }
 
-class Wanted<A, E> implements Equal.Equal {
+class ResourceKey<A, E> implements Equal.Equal {
   readonly settings: string
   readonly open: Effect.Effect<A, E, Scope.Scope>
 
@@ -25,7 +31,7 @@ class Wanted<A, E> implements Equal.Equal {
   }
 
   [Equal.symbol](other: Equal.Equal): boolean {
-    return other instanceof Wanted && other.settings === this.settings
+    return other instanceof ResourceKey && other.settings === this.settings
   }
 
   [Hash.symbol](): number {
@@ -33,18 +39,21 @@ class Wanted<A, E> implements Equal.Equal {
   }
 }
 
-/** Plain data is equal by its content. Other objects equal only themselves: they may have a secret in a private field. */
-const comparable = (value: unknown): unknown => {
+/**
+ * Plain data is compared by content. Other objects are compared by identity, because they may hide a secret in a
+ * private field.
+ */
+const toComparable = (value: unknown): unknown => {
   if (!Predicate.isObjectKeyword(value)) return value
   if (Redacted.isRedacted(value)) return Redacted.value(value)
-  if (Array.isArray(value) || isUint8Array(value)) return Array.from(value, comparable)
-  return localPrototypeOf(value) === Object.prototype ? Object.entries(value).map(comparable) : idOf(value)
+  if (Array.isArray(value) || isUint8Array(value)) return Array.from(value, toComparable)
+  return localPrototypeOf(value) === Object.prototype ? Object.entries(value).map(toComparable) : objectId(value)
 }
 
 const ids = new WeakMap<object, string>()
 
-/** Returns a setting that is equal only for the same object. */
-export const idOf = (value: object): string => {
+/** Returns a unique id for an object, so that settings can compare it by identity. */
+export const objectId = (value: object): string => {
   const id = ids.get(value) ?? crypto.randomUUID()
   ids.set(value, id)
   return id

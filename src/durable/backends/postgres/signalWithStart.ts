@@ -1,18 +1,24 @@
-/** Signals with a `start`, as the server stores them. */
+/** Encodes the columns that PostgreSQL stores for a signal that can start a run. */
 import { createHash } from "node:crypto"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
 import type { NewRun } from "../../journal/Journal.ts"
-import { checkTexts, lengthProblems, textsOf } from "./quoting.ts"
+import { assertStorable, indexedStringsOf, lengthProblems } from "./quoting.ts"
 import { fromNewRun } from "./rows.ts"
 
-/** Returns the column `start`. Throws for a run that the server might refuse: when it is created, its sender may have left. */
+/**
+ * Serializes the run for the `start` column. It is validated now, because by the time the run is created, the sender
+ * may no longer be there to see an error.
+ */
 export const storedStart = (run: NewRun): string => {
-  const texts = textsOf(run)
-  checkTexts("a run", texts)
-  const problems = lengthProblems(texts, run.queue)
+  const indexedStrings = indexedStringsOf(run)
+  assertStorable("a run", indexedStrings)
+  const problems = lengthProblems(indexedStrings, run.queue)
   if (problems.length > 0) throw new InvalidOptions({ of: "a run", problems })
   return JSON.stringify(fromNewRun(run, false))
 }
 
-/** Returns the column `address` from that of SQLite. The server computes the same by `addressOf`. */
+/**
+ * Converts an `address` as SQLite stores it into PostgreSQL's hashed form. `addressSql` computes the same hash on the
+ * server.
+ */
 export const storedAddress = (address: string): string => createHash("sha256").update(address).digest("base64")

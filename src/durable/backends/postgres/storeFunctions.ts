@@ -1,8 +1,10 @@
-/** Server functions that read the store of a run. What `functions.ts` says about changes holds for them, too. */
+/** Server functions that read a run's store. As in `functions.ts`, changing one requires a new format. */
 import { encodedChunksPrefix } from "../../journal/storeLists.ts"
 import { functionSettings as settings } from "./settings.ts"
 
-/** Returns a list with the appends after a position, as `joinLists` does. */
+/**
+ * Concatenates a stored list with the items appended after a given position. This is the SQL version of `joinLists`.
+ */
 const list = `create or replace function sluice_list(
       of_run bigint, of_name text, first text, after_seq integer, after_n bigint, before integer
     ) returns text language plpgsql stable ${settings} as $$
@@ -19,8 +21,8 @@ const list = `create or replace function sluice_list(
     end $$`
 
 /**
- * Returns `cells` of a run as they were when a visit began. With the `stamps` that the caller knows, it also returns `lists`. Goes from one
- * name to the next, and does not read all values that were written.
+ * Returns a run's store as it was when visit `before` began. If the caller passes `stamps` for the lists it has cached,
+ * only their new items are returned, in `lists`. The query jumps from key to key instead of reading every old value.
  */
 const store = `create or replace function sluice_store(of_run bigint, before integer, is_bare boolean, stamps jsonb)
     returns jsonb language plpgsql stable ${settings} as $$
@@ -54,9 +56,12 @@ const store = `create or replace function sluice_store(of_run bigint, before int
       );
     end $$`
 
-/** Processes that have opened the tables before their upgrade read whole lists by this function, too. */
-const cells = `create or replace function sluice_cells(of_run bigint, before integer) returns jsonb language sql stable set search_path from current as $$
+/**
+ * Also used by processes that opened the tables before they were upgraded, so it must return lists complete with their
+ * appends.
+ */
+const storeValues = `create or replace function sluice_cells(of_run bigint, before integer) returns jsonb language sql stable set search_path from current as $$
       select sluice_store(of_run, before, false, null)->'cells'
     $$`
 
-export const storeFunctions: ReadonlyArray<string> = [list, store, cells]
+export const storeFunctions: ReadonlyArray<string> = [list, store, storeValues]

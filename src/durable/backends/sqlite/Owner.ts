@@ -1,192 +1,208 @@
 /**
- * Ownership of the runs in a file, which one process has at a time.
+ * Elects the owner: the one process that executes the runs in a SQLite file.
  *
- * The owner has locked a file beside the database. When the owner dies, the system unlocks this file, and the next owner need not wait. An
- * owner that is suspended keeps the lock, but does not touch the file any more. It loses its turn after its lease. A new epoch has then
- * begun, with the other one of two files. The former owner notices its loss by the number of the epoch. While it is suspended, the next
- * epochs all have the file that it has not locked: every second number is left out. If suspended processes have locked both files, the next
- * owner replaces one of them by a new file.
+ * The owner locks a file next to the database, and touches it as a heartbeat. If the owner dies, the operating system
+ * releases the lock, and another process takes over immediately. A suspended owner keeps its lock but stops touching
+ * the file, so it is replaced when its lease expires.
  *
- * All these times are those of the machine, and not of the clock that the program provides.
+ * Each change of owner increases an epoch number in the database, which is how a former owner notices. Even and odd
+ * epochs use different lock files, so a new owner can skip an epoch to avoid the file that a suspended process holds.
+ * If both are held, it replaces one with a new file.
+ *
+ * All timing uses the real clock, not the application's `Clock`.
  */
 import { Effect, Function, Latch, type Scope } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { attempt } from "./connection.ts"
+import { tryFileOperation } from "./connection.ts"
 import type { Database } from "./Database.ts"
-import { OwnerFile, touchedAt } from "./OwnerFile.ts"
-import type { Rules } from "./shared/index.ts"
+import { lastHeartbeatAt, OwnerFile } from "./OwnerFile.ts"
+import type { JournalOperations } from "./shared/index.ts"
 
-/** Time after which a waiting process checks again whether it can become the owner, in milliseconds. */
-const lookEvery = 100
+const pollIntervalMillis = 100
 
-/** Number of heartbeats of an owner within its lease. */
-const touches = 5
+const heartbeatsPerLease = 5
 
-/** Longest time of a timer, in milliseconds. With a longer one, it fires every millisecond. */
-const longestTimer = 2 ** 31 - 1
+/** Node fires a timer every millisecond if its delay is longer than this. */
+const maxTimerMillis = 2 ** 31 - 1
 
-interface Turn {
+interface Term {
   readonly epoch: number
   readonly file: OwnerFile
   readonly timer: NodeJS.Timeout
-  /** Keys of the runs that this process executes. */
+  /** The keys of the runs that this process is executing. */
   readonly held: Set<number>
 }
 
-export class SqliteOwner {
+export class Owner {
   private readonly filename: string
-  private readonly lease: number
+  private readonly leaseMillis: number
   private readonly database: Database
-  private readonly rules: Rules
-  private turn: Turn | undefined
-  /** Called when another process has become the owner of the runs. */
-  private lost = Function.constVoid
-  /** Open while this process is not the owner. */
-  private readonly over = Latch.makeUnsafe(true)
+  private readonly operations: JournalOperations
+  private term: Term | undefined
+  /** Called when another process has taken over the runs. */
+  private onLost = Function.constVoid
+  private readonly notOwnerLatch = Latch.makeUnsafe(true)
 
-  /** `lease` is the time without a heartbeat after which an owner loses its turn, in milliseconds. */
-  constructor(filename: string, lease: number, database: Database, rules: Rules) {
+  constructor(filename: string, leaseMillis: number, database: Database, operations: JournalOperations) {
     this.filename = filename
-    this.lease = lease
+    this.leaseMillis = leaseMillis
     this.database = database
-    this.rules = rules
+    this.operations = operations
   }
 
-  /** Keys of the runs that this process executes; `undefined` while it is not the owner. */
+  /** The keys of the runs that this process is executing, or `undefined` while another process is the owner. */
   get held(): Set<number> | undefined {
-    return this.turn?.held
+    return this.term?.held
   }
 
-  /** Whether any process is the owner, and its lease has not ended. */
+  /** Whether some process is executing the runs and has sent a heartbeat within its lease. */
   get hasOwner(): boolean {
-    return this.turn !== undefined || Date.now() - touchedAt(this.fileOf(this.rules.tables.epoch())) < this.lease
+    return (
+      this.term !== undefined ||
+      Date.now() - lastHeartbeatAt(this.lockFileName(this.operations.tables.epoch())) < this.leaseMillis
+    )
   }
 
-  /** Checks in a transaction whether this process has lost its turn. */
-  check(): void {
-    const epoch = this.rules.tables.epoch()
-    if (this.turn === undefined || this.turn.epoch === epoch) return
-    this.end()
-    // `lost` interrupts runs, which must not happen within a transaction.
-    queueMicrotask(this.lost)
+  /** Detects whether another process has taken over the runs. Must be called in a transaction. */
+  checkStillOwner(): void {
+    const epoch = this.operations.tables.epoch()
+    if (this.term === undefined || this.term.epoch === epoch) return
+    this.endTerm()
+    // Deferred because `onLost` interrupts runs, which must not happen inside a transaction.
+    queueMicrotask(this.onLost)
   }
 
   /**
-   * Waits until this process is the owner, and keeps it the owner until the scope closes. If the process loses its turn, `lost` is called.
-   * It then waits for the next turn, and `regained` is called.
+   * Waits until this process is the owner, and keeps it so until the scope closes. If another process takes over, calls
+   * `onLost`, waits to become the owner again, and then calls `onRegained`.
    */
-  own(regained: () => void, lost: () => void): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
-    this.lost = lost
-    const again = Effect.gen({ self: this }, function* () {
-      yield* this.over.await
-      // This code may still be within the transaction that has noticed the loss.
+  own(onRegained: () => void, onLost: () => void): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
+    this.onLost = onLost
+    const reacquire = Effect.gen({ self: this }, function* () {
+      yield* this.notOwnerLatch.await
+      // Yield first, because we may still be inside the transaction that detected the takeover.
       yield* Effect.yieldNow
-      yield* Effect.catch(this.next, () => pause)
-      if (this.turn !== undefined) regained()
+      yield* Effect.catch(this.becomeOwner, () => sleepOnePoll)
+      if (this.term !== undefined) onRegained()
     })
-    return Effect.addFinalizer(() => Effect.sync(() => this.end())).pipe(
-      Effect.andThen(this.next),
-      Effect.andThen(Effect.forkScoped(Effect.forever(again))),
+    return Effect.addFinalizer(() => Effect.sync(() => this.endTerm())).pipe(
+      Effect.andThen(this.becomeOwner),
+      Effect.andThen(Effect.forkScoped(Effect.forever(reacquire))),
       Effect.asVoid
     )
   }
 
-  /** Waits until this process is the owner. */
-  private readonly next = Effect.gen({ self: this }, function* () {
-    while (this.turn === undefined) {
-      const epoch = yield* this.database.read(() => this.rules.tables.epoch())
-      yield* this.withFile(epoch, (file) => this.endOf(file))
-      const hasBegun = (yield* this.begin(epoch, epoch + 1)) || (yield* this.begin(epoch, epoch + 2))
+  private readonly becomeOwner = Effect.gen({ self: this }, function* () {
+    while (this.term === undefined) {
+      const epoch = yield* this.database.read(() => this.operations.tables.epoch())
+      yield* this.withLockFile(epoch, (file) => this.awaitOwnerGone(file))
+      const hasBegun = (yield* this.tryBeginEpoch(epoch, epoch + 1)) || (yield* this.tryBeginEpoch(epoch, epoch + 2))
       if (!hasBegun) yield* this.beginWithNewFile(epoch)
-      if (!hasBegun && this.turn === undefined) yield* pause
+      if (!hasBegun && this.term === undefined) yield* sleepOnePoll
     }
   })
 
-  /** Waits until the owner that has locked a file has died, or its lease has ended. */
-  private endOf(file: OwnerFile): Effect.Effect<void, JournalUnavailable> {
+  /** Waits until the process that has locked `file` dies, or its lease expires. */
+  private awaitOwnerGone(file: OwnerFile): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
-      let touchedAt = file.touchedAt()
-      // Time is counted in checks. If this process was suspended, too, the passed time says nothing about the owner.
-      for (let quiet = 0; quiet < this.lease; quiet += lookEvery) {
-        if (yield* attempt(file.filename, () => file.lock())) return
-        yield* pause
-        if (file.touchedAt() !== touchedAt) quiet = 0
-        touchedAt = file.touchedAt()
+      let touchedAt = file.lastHeartbeatAt()
+      // Count polls rather than elapsed time. If this process was suspended too, elapsed time would say nothing about
+      // the owner.
+      for (let silentMillis = 0; silentMillis < this.leaseMillis; silentMillis += pollIntervalMillis) {
+        if (yield* tryFileOperation(file.filename, () => file.lock())) return
+        yield* sleepOnePoll
+        if (file.lastHeartbeatAt() !== touchedAt) silentMillis = 0
+        touchedAt = file.lastHeartbeatAt()
       }
     })
   }
 
-  /** Begins an epoch after `ended`, unless another process has begun one. Returns `false` if another process has locked its file. */
-  private begin(ended: number, epoch: number): Effect.Effect<boolean, JournalUnavailable> {
-    const beginning = this.withFile(epoch, (file) =>
+  /**
+   * Takes over as the owner for `epoch`, unless another process got there first. Returns `false` only if that epoch's
+   * lock file is held.
+   */
+  private tryBeginEpoch(previousEpoch: number, epoch: number): Effect.Effect<boolean, JournalUnavailable> {
+    const takeover = this.withLockFile(epoch, (file) =>
       Effect.gen({ self: this }, function* () {
-        const isLocked = yield* attempt(file.filename, () => file.lock())
+        const isLocked = yield* tryFileOperation(file.filename, () => file.lock())
         if (isLocked)
           yield* this.database.write(() => {
-            if (this.rules.ownership.changeOwner(ended, epoch)) this.database.afterCommit(() => this.start(epoch, file))
+            if (this.operations.ownership.changeOwner(previousEpoch, epoch))
+              this.database.afterCommit(() => this.startTerm(epoch, file))
           })
         return isLocked
       })
     )
-    return Effect.uninterruptible(beginning)
+    return Effect.uninterruptible(takeover)
   }
 
-  /** Begins the next epoch with a new file, unless another process has begun one. The transaction lets one process replace the file. */
-  private beginWithNewFile(ended: number): Effect.Effect<void, JournalUnavailable> {
-    const epoch = ended + 1
-    const beginning = this.withFile(epoch, (file) =>
+  /**
+   * Takes over by replacing a lock file that a suspended process holds. The transaction ensures that only one process
+   * replaces it.
+   */
+  private beginWithNewFile(previousEpoch: number): Effect.Effect<void, JournalUnavailable> {
+    const epoch = previousEpoch + 1
+    const takeover = this.withLockFile(epoch, (file) =>
       this.database.write(() => {
-        if (this.rules.tables.epoch() === ended && file.replace() && this.rules.ownership.changeOwner(ended, epoch))
-          this.database.afterCommit(() => this.start(epoch, file))
+        if (
+          this.operations.tables.epoch() === previousEpoch &&
+          file.replace() &&
+          this.operations.ownership.changeOwner(previousEpoch, epoch)
+        )
+          this.database.afterCommit(() => this.startTerm(epoch, file))
       })
     )
-    return Effect.uninterruptible(beginning)
+    return Effect.uninterruptible(takeover)
   }
 
-  private start(epoch: number, file: OwnerFile): void {
+  private startTerm(epoch: number, file: OwnerFile): void {
     const timer = setInterval(
       () => {
         file.touch()
-        // Without this check, a process that was suspended for too long would only notice it at its next write.
-        Effect.runFork(Effect.ignore(this.database.read(() => this.check())))
+        // Without this check, a process that was suspended past its lease would not notice the takeover until its next
+        // write.
+        Effect.runFork(Effect.ignore(this.database.read(() => this.checkStillOwner())))
       },
-      Math.min(this.lease / touches, longestTimer)
+      Math.min(this.leaseMillis / heartbeatsPerLease, maxTimerMillis)
     )
     file.touch()
-    this.turn = { epoch, file, held: new Set(), timer: timer.unref() }
-    this.over.closeUnsafe()
+    this.term = { epoch, file, held: new Set(), timer: timer.unref() }
+    this.notOwnerLatch.closeUnsafe()
   }
 
-  private end(): void {
-    if (this.turn === undefined) return
-    clearInterval(this.turn.timer)
-    this.turn.file.close()
-    this.turn = undefined
-    this.over.openUnsafe()
+  private endTerm(): void {
+    if (this.term === undefined) return
+    clearInterval(this.term.timer)
+    this.term.file.close()
+    this.term = undefined
+    this.notOwnerLatch.openUnsafe()
   }
 
-  private fileOf(epoch: number): string {
+  private lockFileName(epoch: number): string {
     return `${this.filename}-owner${epoch % 2}`
   }
 
-  /** Uses the file of an epoch. Closes it afterwards, unless this process has become the owner with it. */
-  private withFile<A>(
+  /**
+   * Opens an epoch's lock file for `use`. Closes it afterwards, unless this process has become the owner and needs to
+   * keep the lock.
+   */
+  private withLockFile<A>(
     epoch: number,
     use: (file: OwnerFile) => Effect.Effect<A, JournalUnavailable>
   ): Effect.Effect<A, JournalUnavailable> {
-    const filename = this.fileOf(epoch)
+    const filename = this.lockFileName(epoch)
     return Effect.acquireUseRelease(
-      attempt(filename, () => new OwnerFile(filename)),
+      tryFileOperation(filename, () => new OwnerFile(filename)),
       use,
       (file) =>
         Effect.sync(() => {
-          if (this.turn?.file !== file) file.close()
+          if (this.term?.file !== file) file.close()
         })
     )
   }
 }
 
-const pause = Effect.callback<void>((resume) => {
-  const timer = setTimeout(() => resume(Effect.void), lookEvery)
+const sleepOnePoll = Effect.callback<void>((resume) => {
+  const timer = setTimeout(() => resume(Effect.void), pollIntervalMillis)
   return Effect.sync(() => clearTimeout(timer))
 })

@@ -1,6 +1,6 @@
 /**
- * File beside a database that the owner of the runs has locked. Only SQLite opens it. If any code in a process closes a file, the process
- * loses all its locks on this file.
+ * The lock file held by the process that executes the runs. Only SQLite may open it, because a process loses all its
+ * POSIX locks on a file as soon as any of its code closes that file.
  */
 import { statSync, unlinkSync, utimes } from "node:fs"
 import type { DatabaseSync } from "node:sqlite"
@@ -15,7 +15,7 @@ export class OwnerFile {
     this.db = open(filename)
   }
 
-  /** Locks the file until it is closed or this process dies. Returns `false` if another process has locked it. */
+  /** Locks the file until it is closed or this process dies. Returns `false` if another process holds the lock. */
   lock(): boolean {
     try {
       this.db.exec("begin exclusive")
@@ -27,8 +27,8 @@ export class OwnerFile {
   }
 
   /**
-   * Replaces the file by a new one, and locks that. A process that has locked the old file keeps a lock that no other process finds. Returns
-   * `false` if that fails: Windows deletes no open file.
+   * Deletes and recreates the lock file, and locks the new one, which makes any lock on the old file irrelevant.
+   * Returns `false` on failure, for example on Windows, which cannot delete an open file.
    */
   replace(): boolean {
     try {
@@ -42,15 +42,14 @@ export class OwnerFile {
     return this.lock()
   }
 
-  /** Writes a heartbeat of the owner. */
+  /** Sends a heartbeat by updating the file's modification time. */
   touch(): void {
     const now = new Date()
     utimes(this.filename, now, now, () => {})
   }
 
-  /** Time of the last heartbeat of the owner. */
-  touchedAt(): number {
-    return touchedAt(this.filename)
+  lastHeartbeatAt(): number {
+    return lastHeartbeatAt(this.filename)
   }
 
   close(): void {
@@ -58,5 +57,5 @@ export class OwnerFile {
   }
 }
 
-/** Returns the time of the last heartbeat of an owner, by its clock; 0 if the file was deleted. */
-export const touchedAt = (filename: string): number => statSync(filename, { throwIfNoEntry: false })?.mtimeMs ?? 0
+/** Returns 0 if the lock file has been deleted. */
+export const lastHeartbeatAt = (filename: string): number => statSync(filename, { throwIfNoEntry: false })?.mtimeMs ?? 0

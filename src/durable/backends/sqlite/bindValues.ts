@@ -1,45 +1,46 @@
-/**
- * Conversion of the values of an SQL statement to types that SQLite accepts.
- */
+/** Converts the parameters of an application's SQL statements to types that SQLite accepts. */
 import type { SQLInputValue } from "node:sqlite"
 import { types } from "node:util"
 
-type Named = Record<string, SQLInputValue>
+type NamedParameters = Record<string, SQLInputValue>
 
 /**
- * Converts the values of a statement. `node:sqlite` reads any object in the first place as named parameters. Because of this, a `Date`
- * there would move all other values by one column.
+ * `node:sqlite` treats any object in the first position as a map of named parameters. Without conversion, a `Date`
+ * there would shift every other value by one column.
  */
-export const valuesOf = (sql: string, given: ReadonlyArray<unknown>): ReadonlyArray<SQLInputValue> => {
-  const values = given.map((value, at) =>
-    at === 0 && isNamed(sql, value)
-      ? Object.fromEntries(Object.entries(value).map(([name, value]) => [name, valueOf(value, name)]))
-      : valueOf(value, at + 1)
+export const toBindValues = (sql: string, parameters: ReadonlyArray<unknown>): ReadonlyArray<SQLInputValue> => {
+  const values = parameters.map((value, index) =>
+    index === 0 && isNamedParameterMap(sql, value)
+      ? Object.fromEntries(Object.entries(value).map(([name, value]) => [name, toBindValue(value, name)]))
+      : toBindValue(value, index + 1)
   )
-  // `all` accepts named parameters before all others, but its type has a separate overload for them.
-  return values as ReadonlyArray<SQLInputValue | Named> as ReadonlyArray<SQLInputValue>
+  // The cast is sound because `all` does accept named parameters first. Its types just declare that in a separate
+  // overload.
+  return values as ReadonlyArray<SQLInputValue | NamedParameters> as ReadonlyArray<SQLInputValue>
 }
 
-/** Whether a value has the named parameters of a statement, as `{ item: "lamp" }` has `:item`. */
-const isNamed = (sql: string, value: unknown): value is object => {
+/**
+ * Whether `value` is a map of the statement's named parameters, such as `{ item: "lamp" }` for SQL that contains
+ * `:item`.
+ */
+const isNamedParameterMap = (sql: string, value: unknown): value is object => {
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return false
   const names = Object.keys(value)
   return names.length > 0 && names.every((name) => [":", "@", "$"].some((sign) => sql.includes(sign + name)))
 }
 
-/** Converts a value. `which` is its number or its name. */
-const valueOf = (value: unknown, which: number | string): SQLInputValue => {
+const toBindValue = (value: unknown, positionOrName: number | string): SQLInputValue => {
   if (value === undefined || value === null) return null
   if (typeof value === "string" || typeof value === "number" || typeof value === "bigint") return value
   if (typeof value === "boolean") return value ? 1 : 0
   if (types.isDate(value) && !Number.isNaN(value.getTime())) return value.toISOString()
-  // The type lists all views of a buffer that exist.
+  // The cast is sound because `NodeJS.ArrayBufferView` lists every kind of view that exists.
   if (ArrayBuffer.isView(value)) return value as NodeJS.ArrayBufferView
-  // The error does not show the value, which may be secret.
+  // The message leaves out the value, because it may be a secret.
   throw new TypeError(
-    `Value ${which} of the statement is of type ${typeOf(value)}: SQLite stores text, numbers, bytes and null`
+    `Value ${positionOrName} of the statement is of type ${describeType(value)}: SQLite stores text, numbers, bytes and null`
   )
 }
 
-const typeOf = (value: NonNullable<unknown>): string =>
+const describeType = (value: NonNullable<unknown>): string =>
   types.isDate(value) ? "invalid Date" : (value.constructor?.name ?? typeof value)

@@ -1,5 +1,5 @@
-/** Older names of `sluice/durable/sqlite`. */
+/** Deprecated exports of `sluice/durable/sqlite`. */
 import type { SqliteOptions } from "../journalOptions.ts"
 
-/** @deprecated Write `import type { SqliteOptions } from "sluice/types"`. */
+/** @deprecated Use `import type { SqliteOptions } from "sluice/types"` instead. */
 export type Options = SqliteOptions

@@ -2,7 +2,7 @@
 import { Effect } from "effect"
 import type { Stub } from "../../../../src/durable/backends/cloudflare/protocol.ts"
 import { remoteJournal } from "../../../../src/durable/backends/cloudflare/remoteJournal.ts"
-import { answer } from "../../../../src/durable/backends/cloudflare/rpcServer.ts"
+import { handleCall } from "../../../../src/durable/backends/cloudflare/rpcServer.ts"
 import { type ObjectStorage, openStorage } from "../../../../src/durable/backends/cloudflare/storage.ts"
 import { testConversations } from "../../journal/conversations.ts"
 import { testJournal } from "../../journal/journal.ts"
@@ -28,7 +28,7 @@ testJournal(
     const opened = openStorage(storage)
     const open = () => opened
     const stub: Stub = {
-      journal: async (call) => structuredClone(await answer(storage, open, () => {}, structuredClone(call)))
+      journal: async (call) => structuredClone(await handleCall(storage, open, () => {}, structuredClone(call)))
     }
     const first = [opened.journal]
     return Effect.sync(() => first.pop() ?? remoteJournal(() => stub))

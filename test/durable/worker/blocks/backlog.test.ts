@@ -7,16 +7,16 @@ import * as Diagram from "sluice/diagram"
 import * as Durable from "sluice/durable"
 import * as Metrics from "sluice/metrics"
 import * as Observer from "sluice/observer"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
 import { peakOf } from "../../../support/rates.ts"
 
 const block = { onFailure: "block" } as const
 
-const play = (name: string, scenario: (memory: Memory) => Effect.fn.Return<void, unknown, Scope.Scope>) =>
-  it.live(name, () => passing(Effect.gen(() => scenario(new Memory()))).pipe(Effect.provide(Logger.layer([]))))
+const play = (name: string, scenario: (memory: MemoryDatabase) => Effect.fn.Return<void, unknown, Scope.Scope>) =>
+  it.live(name, () => passing(Effect.gen(() => scenario(new MemoryDatabase()))).pipe(Effect.provide(Logger.layer([]))))
 
-const inProcess = <A, E>(memory: Memory, layer: Layer.Layer<A, E, Durable.Journal>) =>
+const inProcess = <A, E>(memory: MemoryDatabase, layer: Layer.Layer<A, E, Durable.Journal>) =>
   Layer.fresh(Layer.provide(layer, Layer.succeed(Durable.Journal, make(memory))))
 
 describe("retrying blocked runs", () => {
@@ -24,7 +24,7 @@ describe("retrying blocked runs", () => {
 
   /** Blocks one run for each bank, retries them all, and returns when each called its bank, in milliseconds since the retry. */
   const retryAll = Effect.fnUntraced(function* (
-    memory: Memory,
+    memory: MemoryDatabase,
     limits: { readonly concurrency?: number; readonly rate: { readonly limit: number; readonly window: "1 hour" } },
     banks: ReadonlyArray<string>,
     { concurrency = 1, outage = 10 * 3_600_000 } = {}

@@ -5,12 +5,12 @@ import { Layer } from "effect"
 import { Journal } from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { describe, onTestFinished } from "vitest"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { blocksIn } from "./inJournal.ts"
 
 describe("onFailure: block, in a journal in memory", () =>
   blocksIn(() => {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     return Layer.sync(Journal, () => make(memory))
   }))
 

@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Logger, Schema, Stream, Struct } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
 
 class Search extends Workflow.define("Search")
@@ -37,8 +37,8 @@ const play = <A>(journal: Durable.Journal, scenario: Effect.Effect<A, unknown, C
   )
 
 for (const [kind, newJournal] of Object.entries({
-  "with stamps": () => make(new Memory()),
-  "without stamps": () => Struct.omit(make(new Memory()), ["stamps"])
+  "with stamps": () => make(new MemoryDatabase()),
+  "without stamps": () => Struct.omit(make(new MemoryDatabase()), ["stamps"])
 }))
   it.live(`in a journal ${kind}, all readers get the entries, and learn of a blocked child within seconds`, () => {
     const read = Effect.gen(function* () {
@@ -54,7 +54,7 @@ for (const [kind, newJournal] of Object.entries({
 
 it.live("a reader without `unlessBlocked` keeps waiting for a blocked child", () =>
   play(
-    make(new Memory()),
+    make(new MemoryDatabase()),
     Effect.map(Effect.timeoutOption(Stream.runDrain(Durable.stream(Chat, "c")), "1 minute"), ({ _tag }) =>
       expect(_tag).toBe("None")
     )

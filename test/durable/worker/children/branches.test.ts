@@ -4,7 +4,7 @@ import { Effect, Exit, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { called } from "../../../support/keys.ts"
 
 class Copy extends Workflow.define("Copy")
@@ -49,7 +49,7 @@ const processes = (Copy_: typeof all | typeof first, report: "done" | "full" = "
     Copy: Copy_,
     Report: ({ payload, to }) => (report === "done" ? Effect.succeed(to.Done(payload)) : Effect.fail(report))
   })
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const live = Layer.suspend(() =>
     Durable.layer(backup, { stopWithin: 0 }).pipe(
       Layer.provideMerge(Durable.layer(copy)),
@@ -143,7 +143,7 @@ it.effect("lets a workflow that calls itself go on, however few runs are worked 
     })
     const live = Layer.provide(
       Durable.layer(folder, { concurrency: 1 }),
-      Layer.sync(Durable.Journal, () => make(new Memory()))
+      Layer.sync(Durable.Journal, () => make(new MemoryDatabase()))
     )
     const outcome = yield* Effect.gen(function* () {
       const run = yield* Effect.forkChild(

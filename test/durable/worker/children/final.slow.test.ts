@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Logger, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { everywhere, keepUp, passing } from "../../../support/processes.ts"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
 
@@ -130,7 +130,7 @@ describe.each([
 
   it.effect.each([false, true])("in a journal, with deaths: %s", (dies) =>
     Effect.gen(function* () {
-      const [{ durable, keys }, memory] = [setUp(), new Memory()]
+      const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
       const exit = yield* Effect.gen(function* () {
         yield* keepUp(memory, durable, undefined, everywhere([dies]))
         yield* Durable.start(Order, [place, way], { id: "o" })
@@ -152,7 +152,7 @@ it.effect.each([
   ["join", "succeeds", true]
 ] as const)("`Durable.retry` refuses after deaths: %s, %s", ([place, way, cancels]) =>
   Effect.gen(function* () {
-    const [{ durable, keys }, memory] = [setUp(), new Memory()]
+    const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
     const error = yield* Effect.gen(function* () {
       yield* keepUp(memory, durable, undefined, everywhere())
       yield* Durable.start(Order, [place, way], { id: "o" })

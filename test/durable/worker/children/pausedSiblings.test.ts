@@ -4,7 +4,7 @@ import { Context, Effect, Layer, Logger, Schema, type Scope, Semaphore } from "e
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
 import { allOrders, Batch, firstOrder, Order, orders, Shop } from "./shop.ts"
 
@@ -37,7 +37,7 @@ const hosts = {
 }
 
 const play = (scenario: () => Effect.fn.Return<void, unknown, Batch | Order | Durable.Journal | Scope.Scope>) => {
-  const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+  const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
   const clients = Layer.provideMerge(Layer.merge(Durable.client(Batch), Durable.client(Order)), journal)
   const inTime = Effect.timeout(Effect.scoped(Effect.gen(scenario)), "1 hour")
   return passing(Effect.provide(inTime, [clients, Logger.layer([])]))

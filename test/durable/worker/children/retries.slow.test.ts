@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { everywhere, keepUp, passing } from "../../../support/processes.ts"
 import { Bank, type Context } from "../../Bank.ts"
 
@@ -96,7 +96,7 @@ const play = ({ input = () => 1, kind, place, trouble }: Case) => {
   const options = { maxRecoveries: 100 }
   const inMemory = Layer.provideMerge(Workflow.layer(middle), Workflow.layer(transfer))
   const durable = Layer.provideMerge(Durable.layer(middle, options), Durable.layer(transfer, options))
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = Layer.succeed(Durable.Journal, make(memory))
   const ended = Effect.andThen(Effect.sleep("1 day"), Durable.wait(Order, "o"))
   const again = () => Effect.andThen(Durable.retry(Order, "o"), ended)

@@ -3,7 +3,7 @@ import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { called } from "../../../support/keys.ts"
 import { Deeds, keepUp, passing } from "../../../support/processes.ts"
 
@@ -49,7 +49,7 @@ const clients = Layer.merge(Durable.client(Hotel), Durable.client(Trip))
 const hotel = called(Hotel, "t/0/1")
 
 it.effect("it stays undone when the process dies that undoes it", () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const deeds = new Deeds()
   return Effect.gen(function* () {
     const die = yield* keepUp(memory, live(deeds), deeds)

@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change, Journal } from "../../../../src/durable/journal/Journal.ts"
 import { fingerprint } from "../../../../src/durable/versions/fingerprint.ts"
 import {
@@ -188,7 +188,7 @@ describe.each([
 })
 
 describe("when processes die at every write", () => {
-  const inMemory = (memory: Memory) =>
+  const inMemory = (memory: MemoryDatabase) =>
     Effect.provide(
       Layer.provideMerge(
         Layer.merge(Durable.client(Billing), Durable.client(Basket)),
@@ -204,7 +204,7 @@ describe("when processes die at every write", () => {
     [["SettleLater", "Renew"], 30, refundsOf(2)]
   ] as const)("%j", ([signals, hours, expected]) =>
     Effect.gen(function* () {
-      const [memory, deeds] = [new Memory(), new Deeds()]
+      const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
       const status = yield* Effect.gen(function* () {
         yield* keepUp(memory, Durable.layer(billing((what) => deeds.add(what))), deeds, everywhere())
         yield* Durable.start(Billing, 1, { id: "b" })
@@ -221,7 +221,7 @@ describe("when processes die at every write", () => {
 
   it.effect.each(basketCases)("callees: %s", ([way, expected]) =>
     Effect.gen(function* () {
-      const [memory, deeds] = [new Memory(), new Deeds()]
+      const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
       const note = (what: string) => deeds.add(what)
       yield* Effect.gen(function* () {
         yield* keepUp(

@@ -4,7 +4,7 @@ import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { short } from "../../../support/keys.ts"
 import { passing } from "../../../support/processes.ts"
 
@@ -24,7 +24,7 @@ const charging = (log: Array<string>, end: Effect.Effect<void>) =>
 const ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) => to.Shipped(payload)
 
 const process = <R>(
-  memory: Memory,
+  memory: MemoryDatabase,
   order: Workflow.Workflow<typeof Order, Errors.CompensationFailed | "sold out", R>
 ) => Durable.layer(order, { stopWithin: 0 }).pipe(Layer.provide(Layer.sync(Durable.Journal, () => make(memory))))
 
@@ -34,7 +34,7 @@ const ending = Effect.exit(Durable.wait(Order, "o-1"))
 describe("a run that is cancelled between two processes", () => {
   const cancelled = <R>(order: Workflow.Workflow<typeof Order, Errors.CompensationFailed | "sold out", R>) =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order))
       const outside = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
       yield* Effect.provide(Durable.cancel(Order, "o-1"), outside)
@@ -72,7 +72,7 @@ it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { rea
 ])("items %s are undone as unfinished by a process that does not begin them again", ([, items, options]) =>
   Effect.gen(function* () {
     const log: Array<string> = []
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const order = (charge: Effect.Effect<string, "sold out">) =>
       Order.implement({
         Charge: Order.forEach(
@@ -105,7 +105,7 @@ it.effect("work that has finished is not undone as unfinished when its run fails
       Charge: charging(log, Effect.sleep("1 second")),
       Ship: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Shipped("")) : Effect.fail("sold out" as const))
     })
-    const exit = yield* passing(Effect.provide(Effect.andThen(start, ending), process(new Memory(), order)))
+    const exit = yield* passing(Effect.provide(Effect.andThen(start, ending), process(new MemoryDatabase(), order)))
     assert.isTrue(exit !== undefined && Exit.hasFails(exit))
     assert.deepStrictEqual(log, ["charge card as o-1/0"])
   })
@@ -114,7 +114,7 @@ it.effect("work that has finished is not undone as unfinished when its run fails
 it.effect("work that the next process begins again is undone as that, and what it begins after it on its own", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const order = (ends: ReadonlyArray<Effect.Effect<void, "sold out">>) => {
       let count = 0
       const Charge = Order.task("Charge", ({ payload, to }) =>
@@ -145,7 +145,7 @@ it.effect("an attempt that the option `rollback` spares is undone when another o
       .compensate({}, { unfinished: ({ run }) => void log.push(short(run.key)) })
       .retry({ times: 2, schedule: Schedule.spaced("1 hour") })
     const order = Order.implement({ Charge, Ship: ship }, { rollback: () => count === 2 })
-    yield* Effect.provide(Effect.andThen(start, ending), process(new Memory(), order))
+    yield* Effect.provide(Effect.andThen(start, ending), process(new MemoryDatabase(), order))
     assert.deepStrictEqual(log, ["o-1/0/undo/0", "o-1/0/undo/2"])
   }).pipe(passing)
 )
@@ -253,7 +253,7 @@ describe("each time that the work of a state has come to nothing", () => {
 it.effect("attempts that were undone leave nothing behind, however many there are", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const order = Order.implement({
       Charge: charging(log, Effect.fail("sold out" as const) as never).retry({ schedule: Schedule.spaced("1 hour") }),
       Ship: ship

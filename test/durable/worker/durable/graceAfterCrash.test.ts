@@ -4,7 +4,7 @@ import { Clock, Effect, Fiber, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Order extends Workflow.define("Order")
   .state("Pay", Schema.Void, ["Ship"])
@@ -18,7 +18,7 @@ type Form = "task" | "item" | "item with a policy" | "compensate"
 
 /** The first charge never answers, and later ones end as `repeated` does. */
 const makeShop = (form: Form, repeated: Effect.Effect<void, string>, grace?: number) => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   /** Seconds since the restart, which is two seconds into each test. */
   const refundedAt: Array<number> = []
   let charges = 0

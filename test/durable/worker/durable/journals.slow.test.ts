@@ -5,7 +5,7 @@ import { Layer } from "effect"
 import { Journal } from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { describe, onTestFinished } from "vitest"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { durableIn, onceUnderGraceIn } from "./inJournal.ts"
 
 const newFile = () => {
@@ -16,7 +16,7 @@ const newFile = () => {
 
 describe("Workflow.durable, in a journal in memory", () =>
   durableIn(() => {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     return Layer.sync(Journal, () => make(memory))
   }))
 

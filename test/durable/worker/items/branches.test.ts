@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { called, short } from "../../../support/keys.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
@@ -48,7 +48,7 @@ it.effect("undoes branches and called runs of earlier processes", () =>
         payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("broke")
       )
     })
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const live = Layer.suspend(() =>
       Durable.layer(trip).pipe(
         Layer.provideMerge(Durable.layer(hotel)),
@@ -88,7 +88,7 @@ it.effect("cancels a called run with its caller, also when the process of that h
     const rest = Rest.implement({
       Sleep: Rest.call("Sleep", Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Rested(result) })
     })
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = make(memory)
     const outside = Layer.provide(
       Layer.merge(Durable.client(Rest), Durable.client(Hotel)),
@@ -185,7 +185,7 @@ class Search extends Workflow.define("Search")
 it.effect("begins the policies of branches anew in the next process, but not what a journal has kept", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const live = (answers: ReadonlyArray<string>) => {
       const search = Search.implement({
         Ask: Search.forEach(
@@ -251,7 +251,7 @@ it.effect("does all items again in the next attempt, also those that an earlier 
         Pay: ({ payload, to }) => to.Done(payload)
       })
     }
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const process = (ends: ReadonlyArray<Effect.Effect<number, string>>) =>
       Layer.provide(
         Durable.layer(trip(ends), { stopWithin: 0 }),

@@ -4,7 +4,7 @@ import { Array, DateTime, Effect, Layer, Logger, Redacted, Schedule, Schema, typ
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { DurableOptions } from "sluice/types"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { lastJoinEntryName } from "../../../../src/durable/journal/storedNames.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
@@ -23,7 +23,7 @@ const takes = (millis: number) => Effect.sleep(millis)
 const failAfter = (millis: number, error: unknown) => Effect.andThen(takes(millis), Effect.fail(error))
 
 class World {
-  readonly memory = new Memory()
+  readonly memory = new MemoryDatabase()
   readonly journal = make(this.memory)
 
   worker(trip: AnyTrip, options: Pick<DurableOptions, "keep"> = {}) {
@@ -273,7 +273,7 @@ it.live("a store key that has the name of the entry keeps its value", () => {
     expect([run.store, run.lastJoin]).toEqual([{ "last join": "mine" }, undefined])
   }).pipe(
     Effect.provide(
-      Layer.provide(Durable.layer(Old.implement({ Ask })), Layer.succeed(Durable.Journal, make(new Memory())))
+      Layer.provide(Durable.layer(Old.implement({ Ask })), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))
     )
   )
 })

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Random, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 import { beside, upUntilStop } from "../beside.ts"
 
@@ -149,7 +149,7 @@ describe("a stored branch", () => {
 
   const warningsOf = (layer: Layer.Layer<Bill, unknown, Durable.Journal>) =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const warnings: Array<string> = []
       const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
       const paid = yield* passing(
@@ -203,7 +203,7 @@ describe("a stored branch", () => {
 describe("the function for a time, in a state without signals", () => {
   it.effect("keeps its key if its process dies in it, and a deploy changes its limit", () =>
     Effect.gen(function* () {
-      const [memory, keys] = [new Memory(), new Set<string>()]
+      const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
       const withLimit = (limit: number) =>
         Durable.layer(
           Bill.implement({

@@ -4,7 +4,7 @@ import { Effect, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { short } from "../../../support/keys.ts"
 import { Deeds, everywhere, keepUp, passing } from "../../../support/processes.ts"
 
@@ -153,7 +153,7 @@ describe.each(["ok", "no", "off"])("a run whose processes die at every boundary,
       const expected = yield* passing(Effect.provide(outcomeOf(Trip.run(input, { id: "t" })), inMemory))
       const done = deeds.takeAll()
       const durable = Layer.provideMerge(Durable.layer(Trip.implement(trip)), Durable.layer(Hotel.implement(hotel)))
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const outside = Layer.provide(Durable.client(Trip), Layer.succeed(Durable.Journal, make(memory)))
       const survived = Effect.gen(function* () {
         yield* keepUp(memory, durable, deeds, everywhere())
@@ -172,7 +172,7 @@ it.effect.each([1, 3, 1000])("none of many runs is lost when %i are worked on at
       Durable.layer(Trip.implement({ Plan, Work: kinds["calls a workflow"], Pay }), { concurrency }),
       Durable.layer(Hotel.implement(hotel), { concurrency })
     )
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const outside = Layer.provide(Durable.client(Trip), Layer.succeed(Durable.Journal, make(memory)))
     const runs = yield* Effect.gen(function* () {
       yield* keepUp(memory, live, deeds, everywhere([true, false, false]))

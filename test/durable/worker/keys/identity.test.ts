@@ -4,7 +4,7 @@ import { Effect, Layer, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { short } from "../../../support/keys.ts"
 
 class Busy extends Schema.TaggedError<Busy>()("Busy", {}) {}
@@ -18,7 +18,7 @@ class Order extends Workflow.define("Order")
 
 /** A journal for processes that come one after the other. */
 const journal = () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const process = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
   return { memory, during: <A>(layer: Layer.Layer<A, never, Durable.Journal>) => Layer.provideMerge(layer, process) }
 }

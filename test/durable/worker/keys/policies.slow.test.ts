@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { everywhere, keepUp, passing } from "../../../support/processes.ts"
 
 const define = <const Name extends string>(name: Name) => Workflow.define(name).failure(Schema.Unknown)
@@ -79,7 +79,7 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
   const options = { maxRecoveries: 100 }
   const middles = Layer.provideMerge(Durable.layer(middle, options), Durable.layer(charge, options))
   const orders = Durable.layer(order, options)
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const fromOutside = () => Layer.succeed(Durable.Journal, make(memory))
   const run = (layer: Layer.Layer<never, never, Durable.Journal>, dies: boolean) => {
     return Effect.gen(function* () {
@@ -179,7 +179,7 @@ it.effect("a hedge in a final state undoes the start that loses, and nothing bef
         .compensate({ Lost: undo }, { unfinished: undo })
         .guard(guards.hedge)
     })
-    const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
     for (const layer of [Workflow.layer(ship), Layer.provide(Durable.layer(ship), journal)]) {
       yield* passing(Effect.provide(Ship.run(undefined), layer))
       const [, secondPay, send, secondSend] = done.splice(0)

@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { CompensationFailed, Rejected, StateTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
 
 class Order extends Workflow.define("Order")
@@ -53,7 +53,7 @@ const chains = {
       .compensate({ Paid: refund }, { unfinished: refund })
 } satisfies Record<string, (given: ReturnType<typeof partner>) => unknown>
 
-const journalOf = (memory: Memory) =>
+const journalOf = (memory: MemoryDatabase) =>
   Layer.merge(
     Layer.sync(Durable.Journal, () => make(memory)),
     Logger.layer([])
@@ -69,7 +69,7 @@ describe.each(Object.entries(chains))("%s", (_, chain) => {
     Effect.gen(function* () {
       const given = partner("late", ending)
       const order = Order.implement({ Pay: chain(given) })
-      const durable = Layer.provide(Durable.layer(order), journalOf(new Memory()))
+      const durable = Layer.provide(Durable.layer(order), journalOf(new MemoryDatabase()))
       yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
       const last = ending === "lost" ? ["refund 0.2"] : []
       assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
@@ -93,7 +93,7 @@ it.effect("the next process refunds the charge after a late one", () =>
   Effect.gen(function* () {
     const given = partner("late", "hangs")
     const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const process = () => Layer.provide(Durable.layer(order, { stopWithin: 0 }), journalOf(memory))
     const start = Durable.start(Order, undefined, { id: "o-1" })
     yield* Effect.provide(Effect.andThen(start, Effect.sleep("90 seconds")), process())

@@ -6,7 +6,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import type { Handler, ServiceOf } from "sluice/types"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 import { newFile } from "../../files.ts"
 import { durableHosts, serve } from "../../hosts.ts"
@@ -162,7 +162,7 @@ describe("a debit is credited once", () => {
   it.effect.each([...cases.slice(0, -1), ...cancelled])("if its process dies after the commit, %s", ([, pay, act]) =>
     Effect.gen(function* () {
       const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
-        const memory = new Memory()
+        const memory = new MemoryDatabase()
         const process = keepUp(memory, Layer.provide(Durable.layer(transferOf(pay)), database))
         const client = Layer.provide(Durable.client(Transfer), Layer.succeed(Durable.Journal, make(memory)))
         yield* Effect.forkScoped(

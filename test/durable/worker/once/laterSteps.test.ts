@@ -6,7 +6,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { newFile } from "../../files.ts"
 
@@ -60,7 +60,10 @@ it.live("a function beside the work leaves one row, where fd202bc2 looks for it"
         return Effect.orDie(Durable.once(add)(context))
       }
     })
-    const live = Layer.provide(Durable.layer(Till.implement({ Work, Count }), atOnce), layerOf(make(new Memory())))
+    const live = Layer.provide(
+      Durable.layer(Till.implement({ Work, Count }), atOnce),
+      layerOf(make(new MemoryDatabase()))
+    )
     const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
     yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
     const [origin] = key.split("/signal/")
@@ -92,7 +95,7 @@ it.effect("a caller in memory that repeats a durable callee finds the rows of th
         Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
       }).retry({ times: 1 })
     })
-    const callees = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new Memory()))])
+    const callees = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
     yield* Effect.provide(root.run(), callees)
     assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
   }).pipe(withLedger)
@@ -113,7 +116,7 @@ it.effect.each(["a retry", "a restart"])("a callee in memory that %s repeats wri
       let calls = 0
       yield* outer(Effect.suspend(() => (++calls === 1 ? Effect.fail("lost") : Effect.void))).run()
     } else {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const { halt, reached } = newHalt()
       const run = (after: Effect.Effect<unknown>) =>
         Effect.provide(
@@ -133,7 +136,7 @@ it.effect.each(["a retry", "a restart"])("a callee in memory that %s repeats wri
 
 it.effect.each(["beside the work", "of a wait"])("a frozen process does not repeat a time %s", (where) =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const [frozen, second, ended] = [newHalt(), newHalt(), Latch.makeUnsafe()]
     const process = (journal: Journal, before: Effect.Effect<unknown>) => {
       const keys = new Set<string>()
@@ -203,7 +206,7 @@ it.live.each(["in memory", "durable"])("a signal that is put back finds its row 
         const id = yield* Durable.start(Desk, undefined)
         for (const sum of [0, 5]) yield* Desk.signal(id, "Pay", sum)
         yield* Durable.wait(Desk, id)
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(desk), layerOf(make(new Memory())))))
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(desk), layerOf(make(new MemoryDatabase())))))
     assert.deepStrictEqual(yield* booked, ["note", "pay 5"])
   }).pipe(withLedger)
 )
@@ -211,7 +214,7 @@ it.live.each(["in memory", "durable"])("a signal that is put back finds its row 
 it.live.each(["during the commit", "before the repetition", "during a transaction that is repeated"])(
   "the work keeps what a function has added to the store %s",
   (when) => {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     type Hooks = Partial<Record<"before" | "check" | "after", Effect.Effect<unknown, Durable.JournalUnavailable>>>
     const process = ({ after = Effect.void, before = Effect.void, check = Effect.void }: Hooks) =>
       SqlClient.SqlClient.use((sql) => {

@@ -5,7 +5,7 @@ import { SqlClient } from "effect/sql"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { newFile } from "../../files.ts"
 
@@ -36,7 +36,7 @@ const pay = Durable.once(function* ({ store, to }: Workflow.Context<typeof Order
 })
 
 it.live("the work and the functions beside it write their SQL and their changes once across a restart", () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = () => Layer.succeed(Durable.Journal, make(memory))
   const add = Durable.once(function* ({ signal, stay, store }: Workflow.SignalContext<typeof Order, "Pay", "Add">) {
     yield* book(`add ${signal}`)
@@ -104,7 +104,7 @@ it.live.each([
   [true, ["pay", "pay", "pay", "reserve", "reserve", "reserve", "ship"]]
 ] as const)("a retry repeats only the SQL that was undone (the payment: %s)", ([isUndone, rows]) =>
   Effect.gen(function* () {
-    assert.deepStrictEqual(yield* retried(make(new Memory()), isUndone), [])
+    assert.deepStrictEqual(yield* retried(make(new MemoryDatabase()), isUndone), [])
     assert.deepStrictEqual(yield* booked, [...rows])
   }).pipe(withLedger)
 )

@@ -6,7 +6,7 @@ import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { newFile } from "../../files.ts"
 import { connect, serverOfTests } from "../../postgres.ts"
@@ -26,7 +26,11 @@ interface Process {
 }
 
 /** Starts a process that books sums, and returns its function for that. A run ends with the number of calls that its store has counted. */
-const begin = ({ after = () => Effect.void, before = Effect.void, journal = make(new Memory()) }: Process = {}) => {
+const begin = ({
+  after = () => Effect.void,
+  before = Effect.void,
+  journal = make(new MemoryDatabase())
+}: Process = {}) => {
   const book = Durable.once(function* ({ payload, store, to }: Workflow.Context<typeof Booking, "Book">) {
     const sql = yield* SqlClient.SqlClient
     yield* before
@@ -98,7 +102,7 @@ describe.each([
 
   it.effect.each([3, 495, 3000])("a step that restarts finds its row, with an id of %s characters", (length) =>
     Effect.gen(function* () {
-      const [memory, id] = [new Memory(), "x".repeat(length)]
+      const [memory, id] = [new MemoryDatabase(), "x".repeat(length)]
       const { halt, reached } = newHalt()
       yield* Effect.scoped(
         Effect.flatMap(begin({ after: () => halt, journal: make(memory) }), (book) =>
@@ -120,7 +124,7 @@ describe.each([
 
 it.effect("a transaction that cannot read the journal is repeated, without its changes to the store", () =>
   Effect.gen(function* () {
-    const journal = make(new Memory())
+    const journal = make(new MemoryDatabase())
     let calls = 0
     let isAway = false
     const find: Journal["find"] = (workflow, id) => {
@@ -139,7 +143,7 @@ it.effect("a transaction that cannot read the journal is repeated, without its c
 
 it.effect.each(["exists", "is deleted"])("a frozen process writes nothing if the row of the next owner %s", (row) =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const [frozen, next, ended] = [newHalt(), newHalt(), Latch.makeUnsafe()]
     const journal = make(memory)
     const lease = yield* Scope.make()
@@ -161,7 +165,7 @@ it.effect.each(["exists", "is deleted"])("a frozen process writes nothing if the
 
 it.effect("a transaction whose journal does not answer is rolled back, and repeated", () =>
   Effect.gen(function* () {
-    const real = make(new Memory())
+    const real = make(new MemoryDatabase())
     let transactions = 0
     // The journal needs the connection of the first transaction.
     const find: Journal["find"] = (...run) =>
@@ -201,7 +205,7 @@ it.live.each(["stays", "leaves"])(
       yield* sql`insert into account values (${signal})`
       return how === "stays" ? stay(signal + 1) : to.Closed().reply(signal + 1)
     })
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = () => Layer.succeed(Durable.Journal, make(memory))
     const process = (after: Effect.Effect<unknown>) => {
       const Open = Till.wait("Open", { Pay: (context) => Effect.tap(Effect.orDie(pay(context)), after) })

@@ -6,7 +6,7 @@ import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import type { TimeContext } from "sluice/types"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { metadataEntryName, onceResultsEntryName } from "../../../../src/durable/journal/storedNames.ts"
 import { newFile } from "../../files.ts"
@@ -70,7 +70,7 @@ it.live("a step that has not reached `once` executes it in a retry", () =>
     const Pay = Order.task("Pay", (context) => (++visits < 3 ? Effect.succeed(context.to.Mail()) : pay(context)))
     const live = Durable.layer(Order.implement({ ...around(3).states, Pay }))
     const statuses = yield* Effect.flatMap(failedOrder, (id) => Effect.replicateEffect(retried(id), 3)).pipe(
-      Effect.provide(Layer.provide(live, layerOf(make(new Memory()))))
+      Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
     )
     assert.deepStrictEqual(
       statuses.map(({ status }) => status),
@@ -96,7 +96,7 @@ it.live.each(["a later state", "the same state"])("times write their SQL once, h
     )
     const live = Durable.layer(Order.implement({ ...around(where === "a later state" ? 1 : 0).states, Pay }))
     const { status, store } = yield* Effect.flatMap(failedOrder, retried).pipe(
-      Effect.provide(Layer.provide(live, layerOf(make(new Memory()))))
+      Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
     )
     assert.deepStrictEqual([status, store], ["done", { sum: 26 }])
     assert.deepStrictEqual(yield* booked, ["mail", ...Array.from({ length: 26 }, (_, n) => `tick ${n + 1}`).sort()])
@@ -104,7 +104,7 @@ it.live.each(["a later state", "the same state"])("times write their SQL once, h
 )
 
 it.live("a step keeps its row if its process has died after the commit, and the next one has taken another way", () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const paid = Latch.makeUnsafe()
   const { states } = around()
   let visits = 0
@@ -124,7 +124,7 @@ it.live("a step keeps its row if its process has died after the commit, and the 
 
 it.live("a step writes its SQL once if its visit is deleted after the retry", () =>
   Effect.gen(function* () {
-    const real = make(new Memory())
+    const real = make(new MemoryDatabase())
     let visits = 0
     const { states } = around()
     const Pay = Order.task("Pay", (context) =>
@@ -142,7 +142,7 @@ it.live("a step writes its SQL once if its visit is deleted after the retry", ()
 
 it.live("a callee writes its SQL once if the callee that it repeats is deleted meanwhile", () =>
   Effect.gen(function* () {
-    const real = make(new Memory())
+    const real = make(new MemoryDatabase())
     const ids: Array<string> = []
     const removeFirst = Effect.gen(function* () {
       const first = yield* real.find("Order", ids[0]!)
@@ -186,7 +186,7 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
 
 it.live.each(["written", "not written"])("a step of an earlier release waits for a decision: %s", (sql) =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const { states, undone } = around(2)
     const warnings: Array<string> = []
     const keys = new Set<string>()

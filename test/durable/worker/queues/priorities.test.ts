@@ -4,7 +4,7 @@ import { Clock, type Duration, Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Print extends Workflow.define("Print")
   .state("Print", Schema.String, ["Printed"])
@@ -49,7 +49,10 @@ it.effect("of what is due, the most urgent runs are taken first, and what those 
     assert.deepStrictEqual(printed, ["at once", "urgent letter", "urgent", "usual", "letter", "any time"])
   }).pipe(
     Effect.provide(
-      writing.pipe(Layer.provideMerge(printing), Layer.provide(Layer.sync(Durable.Journal, () => make(new Memory()))))
+      writing.pipe(
+        Layer.provideMerge(printing),
+        Layer.provide(Layer.sync(Durable.Journal, () => make(new MemoryDatabase())))
+      )
     )
   )
 )
@@ -65,7 +68,7 @@ it.effect("a priority or an id that no journal could keep is refused", () =>
     Effect.provide(
       Layer.provide(
         printing,
-        Layer.sync(Durable.Journal, () => make(new Memory()))
+        Layer.sync(Durable.Journal, () => make(new MemoryDatabase()))
       )
     )
   )
@@ -74,7 +77,7 @@ it.effect("a priority or an id that no journal could keep is refused", () =>
 it.effect("while there is no room, nobody looks for more", () =>
   Effect.gen(function* () {
     const clock = yield* Clock.Clock
-    const journal = make(new Memory())
+    const journal = make(new MemoryDatabase())
     let looks = 0
     const look = <A, E>(effect: Effect.Effect<A, E>) =>
       Effect.suspend(() => {

@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { TagOptions } from "../../../../src/core/builder/Builder.ts"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp } from "../../../support/processes.ts"
 
 const Input = Schema.Struct({ customer: Schema.String, takes: Schema.Finite })
@@ -40,7 +40,7 @@ const live = Durable.layer(payment, { tags })
 const paying = <A, E>(use: (kill: () => void) => Effect.Effect<A, E, Payment>) =>
   Effect.gen(function* () {
     log.length = 0
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const kill = yield* keepUp(memory, live)
     const outside = Layer.provide(Durable.client(Payment, { tags }), Layer.succeed(Durable.Journal, make(memory)))
     return yield* Effect.provide(use(kill), outside)
@@ -126,7 +126,7 @@ it.effect(
     Effect.gen(function* () {
       log.length = 0
       const { Copy, copy } = changes("Copy", { concurrency: 2 })
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const kill = yield* keepUp(memory, Durable.layer(copy, ofShop))
       const outside = Layer.provide(Durable.client(Copy, ofShop), Layer.succeed(Durable.Journal, make(memory)))
       yield* Effect.gen(function* () {
@@ -151,7 +151,7 @@ it.effect(
 it.effect("a changed limit holds for the runs that wait, also in another version", () =>
   Effect.gen(function* () {
     log.length = 0
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
     const before = changes("Copy", { concurrency: 1 })
     yield* Effect.gen(function* () {
@@ -172,7 +172,7 @@ it.effect("a changed limit holds for the runs that wait, also in another version
 
 it.effect("a run of a customer waits for one from before a deploy that has reordered the limited tags", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const deploy = (first: "shop" | "customer", id: string) => {
       // Both orders have the same tags, and so the same type.
       class Refund extends Workflow.define("Refund")

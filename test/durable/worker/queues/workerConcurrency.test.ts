@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Array, Effect, Layer, Logger, Random, Schema, Semaphore } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { inheritFeatureMarkers } from "../../../../src/durable/journal/optionalFeatures.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
@@ -43,7 +43,7 @@ const withLatency = (journal: Durable.Journal): Durable.Journal =>
     inbox: (...args) => Effect.tap(journal.inbox(...args), jitter)
   })
 
-const slowJournal = (memory = new Memory()) => Layer.succeed(Durable.Journal, withLatency(make(memory)))
+const slowJournal = (memory = new MemoryDatabase()) => Layer.succeed(Durable.Journal, withLatency(make(memory)))
 const ids = Array.makeBy(30, String)
 const awaitAll = Effect.forEach(ids, (id) => Durable.wait(Render, id))
 
@@ -76,7 +76,7 @@ describe.each([1, 2, 5])("a worker with `concurrency: %i`", (concurrency) => {
 
   it.live("fills exactly its slots when it recovers the runs of a dead process", () => {
     const { meter, worker } = setUp()
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const stuck = Render.implement({
       Draw: ({ to }) => Effect.as(Effect.never, to.Wait()),
       Wait: ({ to }) => to.Upload(),

@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { NotWaiting, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { sendSignal } from "../../../../src/durable/client/sendSignal.ts"
 import { Deeds, everywhere, keepUp, passing } from "../../../support/processes.ts"
 import { storedClient } from "../../storedClient.ts"
@@ -80,7 +80,7 @@ const client = Layer.mergeAll(Durable.client(Order), Durable.client(Parcel))
 
 /** Does something beside processes that die where the pattern says. */
 const beside = <A, E>(pattern: ReadonlyArray<boolean> | undefined, effect: Effect.Effect<A, E, Order | Parcel>) => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   deeds.takeAll()
   charged.clear()
   return passing(
@@ -232,7 +232,7 @@ describe("a durable run", () => {
           Ask: ({ to }) => to.Done("asked").reply("yes")
         })
       })
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const done = yield* passing(
         Effect.gen(function* () {
           yield* keepUp(memory, Durable.layer(review))
@@ -264,7 +264,7 @@ describe("a durable run", () => {
         Ask: ({ to }) => to.Listen.after("1 hour"),
         Listen: Quiz.wait("Listen", { Buzz: ({ signal, to }) => to.Answered(signal) }, { early: "drop" })
       })
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const answered = yield* passing(
         Effect.gen(function* () {
           yield* keepUp(memory, Durable.layer(quiz))
@@ -303,7 +303,7 @@ describe("the times of a durable run", () => {
 
   it.effect.each(Object.entries(patterns))("come once each, where %s", ([, pattern]) =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       deeds.takeAll()
       const done = yield* passing(
         Effect.gen(function* () {
@@ -325,7 +325,7 @@ describe("the times of a durable run", () => {
 
   it.effect("come once each, where a process stops while the run works", () =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const journal = Layer.sync(Durable.Journal, () => make(memory))
       const process = Layer.fresh(Layer.provide(Durable.layer(job, { stopWithin: 0 }), journal))
       deeds.takeAll()
@@ -369,7 +369,7 @@ describe("a deadline that counts from the first visit of a state", () => {
     )
   )("is kept by $code, where a process dies after $hours hours", ({ hours, next }) =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const ended = yield* passing(
         Effect.gen(function* () {
           yield* Effect.scoped(
@@ -405,7 +405,7 @@ describe("a durable wait with several times", () => {
           .after("1 day", ({ stay }) => stay())
           .after("14 days", ({ to }) => to.Expired())
       })
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const journal = Layer.succeed(Durable.Journal, make(memory))
       const done = yield* passing(
         Effect.gen(function* () {
@@ -453,8 +453,8 @@ describe("in a durable wait, each function", () => {
   const pay = (payload: boolean) => Durable.signal(Bill, "b", { signal: "Pay", payload })
 
   /** Sends signals to a bill, and returns the keys of its functions when it is paid. */
-  const keysOf = (act: (memory: Memory, kill: () => void) => Effect.Effect<unknown, unknown, Bill>) => {
-    const memory = new Memory()
+  const keysOf = (act: (memory: MemoryDatabase, kill: () => void) => Effect.Effect<unknown, unknown, Bill>) => {
+    const memory = new MemoryDatabase()
     deeds.takeAll()
     return passing(
       Effect.gen(function* () {
@@ -557,7 +557,7 @@ describe.each(["in memory", "in a journal"])("a wait that is retried %s", (where
     const layer =
       where === "in memory"
         ? Workflow.layer(bill)
-        : Layer.provide(Durable.layer(bill), Layer.succeed(Durable.Journal, make(new Memory())))
+        : Layer.provide(Durable.layer(bill), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))
     const paid = Effect.gen(function* () {
       const run = yield* Bill.fork(undefined, { id: "b" })
       yield* Effect.delay(run.signal("Pay"), "121 hours")
@@ -594,7 +594,7 @@ describe("after the function for a deadline has failed", () => {
     .start("Ask") {}
 
   it.effect("a crash lets the function of a signal finish, with a key that the previous release gives it, too", () => {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const calls: Array<string> = []
     const call = (what: string) => Effect.suspend(() => Effect.as(Effect.sleep("1 hour"), calls.push(what)))
     const bill = Bill.implement({
@@ -656,7 +656,9 @@ describe("a function that wakes a run within its second attempt", () => {
       yield* Durable.start(Offer, undefined, { id: "o" })
       if (by === "signal") yield* Effect.delay(Offer.signal("o", "Withdraw"), "140 minutes")
       return (yield* Durable.wait(Offer, "o")).payload
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(offer), Layer.succeed(Durable.Journal, make(new Memory())))))
+    }).pipe(
+      Effect.provide(Layer.provide(Durable.layer(offer), Layer.succeed(Durable.Journal, make(new MemoryDatabase()))))
+    )
     return Effect.map(passing(closed), (attempts) => assert.deepEqual(attempts, [2, 2, 2]))
   })
 })

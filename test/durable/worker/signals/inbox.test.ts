@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { expectTypeOf } from "vitest"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { checkRuns } from "../../../../src/durable/versions/checkRuns.ts"
 
 const table = Workflow.define("Tally")
@@ -35,7 +35,7 @@ const tally = (early?: "drop") =>
   })
 
 const setUp = () => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
   const outside = Layer.provide(Durable.client(Tally), journal)
   return { memory, journal, outside }

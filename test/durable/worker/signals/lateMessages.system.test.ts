@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Array, Effect, Fiber, Latch, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { identifier } from "../../../../src/durable/backends/postgres/quoting.ts"
+import { quoteIdentifier } from "../../../../src/durable/backends/postgres/quoting.ts"
 import { newRun } from "../../journal/journal.ts"
 import { memoryJournal } from "../../kinds.ts"
 import { connect, forgetfulNetwork, newSchema, openIn, openWith, serverOfTests, until } from "../../postgres.ts"
@@ -111,7 +111,7 @@ it.live.each(["many others", "an unannounced one"])("an owner reads a message th
       return Effect.andThen(commit.open, Fiber.join(fiber))
     })
     const announced = until(
-      client.unsafe(`select from ${identifier(schema)}.sluice_todo`),
+      client.unsafe(`select from ${quoteIdentifier(schema)}.sluice_todo`),
       ({ length }) => length === 0
     )
     const one = yield* begin(["held"])

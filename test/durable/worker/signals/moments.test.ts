@@ -7,7 +7,7 @@ import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Order extends Workflow.define("Order")
   .failure(Errors.CompensationFailed)
@@ -42,7 +42,7 @@ const shopOf = (log: Array<string>) =>
 /** Works on one order; `told` is done when the journal has written so many changes, before the run hears of the last of them. */
 const order = (commits: number, told: (process: Scope.Closeable) => Effect.Effect<unknown, unknown, Order>) =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const log: Array<string> = []
     const process = yield* Scope.make()
     let written = 0
@@ -106,7 +106,7 @@ describe.each([1, 2, 3, 4, 5, 6])("when change %s is written", (commits) => {
 
 /** A process that works on orders, whose journal does this to some of what it is asked; and a client in another process. */
 const processes = (delayed: (journal: Durable.Journal) => Partial<Durable.Journal>, log: Array<string> = []) => {
-  const memory = new Memory()
+  const memory = new MemoryDatabase()
   const journal = make(memory)
   return {
     process: Layer.fresh(
@@ -168,7 +168,7 @@ it.effect.each(["create", "take"] as const)(
   "a run is cancelled although its process, which has asked for it by '%s', has not got it yet",
   (call) =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const journal = make(memory)
       const slow: Durable.Journal = {
         ...journal,
@@ -206,7 +206,7 @@ it.effect.each([true, false])("a cancelled run does not end at its delayed exit 
         Sold: ({ run }) => void undone.push(run.id)
       })
     })
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = make(memory)
     const take: typeof journal.take = (...due) => late(journal.take(...due))
     const live = Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, { ...journal, take }))
@@ -225,7 +225,7 @@ it.effect.each([true, false])("a cancelled run does not end at its delayed exit 
 
 it.effect("a run that is to pause when its process stops is paused, and one that is to end before that ends", () =>
   Effect.gen(function* () {
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = Layer.sync(Durable.Journal, () => make(memory))
     const watch = Watch.implement({ Look: ({ to }) => Effect.as(Effect.sleep("1 day"), to.Seen()) })
     const live = Layer.fresh(Layer.provide(Durable.layer(watch, { stopWithin: "1 second" }), journal))

@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
 
 class Order extends Workflow.define("Order")
@@ -35,7 +35,7 @@ describe.each(["wait", "task"] as const)("a signal during the write of the trans
       Review: reviews[kind],
       Sent: Order.wait("Sent", { Return: ({ to }) => to.Done().reply("returned") })
     })
-    const journal = make(new Memory())
+    const journal = make(new MemoryDatabase())
     const commit: Durable.Journal["commit"] = (change) => Effect.tap(journal.commit(change), Effect.sleep("2 seconds"))
     const layer = Layer.provide(Durable.layer(order), Layer.succeed(Durable.Journal, { ...journal, commit }))
     return Effect.gen(function* () {

@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { inheritFeatureMarkers } from "../../../../src/durable/journal/optionalFeatures.ts"
 import { passing } from "../../../support/processes.ts"
 
@@ -23,7 +23,7 @@ const offer = Offer.implement({
 
 const setUp = () => {
   const calls: Array<string> = []
-  const journal = make(new Memory())
+  const journal = make(new MemoryDatabase())
   const counted = inheritFeatureMarkers(journal, {
     ...journal,
     take: (...args) => Effect.tap(journal.take(...args), () => Effect.sync(() => calls.push("take"))),

@@ -5,7 +5,7 @@ import { Effect, Exit, Fiber, Layer, Logger, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 
 const kinds = ["Task", "Firm", "Branch", "FirmBranch", "Items", "Handler", "Child"] as const
 const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer", "Left", "Race", "Busy", "Caught"] as const
@@ -134,7 +134,7 @@ const program = (hasUnfinished = false) => {
 
 const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", hasUnfinished = false) {
   const { answer, order, seen, services } = program(hasUnfinished)
-  const journal = make(new Memory())
+  const journal = make(new MemoryDatabase())
   // Another workflow keeps the process an owner, so no run is freed by the end of its turn.
   yield* journal.own(() => {})
   const below = Layer.merge(Layer.succeed(Durable.Journal, journal), services)

@@ -4,7 +4,7 @@ import { Context, Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
-import { identifier } from "../../../../src/durable/backends/postgres/quoting.ts"
+import { quoteIdentifier } from "../../../../src/durable/backends/postgres/quoting.ts"
 import { fingerprintNoteName, statesToWakeNoteName } from "../../../../src/durable/journal/storedNames.ts"
 import { newRun } from "../../journal/journal.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../../kinds.ts"
@@ -121,7 +121,7 @@ it.live.each([true, false])("the first process after an outage spares living one
     // It has come back from an earlier outage, too.
     for (const times of ["beaten = now() - interval '1 day'", "missed = now() - interval '2 days'"]) {
       yield* client.unsafe(
-        `update ${identifier(schema)}.sluice_process set ${times} where n = (select owner from ${identifier(schema)}.sluice_run)`
+        `update ${quoteIdentifier(schema)}.sluice_process set ${times} where n = (select owner from ${quoteIdentifier(schema)}.sluice_run)`
       )
       const next = yield* openIn(url, { schema, sessions })
       yield* next.own(() => {})

@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
-import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { short } from "../../../support/keys.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
@@ -35,7 +35,7 @@ describe("a process that stops", () => {
   ] as const)("$does, and the rest to the next one; it undoes nothing", ({ later, stopWithin }) =>
     Effect.gen(function* () {
       log.length = 0
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const layer = Durable.layer(reportOf(Effect.sleep("20 seconds")), { stopWithin })
       const live = Layer.fresh(
         Layer.provide(
@@ -88,7 +88,7 @@ describe("a change of the store counts once after a stop", () => {
     { by: "a branch that is not repeated", layer: Durable.layer(split, { shutdownTimeout: 0 }) }
   ])("by $by", ({ layer }) =>
     Effect.gen(function* () {
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       const live = Layer.fresh(
         Layer.provide(
           layer,
@@ -107,7 +107,7 @@ describe("a change of the store counts once after a stop", () => {
 it.effect("a process that stops leaves an attempt that has waited for its turn to the next one, as that attempt", () =>
   Effect.gen(function* () {
     const attempts: Array<number> = []
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const report = Report.implement({
       Write: Report.task("Write", ({ attempt, to }) => {
         attempts.push(attempt)
@@ -132,7 +132,7 @@ it.effect("a process that stops leaves an attempt that has waited for its turn t
 it.effect("a process that stops interrupts what undoes a step, and the next one does it again", () =>
   Effect.gen(function* () {
     log.length = 0
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const report = Report.implement({
       Write: Report.task("Write", ({ to }) => to.Send()).compensate({
         Send: ({ run }) =>
@@ -160,7 +160,7 @@ it.effect("a process that stops interrupts what undoes a step, and the next one 
 it.effect("a process that was taken for dead interrupts its states at once, and writes and undoes nothing", () =>
   Effect.gen(function* () {
     log.length = 0
-    const journal = make(new Memory())
+    const journal = make(new MemoryDatabase())
     let lose = () => {}
     const own: typeof journal.own = (changed, lost = lose) => {
       lose = lost
@@ -189,7 +189,7 @@ it.effect.each([0, 5, 10])(
         .state("Work", Schema.Boolean, ["Done"])
         .exit("Done", Schema.Void)
         .start("Work") {}
-      const memory = new Memory()
+      const memory = new MemoryDatabase()
       let deaths = 0
       let kill = () => {}
       const job = Job.implement({
@@ -220,7 +220,7 @@ it.effect.each([0, 5, 10])(
 it.effect("a run whose process dies of it again and again is blocked, until somebody lets it go on", () =>
   Effect.gen(function* () {
     log.length = 0
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     let kill = () => {}
     const layer = Durable.layer(reportOf(Effect.suspend(() => Effect.andThen(Effect.sync(kill), Effect.yieldNow))), {
       maxRecoveries: 2

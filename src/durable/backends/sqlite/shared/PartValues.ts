@@ -1,9 +1,12 @@
-/** How the value of a part gets into its row, and back. */
+/**
+ * Controls how a result is stored in its `sluice_part` row. A Durable Object uses this to move oversized values into
+ * another table.
+ */
 
 export interface PartValues {
-  /** `insert` writes the row with a text that stands for the value. It changes no row if the part exists. */
+  /** Calls `insert` with the value, or with a reference to it. `insert` reports 0 changes if the row already exists. */
   write(value: string, insert: (text: string) => { readonly changes: number | bigint }): void
   read(text: string): string
 }
 
-export const inRows: PartValues = { write: (value, insert) => void insert(value), read: (text) => text }
+export const inlinePartValues: PartValues = { write: (value, insert) => void insert(value), read: (text) => text }

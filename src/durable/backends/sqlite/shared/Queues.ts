@@ -1,8 +1,8 @@
-/** Queues of runs with an equal tag. */
+/** Enforces concurrency and rate limits in SQLite. Runs with the same values for their limited tags share a queue. */
 import type { Move } from "../../../journal/Journal.ts"
 import { limitsNoteName } from "../../../journal/storedNames.ts"
 import { admitQueuedRuns, type Queue, type QueueLimits, readLimits } from "../../../journal/tagLimits.ts"
-import { one } from "./Sql.ts"
+import { queryOne } from "./Sql.ts"
 import type { Tables } from "./Tables.ts"
 
 export class Queues {
@@ -21,16 +21,16 @@ export class Queues {
     return readLimits(this.tables.note(limitsNoteName(workflow), undefined))
   }
 
-  /** Lets the next runs of a queue begin. */
+  /** Starts as many of the runs waiting in a queue as its limits allow. */
   admit(workflow: string, queue: string, now: number): void {
     const limits = this.limitsOf(workflow)
     const status = limits.rate === undefined ? "running" : "queued"
     const access: Queue = {
-      maxRuns: one<{ n: number }>(this.tables.sql.lastRun)!.n,
-      usedSlots: () => one<{ count: number }>(this.tables.sql.usedSlots, workflow, queue)!.count,
-      next: () => one<{ n: number }>(this.tables.sql.nextInQueue, workflow, queue, limits.keepsOrder ? 1 : 0)?.n,
-      due: () => one<{ count: number }>(this.tables.sql.dueInQueue, workflow, queue)!.count,
-      begun: (n, after) => one<{ began: number }>(this.tables.sql.begun, workflow, queue, after, n)?.began,
+      maxRuns: queryOne<{ n: number }>(this.tables.sql.lastRun)!.n,
+      usedSlots: () => queryOne<{ count: number }>(this.tables.sql.usedSlots, workflow, queue)!.count,
+      next: () => queryOne<{ n: number }>(this.tables.sql.nextInQueue, workflow, queue, limits.keepsOrder ? 1 : 0)?.n,
+      due: () => queryOne<{ count: number }>(this.tables.sql.dueInQueue, workflow, queue)!.count,
+      begun: (n, after) => queryOne<{ began: number }>(this.tables.sql.begun, workflow, queue, after, n)?.began,
       admit: (run) => void this.tables.sql.admit.run(status, now, run),
       putOff: (run, until) => void this.tables.sql.delay.run(until, run),
       queueDue: () => void this.tables.sql.queueDue.run(workflow, queue, now)

@@ -1,4 +1,6 @@
-/** What the rules need of SQLite. `DatabaseSync` of `node:sqlite` is such a driver as it is. */
+/**
+ * The minimal SQLite driver interface that the journal needs. Node's `DatabaseSync` satisfies it without an adapter.
+ */
 
 export type Value = string | number | null
 
@@ -12,14 +14,14 @@ export interface Statement {
 
 export interface Sql {
   prepare(text: string): Statement
-  /** Executes several statements without parameters. */
+  /** Executes a script of one or more SQL statements, without parameters. */
   exec(text: string): void
 }
 
-/** Returns the rows that a statement finds. `Row` describes the columns, and the tables have to match it. */
-export const all = <Row>(statement: Statement, ...parameters: ReadonlyArray<Value>): ReadonlyArray<Row> =>
+/** Returns all rows of a query. The cast is unchecked, so `Row` must match the selected columns. */
+export const queryAll = <Row>(statement: Statement, ...parameters: ReadonlyArray<Value>): ReadonlyArray<Row> =>
   statement.all(...parameters) as ReadonlyArray<Row>
 
-/** Returns the first row that a statement finds, in the same way. */
-export const one = <Row>(statement: Statement, ...parameters: ReadonlyArray<Value>): Row | undefined =>
+/** Returns the first row of a query. The cast is unchecked, so `Row` must match the selected columns. */
+export const queryOne = <Row>(statement: Statement, ...parameters: ReadonlyArray<Value>): Row | undefined =>
   statement.get(...parameters) as Row | undefined

@@ -1,27 +1,27 @@
-/** Texts that are too long for one row. A row of a Durable Object ends at 2 MB. */
+/** Splits long strings across several rows, because a Durable Object limits each row to 2 MB. */
 
-/** Most code units in a row. Each takes at most three bytes. */
-const longest = 600_000
+/** In UTF-16 code units. Each takes at most three bytes in UTF-8, so a chunk stays below 2 MB. */
+const maxChunkLength = 600_000
 
-/** Cuts a text into the pieces for its rows, never within a character. */
-export const piecesOf = (text: string): ReadonlyArray<string> => {
-  if (text.length <= longest) return [text]
-  const end = text.codePointAt(longest - 1)! > 0xffff ? longest - 1 : longest
-  return [text.slice(0, end), ...piecesOf(text.slice(end))]
+/** Splits a string into chunks that each fit in a row, without breaking a surrogate pair. */
+export const splitIntoChunks = (text: string): ReadonlyArray<string> => {
+  if (text.length <= maxChunkLength) return [text]
+  const end = text.codePointAt(maxChunkLength - 1)! > 0xffff ? maxChunkLength - 1 : maxChunkLength
+  return [text.slice(0, end), ...splitIntoChunks(text.slice(end))]
 }
 
-export interface Piece {
-  /** Number of the piece within its text, from 0. */
+export interface Chunk {
+  /** The index of this chunk within its string, from 0. The name comes from the SQL column. */
   readonly piece: number
   readonly text: string
 }
 
-/** Returns the first row of each text, with the whole text. */
-export const joinPieces = <Row extends Piece>(rows: ReadonlyArray<Row>): ReadonlyArray<Row> => {
+/** Reassembles consecutive chunks. Returns one row per string: its first row, with `text` set to the whole string. */
+export const joinChunks = <Row extends Chunk>(rows: ReadonlyArray<Row>): ReadonlyArray<Row> => {
   const joined: Array<Row> = []
   for (const row of rows) {
-    const begun = row.piece > 0 ? joined.pop() : undefined
-    joined.push(begun === undefined ? row : { ...begun, text: begun.text + row.text })
+    const previous = row.piece > 0 ? joined.pop() : undefined
+    joined.push(previous === undefined ? row : { ...previous, text: previous.text + row.text })
   }
   return joined
 }

@@ -1,69 +1,66 @@
-/**
- * Finds the runs of a list in SQLite.
- */
+/** Runs the index search from `backends/list.ts` on SQLite, to list the runs that match a filter. */
 import { Effect } from "effect"
 import type { RunFilter } from "../../../journal/Journal.ts"
 import {
+  filterCondition,
   findKeys,
-  fitting,
   type Index,
   type IndexRange,
-  type Share,
-  shareQueries,
+  planSearches,
+  type ScanResult,
+  scanQueries,
   type Tables,
-  waysTo,
   workflowsQuery
 } from "../../list.ts"
 import type { Sql, Value } from "./Sql.ts"
 
 type Connection = Pick<Sql, "prepare">
 
-const tables: Tables = { schema: "main", isHeld: "held = 1", isLeft: "held = 0" }
+const tables: Tables = { schema: "main", ownedCondition: "held = 1", unownedCondition: "held = 0" }
 
-/** Returns the keys of the runs that match a filter, the newest `limit` before the key `before`. */
+/** Returns the keys of the newest `limit` runs that match the filter and have a key below `before`. */
 export const listKeys = (db: Connection, filter: RunFilter, before: number, limit: number): ReadonlyArray<number> => {
-  const workflows = filter.workflow === undefined ? workflowsOf(db) : [filter.workflow]
-  const looks = new Map<Index, ReturnType<typeof lookAt>>()
-  const lookOf = (index: Index) => {
-    const look = looks.get(index) ?? lookAt(db, index, filter, limit)
-    looks.set(index, look)
-    return look
+  const workflows = filter.workflow === undefined ? listWorkflows(db) : [filter.workflow]
+  const scanners = new Map<Index, ReturnType<typeof prepareScanner>>()
+  const scannerFor = (index: Index) => {
+    const scanner = scanners.get(index) ?? prepareScanner(db, index, filter, limit)
+    scanners.set(index, scanner)
+    return scanner
   }
-  const finding = findKeys(waysTo(tables, filter, workflows, before), limit, (parts, most) =>
-    Effect.sync(() => parts.map((part) => lookOf(part.index)(part, most)))
+  const search = findKeys(planSearches(tables, filter, workflows, before), limit, (ranges, maxRows) =>
+    Effect.sync(() => ranges.map((range) => scannerFor(range.index)(range, maxRows)))
   )
-  return Effect.runSync(finding)
+  return Effect.runSync(search)
 }
 
-/** Prepares the search in an index. The returned function reads at most `most` runs of a part. */
-const lookAt = (
+/** Prepares the queries for one index, and returns a function that scans up to `maxRows` rows of a range. */
+const prepareScanner = (
   db: Connection,
   index: Index,
   filter: RunFilter,
   limit: number
-): ((part: IndexRange, most: number) => Share) => {
+): ((range: IndexRange, maxRows: number) => ScanResult) => {
   const values = index.conditions.map((_, i) => `?${i + 1}`)
-  const next = (i: number) => `?${values.length + i}`
-  const conditions: Array<string> = []
-  const queries = shareQueries(
+  const placeholder = (i: number) => `?${values.length + i}`
+  const filterValues: Array<string> = []
+  const queries = scanQueries(
     index,
-    { values, before: next(1), most: next(2), rest: next(3), limit: next(4) },
-    fitting(tables, filter, (value) => next(4 + conditions.push(value)))
+    { values, before: placeholder(1), maxRows: placeholder(2), rest: placeholder(3), limit: placeholder(4) },
+    filterCondition(tables, filter, (value) => placeholder(4 + filterValues.push(value)))
   )
-  const [askRest, askFound] = [db.prepare(queries.rest), db.prepare(queries.found)]
-  return ({ before, values }, most) => {
-    const part: ReadonlyArray<Value> = [...values, before, most]
-    const { n = null } = askRest.get(...part) ?? {}
+  const [restQuery, foundQuery] = [db.prepare(queries.rest), db.prepare(queries.found)]
+  return ({ before, values }, maxRows) => {
+    const rangeParameters: ReadonlyArray<Value> = [...values, before, maxRows]
+    const { n = null } = restQuery.get(...rangeParameters) ?? {}
     const rest = n === null ? null : Number(n)
     return {
       rest,
-      found: askFound.all(...part, rest, limit, ...conditions).map(({ n }) => Number(n))
+      found: foundQuery.all(...rangeParameters, rest, limit, ...filterValues).map(({ n }) => Number(n))
     }
   }
 }
 
-/** The workflows that have runs. */
-const workflowsOf = (db: Connection): ReadonlyArray<string> =>
+const listWorkflows = (db: Connection): ReadonlyArray<string> =>
   db
     .prepare(workflowsQuery(tables))
     .all()

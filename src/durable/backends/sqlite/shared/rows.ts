@@ -1,8 +1,8 @@
-/** Rows of the tables, and their conversion to the records of a journal. */
+/** The row types of the SQLite tables, and their conversion to the types in `Journal`. */
 import type { Priority, RunStatus } from "../../../../core/base/status.ts"
 import type { LoadedRun, Part, StatusRecord, Visit } from "../../../journal/Journal.ts"
 
-/** Row of `sluice_run`. */
+/** A row of `sluice_run`. */
 export interface RunRow {
   readonly n: number
   readonly workflow: string
@@ -31,7 +31,10 @@ export interface RunRow {
   readonly origin: string | null
 }
 
-/** Row of `sluice_run` with the present visit of the run. `has_cells` and `has_parts` say whether other tables have data of the run. */
+/**
+ * A run joined with its latest row in `sluice_step`. `has_cells` and `has_parts` say whether it also has store values
+ * or results to load.
+ */
 export interface ListedRow extends RunRow {
   readonly visit_seq: number
   readonly visit_place: string
@@ -42,23 +45,29 @@ export interface ListedRow extends RunRow {
   readonly has_parts: number
 }
 
-/** Present visit of a run, with the end of its stream as JSON. */
+/** A run's latest row in `sluice_step`. `stream` is the position of its event stream, as JSON. */
 export interface VisitRow extends Visit, Pick<ListedRow, "has_cells" | "has_parts"> {
   readonly stream: string | null
 }
 
-/** Row of `sluice_part`. */
+/** A row of `sluice_part`. */
 export interface PartRow<P extends Part> extends Omit<Part, "undo" | "kind" | "life"> {
   readonly kind: P["kind"]
   readonly life: string | null
   readonly undo: number
 }
 
-/** Converts a row to a run in its present visit, without its inbox. */
-export const toRun = (row: RunRow, visit: Visit, cells: LoadedRun["cells"], parts: LoadedRun["parts"]): LoadedRun => {
-  // The row has data of the visit in which it was written. The run may have continued since.
-  const isPresent = row.seq === visit.seq
-  const { notes, reason, since, status, waitsFor, wakeAt } = toStanding(row)
+/** Builds a `LoadedRun` from its rows. The inbox is left empty. */
+export const toRun = (
+  row: RunRow,
+  visit: Visit,
+  storeValues: LoadedRun["cells"],
+  parts: LoadedRun["parts"]
+): LoadedRun => {
+  // Transitions do not update `sluice_run`, so its checkpoint and recovery count may belong to a state that the run has
+  // already left.
+  const isRowCurrent = row.seq === visit.seq
+  const { notes, reason, since, status, waitsFor, wakeAt } = toStatusRecord(row)
   return {
     workflow: row.workflow,
     version: visit.version,
@@ -77,13 +86,13 @@ export const toRun = (row: RunRow, visit: Visit, cells: LoadedRun["cells"], part
     since,
     wakeAt,
     waitsFor,
-    notes: isPresent ? notes : undefined,
+    notes: isRowCurrent ? notes : undefined,
     reason,
     key: row.n,
     isFirst: row.is_first === 1,
     visit,
-    recoveries: isPresent ? row.recoveries : 0,
-    cells,
+    recoveries: isRowCurrent ? row.recoveries : 0,
+    cells: storeValues,
     parts,
     inbox: []
   }
@@ -97,7 +106,7 @@ export const toIdentity = (row: RunRow): Pick<LoadedRun, "key" | "id" | "origin"
   status: row.status
 })
 
-export const toStanding = (row: RunRow): StatusRecord => ({
+export const toStatusRecord = (row: RunRow): StatusRecord => ({
   status: row.status,
   since: row.since,
   wakeAt: row.wake_at ?? undefined,

@@ -3,7 +3,7 @@ import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { CompensationFailed, Rejected, StateTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { MemoryDatabase, make } from "../../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../../support/processes.ts"
 
 class Old extends Workflow.define("Order")
@@ -46,7 +46,7 @@ it.effect("its compensation receives the migrated payload when the next version 
     const migrations = [
       Durable.migrate(Old, Order, { states: { Ship: ({ payload, to }) => to.Ship({ cents: payload }) } })
     ]
-    const memory = new Memory()
+    const memory = new MemoryDatabase()
     const journal = Layer.merge(
       Layer.sync(Durable.Journal, () => make(memory)),
       Logger.layer([])
