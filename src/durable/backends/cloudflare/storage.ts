@@ -51,11 +51,11 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
   const format = readFormat(db)
   checkFormat(db, format)
   if (format < latestFormat) storage.transactionSync(() => upgrade(db))
-  const rules = makeOperations(db, () => {}, oversizedParts(db))
-  const { ownership, reader, tables } = rules
+  const operations = makeOperations(db, () => {}, oversizedParts(db))
+  const { ownership, reader, tables } = operations
   const endWaiters = new EndWaiters()
   const owners = new Set<{ readonly changed: () => void; readonly lost: (() => void) | undefined }>()
-  const turns: { held: Set<number> | undefined } = { held: undefined }
+  const ownerState: { held: Set<number> | undefined } = { held: undefined }
   const deletedLatch = Latch.makeUnsafe()
   const isDeleted = (): boolean => {
     if (!deletedLatch.isOpen() && !hasTables(storage)) {
@@ -81,8 +81,8 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
     database,
     endWaiters,
     inCallerTransaction: (_, otherwise) => otherwise,
-    operations: rules,
-    owner: turns
+    operations,
+    owner: ownerState
   })
 
   const journal: Journal = {
@@ -99,16 +99,16 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
       const owner = { changed, lost }
       const acquire = database.write(() => {
         // Changing the owner writes billed rows, so only do it if a crashed instance has left runs to recover.
-        if (turns.held === undefined && db.prepare("select 1 from sluice_run where held = 1 limit 1").get())
+        if (ownerState.held === undefined && db.prepare("select 1 from sluice_run where held = 1 limit 1").get())
           ownership.changeOwner(tables.epoch(), tables.epoch() + 1)
         database.afterCommit(() => {
-          turns.held ??= new Set()
+          ownerState.held ??= new Set()
           owners.add(owner)
         })
       })
       const release = Effect.sync(() => {
         owners.delete(owner)
-        if (owners.size === 0) turns.held = undefined
+        if (owners.size === 0) ownerState.held = undefined
       })
       return Effect.acquireRelease(acquire, () => release)
     }
@@ -137,11 +137,11 @@ const hasTables = ({ sql }: ObjectStorage): boolean => {
 
 /** Caches run counts until the next write, because Cloudflare bills a row read for each run counted. */
 const cacheCounts = (counts: Journal["counts"], revision: () => string): Journal["counts"] => {
-  let cache = { revision: "", known: new Map<string, Counts>() }
+  let cache = { revision: "", countsByArgs: new Map<string, Counts>() }
   return (...args) =>
     Effect.suspend(() => {
-      if (cache.revision !== revision()) cache = { revision: revision(), known: new Map() }
-      const { known: countsByArgs } = cache
+      if (cache.revision !== revision()) cache = { revision: revision(), countsByArgs: new Map() }
+      const { countsByArgs } = cache
       const key = JSON.stringify(args)
       const cached = countsByArgs.get(key)
       return cached === undefined

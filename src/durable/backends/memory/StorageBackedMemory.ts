@@ -25,7 +25,7 @@ export type WritePurpose = "growth" | "upkeep"
 
 export class StorageBackedMemory {
   readonly memory = new MemoryDatabase()
-  /** For each workflow, how many visits of history its runs keep. Older visits are deleted when the storage is full. */
+  /** For each workflow, how many past steps (visits) its runs keep. Older ones are deleted when the storage is full. */
   readonly visitLimits = new Map<string, number>()
   /**
    * In-memory changes that need not be saved until the next write. They are replayed if the item is reloaded before

@@ -8,7 +8,10 @@ import { afterVisitsKey, toStoredPart, visitOfReply } from "../../journal/replie
 import { binarySearch } from "./binarySearch.ts"
 
 export class StoredParts {
-  /** All parts except replies, sorted by key. Most insertions and removals happen at the end. */
+  /**
+   * Branch results and steps to undo, sorted by visit number and then by completion order. Most insertions and removals
+   * happen at the end.
+   */
   private ordered: Array<Part> = []
   /** Replies to requests, keyed by the request's message number. */
   readonly replies = new Map<number, Part>()
@@ -27,14 +30,13 @@ export class StoredParts {
     else if (!this.replies.has(Number(part.name))) this.replies.set(Number(part.name), toStoredPart(part))
   }
 
-  /** Removes a part, and returns whether it existed. */
   remove(key: PartKey): boolean {
     const index = this.indexOf(key)
     const part = this.ordered[index]
     return part !== undefined && compare(part, key) === 0 && this.ordered.splice(index, 1).length === 1
   }
 
-  /** Returns the parts that were stored during visit number `seq`, except for replies. */
+  /** Returns the results that were recorded during visit number `seq`. Replies to requests are not included. */
   inVisit(seq: number): ReadonlyArray<Part> {
     const firstIndexAt = (seq: number) => binarySearch(this.ordered, (part) => part.seq >= seq)
     return this.ordered.slice(firstIndexAt(seq), firstIndexAt(seq + 1))

@@ -50,7 +50,7 @@ export class Owner {
     this.operations = operations
   }
 
-  /** The keys of the runs that this process is executing, or `undefined` while another process is the owner. */
+  /** The keys of the runs that this process is executing, or `undefined` while it is not the owner. */
   get held(): Set<number> | undefined {
     return this.term?.held
   }
@@ -118,8 +118,8 @@ export class Owner {
   }
 
   /**
-   * Takes over as the owner for `epoch`, unless another process got there first. Returns `false` only if that epoch's
-   * lock file is held.
+   * Tries to make this process the owner by advancing the database's ownership counter from `previousEpoch` to `epoch`.
+   * Does nothing if another process got there first. Returns `false` only if the lock file for `epoch` is held.
    */
   private tryBeginEpoch(previousEpoch: number, epoch: number): Effect.Effect<boolean, JournalUnavailable> {
     const takeover = this.withLockFile(epoch, (file) =>
