@@ -10,16 +10,16 @@ export class MutationSnapshot {
   /** Recorded values in batches, such as the elements of one array. `before[i]` is a shallow copy of `values[i]`. */
   private groups: Array<{ readonly values: ReadonlyArray<unknown>; readonly before: ReadonlyArray<unknown> }> = []
   /**
-   * Avoids recording an object twice. Flat objects normally bypass this set, because copying one again is cheaper than
-   * a lookup.
+   * The objects recorded so far, to avoid recording one twice. Objects with only primitive fields normally skip this
+   * set, because copying them again is cheaper than a lookup.
    */
   private readonly visited = new Set<object>()
   private recordCount = 0
 
   /** Records every object reachable from `value`. Class instances are skipped unless `isData` returns true for them. */
   record(value: unknown, isData?: (instance: object) => boolean): void {
-    // Many calls suggest a loop that updates the same rows each time. Then we deduplicate flat objects too, so that the
-    // copies do not pile up.
+    // Many calls to `record` suggest a loop that updates the same objects each time. In that case, check every object
+    // against `visited`, so that copies do not pile up.
     const isLoop = ++this.recordCount > loopThreshold
     const pending: Array<ReadonlyArray<unknown>> = [[value]]
     for (const values of pending) {
@@ -81,7 +81,7 @@ const restoreContents = (value: object, before: unknown): void => {
     value.clear()
     for (const [key, member] of before) isMap(value) ? value.set(key, member) : value.add(member)
   } else if (isObject(before)) {
-    // `Reflect` does not throw for a frozen object.
+    // Use `Reflect`, because `delete` and assignment would throw for a frozen object.
     for (const key of Object.keys(value)) if (!Object.hasOwn(before, key)) Reflect.deleteProperty(value, key)
     for (const [key, member] of Object.entries(before)) Reflect.set(value, key, member)
     if (Array.isArray(before)) Reflect.set(value, "length", before.length)

@@ -3,8 +3,8 @@ import { Function } from "effect"
 import { isDate, isMap, isSet, isUint8Array, localPrototypeOf } from "./realms.ts"
 
 /**
- * How deeply a `forEach` item is copied or stored. Without a limit, one row of a linked list would drag in all the
- * others.
+ * The maximum depth to which a `forEach` item is copied or stored. Without a limit, copying one node of a linked list
+ * would copy the whole list.
  */
 export const maxItemDepth = 32
 
@@ -64,9 +64,9 @@ export const deepCopy = <A>(
 }
 
 /**
- * Replaces an object key with its copy if that object also occurs elsewhere in the value, as `lamp` does in
- * `{ lines: [lamp], discounts: new Map([[lamp, 5]]) }`. Lookups by the original key keep working, because user code may
- * hold it in a constant.
+ * If an object is both a Map key and a value elsewhere, as `lamp` is in
+ * `{ lines: [lamp], discounts: new Map([[lamp, 5]]) }`, makes the copied Map use the object's copy as its key. Lookups
+ * by the original object still work, because user code may hold it in a constant.
  */
 const remapKeys = (map: Map<unknown, unknown>, copies: ReadonlyMap<unknown, object>): void => {
   if (![...map.keys()].some((key) => copies.has(key))) return

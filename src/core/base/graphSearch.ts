@@ -2,7 +2,7 @@
 const maxNodes = 10_000
 
 /**
- * Whether any node reachable from `root` passes `test`. Handles cycles, and assumes true if the graph is too large to
+ * Whether any node reachable from `root` passes `test`. Handles cycles, and returns true if the graph is too large to
  * search.
  */
 export const someReachable = <N>(

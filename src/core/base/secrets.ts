@@ -30,7 +30,8 @@ const mayHaveSecret = /[="']|:\/\/|bearer |basic |authorization:|cookie:|x-api-k
 
 /** Redacts secrets and truncates the result to `maxChars`. */
 export const redactSecrets = (text: string, maxChars: number): string => {
-  // Search past the limit, because a secret that is cut in half might no longer match its pattern.
+  // Redact before truncating, and look 1000 characters past `maxChars`, because a secret that is cut in half might no
+  // longer match its pattern.
   const prefix = text.slice(0, maxChars + 1000)
   const redacted = mayHaveSecret.test(prefix)
     ? secretPatterns.reduce((text, pattern) => text.replace(pattern, `$1${redactedPlaceholder}`), prefix)

@@ -4,7 +4,7 @@
 export const openStatuses = [
   /** The run is executing, or will be as soon as a process claims it. */
   "running",
-  /** The run is parked until a timer fires, a signal arrives or another run ends. */
+  /** The run is unloaded from memory (parked) until a timer fires, a signal arrives or another run ends. */
   "waiting",
   /** The run is waiting for its turn in a queue. */
   "queued",
@@ -16,7 +16,7 @@ export const openStatuses = [
   "blocked"
 ] as const
 
-/** The statuses of runs that have ended. They only change if an operator continues the run. */
+/** The statuses of runs that have ended. An ended run's status only changes if an operator continues the run. */
 export const endedStatuses = ["done", "undone", "failed", "cancelled"] as const
 
 /** Every status that a run can have. */

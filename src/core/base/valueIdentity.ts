@@ -1,6 +1,6 @@
 /**
- * Defines when two values count as the same. The engine uses this to decide whether a `forEach` item, a child call, a
- * visit to a state or a start request repeats an earlier one.
+ * Defines when two values count as the same. The engine uses this to decide whether a `forEach` item, a child workflow
+ * call, a step or a start request repeats an earlier one.
  *
  * Values are compared by content, ignoring the order of properties and of Map and Set members. An object with `toJSON`
  * is compared by what that method returns.
@@ -23,8 +23,8 @@ interface Limits {
 const defaultLimits: Limits = { depth: 250_000, size: Number.POSITIVE_INFINITY }
 
 /**
- * Release 0.1.0c overflowed the stack on deeper values, and stored the steps of in-memory children without a
- * fingerprint. This limit keeps us compatible with those records.
+ * Release 0.1.0c overflowed the stack when hashing deeper values, and so stored an in-memory child workflow's steps
+ * without a hash. We must give up on those values too, to match the stored steps.
  */
 const inMemoryChildLimits: Limits = { ...defaultLimits, depth: 5000 }
 
@@ -37,8 +37,8 @@ const smallValueLimits: Limits = { ...defaultLimits, size: 8192 }
 export const identityOf = (value: unknown): string => computeIdentity(defaultLimits, value)
 
 /**
- * Hashes a value's content to a number. `cache` is passed for in-memory child workflows, and is shared by all those
- * that one step calls.
+ * Hashes a value's content to a number. `cache` is only passed for in-memory child workflows. All the children that one
+ * step calls share one cache.
  */
 export const fingerprintOf = (value: unknown, cache?: IdentityCache): number =>
   fingerprintOfIdentity(computeIdentity(cache === undefined ? defaultLimits : inMemoryChildLimits, value, cache))
@@ -49,7 +49,7 @@ export const fingerprintIfSmall = (value: unknown): number | undefined =>
 
 export const fingerprintOfIdentity = (identity: string): number => Number.parseInt(hash(identity).slice(-10), 36)
 
-/** An object's children, and how to order their identities: as they are, sorted, or sorted as key-value pairs. */
+/** An object's nested values, and how to order their hashes: unchanged, sorted, or sorted as key-value pairs. */
 interface Content {
   readonly children: ReadonlyArray<unknown>
   readonly order: "given" | "sorted" | "pairs"
@@ -60,8 +60,8 @@ const computeIdentity = (limits: Limits, root: unknown, cache: IdentityCache = n
   const stack: Array<Content & { readonly value: object; readonly identities: Array<string> }> = []
   let size = 0
   /**
-   * Returns the identity if it is available immediately. Otherwise pushes the object on the stack, to process its
-   * children first.
+   * Returns the identity string of a primitive or of an object seen before. Any other object is pushed on the stack, so
+   * that its nested values are processed first.
    */
   const enter = (value: unknown): string | undefined => {
     size += 1 + lengthOf(value)

@@ -7,16 +7,16 @@ import { Cause, Effectable, Exit, Function } from "effect"
 type AnyExit = Exit.Exit<unknown, unknown>
 
 /**
- * The call to user code that created an operation, while it is still unknown whether that code returns an Effect or a
- * Promise.
+ * The running call to a user function that created a store or `emit` operation. Only needed until we know whether that
+ * function returns an Effect or a Promise.
  */
 export interface OperationOwner {
-  /** Tells the owner that user code is awaiting the operation, and so is async. Called before the operation runs. */
+  /** Called just before an awaited operation runs, to report that the user's function is async. */
   markAsync(): void
 }
 
 export class SyncOperation extends Effectable.Class<unknown, unknown> {
-  /** Rethrows any exception from user code, such as an `update` callback. */
+  /** Performs the operation. Throws if user code, such as an `update` callback, throws. */
   execute: () => AnyExit
   owner: OperationOwner | undefined = undefined
   /** Whether the operation has been yielded or awaited. */

@@ -3,21 +3,27 @@ import { Context, type Effect, Function } from "effect"
 
 /** A call that is queued at a rate limiter. */
 export interface QueuedCall {
-  /** Among one tenant's queued calls, the lowest number goes first. */
+  /** The call's position among the queued calls of the same tenant: the lowest number goes first. */
   readonly order: number
-  /** Whether this process is shutting down, and leaves the call for the next process to make. */
+  /**
+   * Whether the limiter should skip this call, because the process is shutting down and the next process will make the
+   * call.
+   */
   readonly isLeft: () => boolean
   /** The limiter calls this to report the earliest time at which the call can start, in epoch milliseconds. */
   readonly notBefore: (at: number) => void
 }
 
-/** Wraps a call's wait at a service's rate limiter, so that a durable run counts as idle in the meantime. */
+/**
+ * Wraps the time that a call spends queued at a service's rate limiter, so that the durable run counts as idle
+ * meanwhile.
+ */
 export type Queueing = (service: string, wait: (call: QueuedCall) => Effect.Effect<void>) => Effect.Effect<void>
 
 /**
- * A guard exposes a factory under this key, to create a variant of itself that reports its waits to the run. A user
- * function that wraps the guard lacks the key. That is intended: the wrapper may do other work during the wait, so the
- * run must not count as idle.
+ * A built-in guard has a factory under this symbol, which creates a variant of the guard that tells the run when it is
+ * merely waiting. A user function that wraps the guard deliberately lacks the symbol: it may do other work during the
+ * wait, so the run must not count as idle.
  */
 export const WithQueueing: unique symbol = Symbol.for("sluice/WithQueueing")
 

@@ -84,8 +84,8 @@ export const readPrimitiveGetters = (value: object): Properties =>
   )
 
 /**
- * Returns all of an object's data: its own properties, or the result of `toJSON` if its class has methods or getters.
- * Returns `undefined` if such a class has no `toJSON`, because it may be hiding private fields.
+ * Returns an object's data as properties. If its class has methods or getters, and so may have private fields, returns
+ * the result of `toJSON`, or `undefined` if there is no `toJSON`.
  */
 export const extractData = (value: Properties): Properties | undefined => {
   if (isPlainObject(value) || inheritedMembers(value).length === 0) return value
@@ -162,8 +162,8 @@ const isJson = (value: unknown, depth: number): boolean => {
  * Returns the first difference between a value and its round-tripped copy. An `undefined` property equals a missing
  * one.
  *
- * `untyped` holds the nested objects whose declared type is `unknown`, or is `true` if all are. No code can rely on
- * their classes, so an instance may come back as the result of its `toJSON`.
+ * `untyped` holds the nested objects whose declared type is `unknown`, or is `true` if the whole value is untyped. No
+ * code can rely on the class of such an object, so it may come back as the result of its `toJSON`.
  */
 export const findDataLoss = (
   value: unknown,
@@ -211,8 +211,8 @@ const compareProperties: Compare<Properties> = (value, copy, untyped) => {
 }
 
 /**
- * Compares an instance with the one that the schema rebuilt. Dates, URLs and Maps have no data properties, so we use
- * `toJSON` or iteration.
+ * Compares a class instance with its round-tripped copy. Dates, URLs and Maps have no data properties, so we compare
+ * them through `toJSON` or iteration.
  */
 const compareInstances: Compare<object> = (value, copy, untyped) => {
   if (hasToJson(value) && hasToJson(copy)) {

@@ -62,7 +62,8 @@ export class BranchFallbacks {
         unfinished,
         kind.callsChild ? this.markUnstoredResult : undefined
       )
-    // Track each caught value, because an outer policy may discard it and run the work again.
+    // Remember the values that catches returned, to tell whether the final result is one of them. An outer policy may
+    // discard such a value and run the work again.
     const caughtValues = new Set<unknown>()
     const trackedWork: EffectfulWork = (visit) => tapEffect(work(visit), (value) => void caughtValues.delete(value))
     const result = runWithBranchPolicies(branch, visit, trackedWork, unfinished, (value) => caughtValues.add(value))

@@ -1,7 +1,7 @@
 import { Cause, Effect, Exit } from "effect"
 
 /**
- * Calls `undo` if the work failed. Interrupted work is left for the code that interrupted it to undo.
+ * Calls `undo` if the work failed. If the work was interrupted, the code that interrupted it does the undoing.
  *
  * A cause can contain both a failure and an interruption even though this fiber was not interrupted, as when one side
  * of a race fails and the other is cancelled. A catch or retry will handle such a cause, so we undo in that case too.

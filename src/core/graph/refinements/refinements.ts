@@ -1,7 +1,7 @@
 /**
- * Detects and removes a schema's refinements, by which we mean checks that call user code, and date bounds. Their
- * result can depend on the time or on external state, so a value that was valid when it was stored might be rejected
- * when it is read back. They are also invisible to schema fingerprints. All other checks count as structure.
+ * Detects and removes a schema's refinements, by which we mean date bounds and checks that call user code. A refinement
+ * can depend on the time or on external state, so a value that was valid when it was stored might be rejected when it
+ * is read back. Refinements also do not affect a schema's fingerprint. All other checks count as structure.
  */
 import { Function, Predicate, Schema, SchemaAST } from "effect"
 import { someReachable } from "../../base/graphSearch.ts"
@@ -14,8 +14,8 @@ type Check = SchemaAST.Check<unknown>
 const descriptiveSchemas = new WeakSet<AST>()
 
 /**
- * Marks a schema that was rebuilt from another application's published definition. Its checks only describe that
- * definition, so they do not count as refinements.
+ * Marks a schema that was rebuilt from a definition that another application has published. Its checks are only
+ * descriptive, so we do not treat them as refinements.
  */
 export const markAsDescriptive = (schema: Schema.Top): Schema.Top => {
   descriptiveSchemas.add(schema.ast)
@@ -25,8 +25,8 @@ export const markAsDescriptive = (schema: Schema.Top): Schema.Top => {
 export const hasRefinements = (schema: Schema.Top): boolean => containsRefinement(schema.ast)
 
 /**
- * Whether a record's key schema has a refinement. In that case, keys that fail it are silently dropped rather than
- * rejected.
+ * Whether a record's key schema has a refinement. In that case, decoding silently drops the keys that fail the
+ * refinement, instead of failing.
  */
 export const hasRefinedRecordKeys = (schema: Schema.Top): boolean =>
   someReachable(
@@ -44,7 +44,7 @@ export const withoutRefinements: (schema: Schema.Top) => Schema.Top = Function.m
 )
 
 /**
- * Returns a schema that also accepts values which only fail a refinement. The original is tried first, because a
+ * Returns a schema that also accepts values that fail only a refinement. The original schema is tried first, because a
  * refinement may decide which member of a union matches.
  */
 export const withOptionalRefinements = (schema: Schema.Top): Schema.Top =>

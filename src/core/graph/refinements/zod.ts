@@ -7,8 +7,8 @@ const isRefinement = ({ type }: ZodDefinition, { _zod: { def } }: ZodCheck): boo
   def.check === "custom" || (type === "date" && /^(greater|less)_than$/.test(def.check))
 
 /**
- * Whether this is a `z.stringFormat` with a custom function. One made from a regular expression has a `pattern`, and is
- * not a refinement.
+ * Whether this is a `z.stringFormat` with a custom function. A format made from a regular expression has a `pattern`,
+ * and does not count as a refinement.
  */
 const isCustomFormat = ({ check, fn, pattern }: ZodDefinition): boolean =>
   check === "string_format" && fn !== undefined && pattern === undefined

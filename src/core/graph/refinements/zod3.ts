@@ -9,8 +9,8 @@ export const relaxZod3 = (schema: ForeignSchema): ForeignSchema | undefined =>
   isNode(schema) && containsRefinement(schema) ? relax(schema) : undefined
 
 /**
- * Excludes `z.custom`, which Zod 3 implements as a refinement of `z.any()`. Removing that would leave no validation at
- * all.
+ * `z.custom` does not count, although Zod 3 implements it as a refinement of `z.any()`, because removing it would leave
+ * no validation at all.
  */
 const isRefinement = ({ effect, schema }: Definition): boolean =>
   effect?.type === "refinement" && schema?._def.typeName !== "ZodAny"

@@ -21,12 +21,13 @@ const isStandardSchema = (schema: unknown): schema is ForeignSchema =>
 
 /** Converts a Standard Schema and caches the result. Any other value is returned unchanged. */
 export const toEffectSchema = <S>(schema: S): S =>
-  // The cast is safe because the builder's signatures already give its parameters the converted type.
+  // The cast is safe because the workflow builder's public types already treat a Standard Schema as the Effect schema
+  // that it converts to.
   isStandardSchema(schema) ? (convertCached(schema) as S) : schema
 
 /**
- * Converts a tag's schema. It also tries parsing the input as JSON, because numbers and booleans arrive as strings in a
- * URL.
+ * Converts the schema of a tag (a searchable value on a run). The converted schema also tries parsing its input as
+ * JSON, because numbers and booleans arrive as strings in a URL.
  */
 export const convertTagSchema = <S>(schema: S): S => {
   if (!isStandardSchema(schema)) return schema
@@ -40,7 +41,8 @@ export const convertTagSchema = <S>(schema: S): S => {
         () => issue
       )
     )
-  // The cast is safe because the builder's signatures already give the tag's schema the converted type.
+  // The cast is safe because the workflow builder's public types already treat a tag's Standard Schema as an Effect
+  // schema.
   return makeCodec(schema, readOrParse) as S
 }
 
@@ -52,8 +54,8 @@ export const getSourceSchema = (schema: unknown): ForeignSchema | undefined => {
 }
 
 /**
- * If the AST was converted from a Standard Schema, returns a getter for its variant without refinements. The getter
- * returns `undefined` if there are none to remove.
+ * If the AST was converted from a Standard Schema, returns a getter for the same schema without refinements. The getter
+ * returns `undefined` if the schema has no refinements.
  */
 export const getRelaxedVariant = ({ annotations }: SchemaAST.AST): (() => SchemaAST.AST | undefined) | undefined =>
   // The cast is safe because only `makeCodec` writes this annotation.
@@ -73,8 +75,8 @@ const stripRefinements = (schema: ForeignSchema): ForeignSchema | undefined => {
 }
 
 /**
- * `relaxed` is a fallback for values that `schema` rejects. `schema` is tried first, because a refinement may decide
- * which member of a union matches.
+ * `relaxed` is `schema` without its refinements, and is tried if `schema` rejects a value. `schema` goes first, because
+ * a refinement may decide which member of a union matches.
  */
 const makeCodec = (schema: ForeignSchema, readJson: typeof decodeJson, relaxed?: ForeignSchema): Schema.Top => {
   const withFallback = (operation: typeof decodeJson): ((value: unknown) => ValidationResult) =>

@@ -192,7 +192,7 @@ const readValibotType: Read = lazyReader((schema) => {
     case "intersect":
       return unionType(readValibotType, field("options"))
     case "lazy":
-      // A lazy getter that depends on the input cannot be resolved without a value.
+      // If the getter of a `lazy` schema takes the input as a parameter, we cannot call it, so its type is unknown.
       return getProperty(field("getter"), "length") === 0 ? readValibotType(callIfFunction(field("getter"))) : opaque
     case "literal":
     case "picklist":
@@ -236,8 +236,8 @@ const readJsonSchemaType = (schema: ForeignSchema): OutputType => {
   const root = Result.getOrUndefined(
     Result.try(() => jsonSchema?.output({ target: "draft-2020-12", libraryOptions: libraryOptions[vendor] }))
   )
-  // ArkType emits the same JSON Schema whether it deletes or rejects undeclared keys, so we check its own
-  // representation.
+  // ArkType emits the same JSON Schema whether it deletes or rejects undeclared keys, so we look at ArkType's `json`
+  // property instead.
   const deletesUndeclared =
     vendor === "arktype" && !JSON.stringify(getProperty(schema, "json"))?.includes('"undeclared":"reject"')
   const othersOf = (rest: unknown): ObjectType["others"] => {

@@ -15,16 +15,16 @@ export const decodeJson = (schema: ForeignSchema, json: unknown): ValidationResu
 }
 
 /**
- * Validates an already decoded value. It passes if the schema accepts it directly, can encode it, or can decode its
- * JSON.
+ * Validates an already decoded value. The value passes if the schema accepts it as input, can encode it, or can decode
+ * the value's JSON.
  */
 export const checkDecoded = (schema: ForeignSchema, value: unknown): ValidationResult => {
   const checked = validate(schema, value)
   if (Result.isSuccess(checked) || encodeWithZod(schema, value) !== undefined) return Result.succeed(value)
   const stored = encodeAndVerify(schema, value)
   if (Result.isSuccess(stored)) return Result.succeed(value)
-  // Prefer to report the data loss. A schema that parses strings into Dates rejects every decoded Date, so its own
-  // error would be misleading.
+  // If the JSON round trip lost data, report that instead of the validation error, which may mislead: a schema that
+  // parses strings into Dates rejects every Date.
   return "_tag" in stored.failure ? checked : Result.fail(issueOf(stored.failure))
 }
 

@@ -10,13 +10,14 @@ import { bigintPattern, describeZod, withoutReferences, type ZodOverrideContext 
 const optionKey = "sluice/documented"
 
 /**
- * A parse option that limits `z.coerce` to the documented JSON type, plus unambiguous conversions such as `"42"` to 42.
+ * A parse option that makes `z.coerce` accept only the type stated in the JSON Schema, plus unambiguous conversions
+ * such as `"42"` to 42.
  */
 export const strictCoercion = { [optionKey]: true } as const
 
 /**
- * Marks `z.preprocess` and `.catch` nodes. We skip them, because their JSON Schema describes the value after
- * conversion, not the request.
+ * Marks the JSON Schema of a `z.preprocess` or `.catch`. We do not check requests against that JSON Schema, because it
+ * describes the value after conversion.
  */
 const convertsKey = "sluice/converts"
 

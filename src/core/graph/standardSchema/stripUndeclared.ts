@@ -9,8 +9,9 @@ import { flattenUnion, type ObjectType, type OutputType, type UnionMember, union
 type Properties = Readonly<Record<string, unknown>>
 
 /**
- * For a union, keeps every property that some matching member declares. Values whose type has no known structure are
- * left as they are, and are added to `untyped` if that type is `unknown`.
+ * Removes the properties that `type` does not declare. For a union, keeps every property that some matching member
+ * declares. Objects of unknown structure are left unchanged, and those declared as `unknown` are also added to
+ * `untyped`.
  */
 export const stripUndeclared = (type: OutputType, value: unknown, untyped: Set<unknown>): unknown => {
   if (typeof value !== "object" || value === null) return value
@@ -55,8 +56,8 @@ const typesAt = (objects: ReadonlyArray<ObjectType>, key: string): ReadonlyArray
 }
 
 /**
- * Returns an object's properties, including declared ones that its class implements as getters. Returns `undefined` if
- * the schema declares none and the class may be hiding its data.
+ * Returns an object's properties, including getters that the schema declares as properties. Returns `undefined` if the
+ * schema declares no properties and the object's class may have private fields.
  */
 const propertiesOf = (objects: ReadonlyArray<ObjectType>, value: Properties): Properties | undefined => {
   if (isPlainObject(value)) return value

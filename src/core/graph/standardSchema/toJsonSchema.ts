@@ -16,7 +16,7 @@ export interface ZodOverrideContext {
   readonly zodSchema: { readonly _zod: { readonly def: ZodDefinition } }
 }
 
-/** Describes how Sluice serializes the types that JSON lacks: Date, bigint and undefined. */
+/** Fills in the JSON Schema for Date, bigint and undefined, which JSON lacks, to match how Sluice serializes them. */
 export const describeZod = ({ jsonSchema, zodSchema }: ZodOverrideContext): void => {
   const { type } = zodSchema._zod.def
   if (type === "date") Object.assign(jsonSchema, { type: "string", format: "date-time" })

@@ -1,9 +1,9 @@
 /**
  * Validates with Yup synchronously.
  *
- * Yup's Standard Schema always returns a Promise, even if the schema has no asynchronous test. Its public `validateSync` would drop the
- * Promise of such a test, and a rejection would then end the process. So we use the method beneath both, which calls back immediately
- * unless a test is asynchronous, and handles that test's rejection.
+ * Yup's Standard Schema always returns a Promise. Its `validateSync` would drop the Promise of an asynchronous test,
+ * whose rejection would then end the process. So we call the internal `_validate`, which calls back immediately unless
+ * a test is asynchronous, and handles that test's rejection.
  */
 import { Function, Predicate, type StandardSchema } from "effect"
 

@@ -30,8 +30,8 @@ interface Node {
 }
 
 /**
- * Returns a function that copies a schema, merging the result of `change` into the definition of each nested node. That
- * function returns `undefined` if `change` affects no node.
+ * Returns a function that copies a schema, merging the result of `change` into the definition of each nested schema.
+ * The returned function gives `undefined` if nothing changed.
  */
 export const zodRewriter = (
   change: (definition: ZodDefinition) => Partial<ZodDefinition> | undefined
