@@ -1,10 +1,10 @@
 /**
  * Keeps a run's concurrency slot until its aborted async functions have really finished.
  *
- * A Promise cannot be interrupted, so a function keeps working after a timeout or a cancellation. If its run ended
- * right away, the next run with the same tag would overlap with it and break the concurrency limit. A function that was
- * aborted by a lost race or by a handler does not delay the run, because someone is waiting for the run's result or
- * reply.
+ * A Promise cannot be interrupted, so a function keeps working after a timeout or a cancellation. If the run ended
+ * right away, the next run with the same tag would overlap with the function and break the concurrency limit. A
+ * function that is aborted because it lost a race, or by a signal or timer handler, does not delay the run, because
+ * someone is waiting for the run's result or reply.
  */
 import { Effect } from "effect"
 import type { Run } from "../../core/engine/model.ts"
@@ -57,8 +57,8 @@ export class AbandonedFunctions {
   }
 
   /**
-   * Waits for the abandoned functions that hold a run's slot, and forgets them. For a cancelled run, that is all of
-   * them. Returns `undefined` if there are none.
+   * Waits for the aborted functions that still hold a run's concurrency slot, and stops tracking them. A cancelled run
+   * waits for all its aborted functions. Returns `undefined` if there is nothing to wait for.
    */
   waitFor(
     key: number,

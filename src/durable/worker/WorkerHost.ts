@@ -17,7 +17,8 @@ import type { WorkerOptions } from "./options.ts"
 import type { Invocation } from "./serverless/Invocation.ts"
 
 /**
- * A run that this process is executing. `seq` is the number of its current visit, and increases with each transition.
+ * A run that this process is executing. `seq` numbers its stay in the current state, and increases with each
+ * transition.
  */
 export interface RunInVisit {
   readonly key: number
@@ -38,7 +39,6 @@ export interface WorkerHost {
   /** The `Durable.work` call that created this worker, or `undefined` in a long-running process. */
   readonly invocation: Invocation | undefined
   watchOf(id: string): TelemetryConfig | undefined
-  /** The current time in epoch milliseconds. */
   now(): number
   /** Runs an Effect in a new fiber, with the services of the worker's Layer. */
   fork(effect: Effect.Effect<unknown>): void
@@ -54,7 +54,10 @@ export interface WorkerHost {
     watching: Pick<Hooks, "stalled"> | undefined,
     then: (committed: Committed) => Effect.Effect<A>
   ): Effect.Effect<A>
-  /** Writes a change to the run's current visit, and retries if a transition moves the run on in the meantime. */
+  /**
+   * Writes a change for the run's current state. If the run makes a transition in the meantime, retries for the new
+   * state.
+   */
   commitInVisit(run: RunInVisit, change: Omit<Change, "run" | "seq">): Effect.Effect<Committed>
   /** Makes sure that the worker polls for due runs no later than `at`, which defaults to now. */
   wake(at?: number): void
@@ -65,8 +68,8 @@ export interface WorkerHost {
   rejectSignal(run: RunInVisit, message: number): void
   readonly intake: {
     /**
-     * The keys of runs that must be loaded with all their signals next time, because the signal they wait for is not in
-     * the first batch.
+     * The keys of runs that must be loaded with all their signals next time. Normally only the first batch of signals
+     * is loaded, and these runs wait for a later signal.
      */
     readonly needsAllSignals: Set<number>
     readonly undecodable: {
@@ -75,7 +78,6 @@ export interface WorkerHost {
     }
   }
   readonly active: {
-    /** Called whenever a run may have become idle. */
     changed(): void
   }
   /** Whether the run is suspected of crashing its earlier processes, and has not made any progress in this one yet. */

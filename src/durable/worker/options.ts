@@ -18,9 +18,8 @@ export interface WorkerOptions {
   readonly maxRecoveries: number
   readonly migrations: ReadonlyArray<AnyMigration>
   readonly keep: Keep
-  /** How many recent visits each run keeps in its history, or `undefined` to keep all of them. */
+  /** How many recent history entries each run keeps, or `undefined` to keep all of them. */
   readonly visits: number | undefined
-  /** The maximum size of a payload or store value, in bytes. */
   readonly payloadLimit: number
   readonly readBack: boolean
 }

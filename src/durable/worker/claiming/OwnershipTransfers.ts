@@ -6,18 +6,17 @@ import { Effect, Latch } from "effect"
 
 export class OwnershipTransfers {
   inFlight = 0
-  /** Open while no transfer is in progress. */
   readonly settled: Latch.Latch = Latch.makeUnsafe(true)
   /**
-   * The lowest number among the messages that could not be delivered during a transfer, because their runs were not
+   * The lowest number of a message that could not be delivered while runs were being claimed, because its run was not
    * executing here yet.
    */
   private firstMissedMessage = Number.POSITIVE_INFINITY
   private readonly readAgain: (first: number) => void
 
   /**
-   * `readAgain` is called after a transfer to redeliver messages from the given number on, because their runs may have
-   * arrived since.
+   * `readAgain` redelivers all messages from the given number on. It is called after runs have been claimed, because
+   * messages for those runs may have been missed in the meantime.
    */
   constructor(readAgain: (first: number) => void) {
     this.readAgain = readAgain

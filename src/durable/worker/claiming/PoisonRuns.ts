@@ -8,14 +8,13 @@ import { hasToQueue } from "../../journal/runStatus.ts"
 
 const crashesUntilSuspect = 2
 
-/** A suspect that has been running for this long without a crash is assumed to be harmless. */
+/** A run that is suspected of causing crashes is assumed to be harmless once it has run for this long without one. */
 const trialMillis = 10_000
 
 export const describePoison = ({ recoveries, visit }: LoadedRun): string =>
   `Poison run: its process died ${recoveries} times in state '${visit.place}'. Fix the handler, then retry the run`
 
 export class PoisonRuns {
-  /** When each currently executing suspect was started, by run key. */
   private readonly active = new Map<number, number>()
   private readonly waiting = new Set<number>()
 
@@ -46,14 +45,17 @@ export class PoisonRuns {
     return this.active.has(key)
   }
 
-  /** Clears a suspect that has made progress or is only waiting. Returns whether the run was a suspect. */
+  /**
+   * Stops suspecting a run of causing crashes, because it has made progress or is only waiting. Returns whether it was
+   * suspected.
+   */
   clear(key: number): boolean {
     return this.active.delete(key)
   }
 
   /**
-   * Removes and returns the key of the next waiting suspect, if one may start now. Another process may already have
-   * claimed that run.
+   * Removes and returns the key of the next suspected run that is waiting for its turn, if one may start now. Another
+   * process may already have claimed that run.
    */
   takeNext(now: number): number | undefined {
     const [next] = this.waiting
@@ -63,8 +65,9 @@ export class PoisonRuns {
   }
 
   /**
-   * Returns how many more suspects may start. We test as many at a time as have already survived their trial, and at
-   * least one. So with long steps, 1 starts immediately, 1 after 10 seconds, 2 after 20, and 4 after 30.
+   * Returns how many more suspected runs may start. We test as many at a time as have already survived for
+   * `trialMillis`, and at least one. So with long steps, 1 starts immediately, 1 after 10 seconds, 2 after 20, and 4
+   * after 30.
    */
   private capacityAt(now: number): number {
     const onTrial = [...this.active.values()].filter((startedAt) => now - startedAt < trialMillis).length

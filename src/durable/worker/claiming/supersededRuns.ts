@@ -1,7 +1,7 @@
 /**
- * Gives a delayed run with `latest` the input of a newer run that finished first, because its own input is out of date.
- * For example, a price sync with the value 10 is scheduled for noon, and one with the value 12 finishes at eleven. The
- * noon run then also uses 12.
+ * Implements the tag option `latest` for delayed runs. If a newer run finishes first, the delayed run's input is out of
+ * date, so it takes the newer run's input. For example, a price sync with the value 10 is scheduled for noon, and one
+ * with the value 12 finishes at eleven. The noon run then also uses 12.
  */
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
@@ -13,8 +13,8 @@ import { statusRecord } from "../execution/nextStatus.ts"
 import type { WorkerHost } from "../WorkerHost.ts"
 
 /**
- * Whether the run uses `latest` and is only now starting after a scheduled delay, so a newer run may have finished
- * first.
+ * Whether the run's tag has the `latest` option and the run is only now starting after a scheduled delay. A newer run
+ * may then have finished first.
  */
 export const mayBeSuperseded = ({ graph }: CompiledWorkflow, run: LoadedRun): boolean =>
   run.isFirst &&

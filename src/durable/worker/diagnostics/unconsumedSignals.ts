@@ -26,7 +26,7 @@ export const reportUnconsumedSignals = (host: WorkerHost, run: LoadedRun, execut
   const { graph, machine } = host.code
   if (graph.signals.length === 0) return Effect.void
   return Effect.flatMap(host.waitFor(host.journal.inbox([key])), (inbox) => {
-    // Leave out requests, because their senders already find out by getting `NotWaiting`.
+    // Leave out signals that expect a reply, because their senders already get a `NotWaiting` error.
     const signals = inbox.filter(({ kind, name }) => kind === "signal" && !machine.signalsWithReply.has(name))
     const unjoined =
       executed !== undefined && areBranchSignalsSettled(executed) ? Effect.void : reportUnjoined(host, run)

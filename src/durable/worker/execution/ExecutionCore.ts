@@ -22,8 +22,8 @@ export interface ExecutionCore extends RunJournal {
   readonly run: Run
   readonly visit: CurrentVisit
   /**
-   * Past visits whose work the run may be repeating, because `Durable.retry` sent it or its parent back to an earlier
-   * state.
+   * The states that the run or its parent executed before `Durable.retry` sent it back. The run may now be repeating
+   * their work.
    */
   readonly earlier: EarlierVisits | undefined
   readonly cells: StoreBuffer
@@ -67,12 +67,12 @@ export type PartialChange = Pick<Change, "next" | "standing" | "taken" | "parts"
  * undo records.
  */
 export interface FinalizedSteps {
-  /** The number of the run's visit to the final state or exit. */
+  /** The sequence number of the run's entry into the final state or exit. */
   readonly seq: number
   readonly steps: ReadonlyArray<Step>
   /**
-   * True if the run enters the final state with this very write, so a cancellation that arrived earlier must still
-   * prevent it.
+   * True if this write is the one that enters the final state. The journal must then reject the write if the run has
+   * already been cancelled.
    */
   readonly isEntering: boolean
 }

@@ -18,11 +18,10 @@ interface Handled {
 
 export class PendingChange {
   handled: Handled | undefined
-  /** The keys of the journal parts that the next write deletes. */
   settled: ReadonlyArray<PartKey> | undefined
   /**
-   * Entries that mark child workflows as having steps that can no longer be undone. They stay pending across writes
-   * that the journal might reject.
+   * Records of the child workflows whose steps can no longer be undone. They stay pending after a write that the
+   * journal might reject, so that they are not lost.
    */
   finalCalls: EncodedEntries | undefined
 
@@ -35,8 +34,8 @@ export class PendingChange {
   }
 
   /**
-   * Deletes a journal part with the next write. The journal treats that as progress and resets the run's recovery
-   * count, even if no such part exists.
+   * Deletes a journal row (a part) with the next write. The journal treats any deletion as progress and resets the
+   * run's crash count, even if the row does not exist.
    */
   settle({ n, seq }: PartKey): void {
     this.settled = concatOptional(this.settled, [{ seq, n }])

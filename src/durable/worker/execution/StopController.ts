@@ -50,8 +50,8 @@ export class StopController {
    */
   release(reason: "suspended" | "lost"): void {
     if (this.reason !== "lost") this.reason = reason
-    // Interrupt before opening the latch. Otherwise the run would skip past its compensations before the interruption
-    // reached it.
+    // Interrupt before opening the latch. The latch aborts each compensation, so a run that was not yet interrupted
+    // would skip through all the remaining ones.
     this.fiber?.interruptUnsafe()
     this.releasedLatch?.openUnsafe()
   }

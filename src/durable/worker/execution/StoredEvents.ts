@@ -12,7 +12,8 @@ import { ExecutionHelper } from "./ExecutionCore.ts"
 export class StoredEvents extends ExecutionHelper {
   emitted(state: string, event: string, payload: unknown): void {
     const { cells, isReleased, run } = this.execution
-    // Ignore events from work that is still running after the run was released or has left the work's state.
+    // Ignore late events from work that is still running after the run has left its state, or after this process has
+    // given up the run.
     if (isReleased || state !== run.state) return
     cells.keepEvent(eventEntryName(event), () => this.encode(event, payload))
     this.host.eventWriter.add(this)
@@ -38,7 +39,8 @@ export class StoredEvents extends ExecutionHelper {
       const entries = isReleased ? {} : writeEvents(events)
       if (Record.isEmptyRecord(entries)) return Effect.void
       return Effect.map(this.host.commit({ run: key, seq, cells: entries }), (committed) => {
-        // `Lost` needs no handling here: it means that a transition came first, and has already written these events.
+        // A result of `Lost` needs no handling. It means that a transition was written first, and that write included
+        // these events.
         if (committed === "Written") cells.markEventsWritten(events)
       })
     })

@@ -13,7 +13,6 @@ export const statusRecord = (status: RunStatus, since: number, fields: Partial<S
 }
 
 interface TransitionContext {
-  /** The time of the transition, in epoch milliseconds. */
   readonly at: number
   /** When the whole run times out, in epoch milliseconds. */
   readonly deadline: number | undefined

@@ -10,8 +10,8 @@ import type { WorkerHost } from "../WorkerHost.ts"
 const pageSize = 100
 
 /**
- * Returns the key of the newest open run that had started by `now`. With a database server, newer runs may be created
- * before this query executes.
+ * Returns the key of the newest open run that had started by `now`. Newer runs are skipped, because a database server
+ * may store some before it executes this query.
  */
 export const findNewestOpenRun = ({ code, journal }: WorkerHost, now: number): JournalEffect<number | undefined> =>
   Effect.gen(function* () {
@@ -32,8 +32,8 @@ export const logOpenRuns = ({ code, journal }: WorkerHost, last: number): Journa
     for (const status of openStatuses) {
       const total = counts[status] ?? 0
       if (total === 0) continue
-      // Check that an older run really has this status. Otherwise a new run that changes status between the two counts
-      // would be reported.
+      // The runs that existed at startup are the total minus the newer runs. Also check that at least one of them has
+      // this status, because a newer run that changes status between the two queries would be counted by mistake.
       const older = yield* journal.list({ workflow, statuses: [status] }, last + 1, 1, true)
       const newer = yield* journal.versions(workflow, status, last, total)
       counts[status] = older.length === 0 ? 0 : newer.reduce((remaining, { count }) => remaining - count, total)

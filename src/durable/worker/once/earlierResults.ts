@@ -21,8 +21,8 @@ export const workWithKey = (latest: EarlierWork | undefined, key: string): Reado
 }
 
 /**
- * Returns the result that a past execution stored for the key. Returns `unknown` if there may have been one whose row
- * has since been deleted.
+ * Returns the `once` result that a past execution stored for this idempotency key. Returns `"unknown"` if a result may
+ * have existed, but its row has since been deleted.
  */
 export const earlierResult = (
   host: WorkerHost,
@@ -42,8 +42,8 @@ export const earlierResult = (
   })
 
 /**
- * Reads the `once` results from the run's history. Needed if an earlier release did the retry, because it did not copy
- * them.
+ * Reads the `once` results from the run's history. `Durable.retry` normally copies them into the run, but earlier
+ * releases did not.
  */
 const readRecord = (
   { code, journal }: WorkerHost,
@@ -56,7 +56,7 @@ const readRecord = (
     const after = run.visit.seq === seq ? run.cells : yield* journal.cellsAt(run.key, seq + 1)
     const record = readOnceRecord(run, seq, after, readMetadata(after))
     if (isTimer || !record.hasGaps) return record
-    // If the run ended in this state, there was no transition, so the work's row was never deleted and nothing can be
+    // If the run ended in this state, no later step can have deleted the state's row in `sluice_once`, so no result is
     // missing.
     const hasEndedThere =
       after[earlierVisitsEntryName] !== (yield* journal.cellsAt(run.key, seq))[earlierVisitsEntryName]

@@ -53,7 +53,10 @@ export class Checkpoint implements VisitCheckpoint {
   private timers: ReadonlyArray<TimerIdentity>
   readonly abandonedAttempts = new Map<number, AbandonedAttempts>()
 
-  /** Maps a stored checkpoint onto the state's current policies. The progress of a removed policy is dropped. */
+  /**
+   * Matches a stored checkpoint to the state's current retry and timeout policies. The progress of a policy that a
+   * deploy has removed is dropped.
+   */
   constructor(stored: CheckpointData, { layers, timers }: Pick<Node, "layers" | "timers">) {
     const { layers: storedLayers, limits, over = {} } = stored
     const { toCurrentLayer, restartsTimeouts } =
@@ -179,7 +182,9 @@ export class Checkpoint implements VisitCheckpoint {
     return this.limits.get(startLayer)
   }
 
-  /** Records that the work stored under this part number was interrupted or failed, so its outcome is unknown. */
+  /**
+   * Records that the work in the journal row with number `part` was interrupted or failed, so its outcome is unknown.
+   */
   markUnfinished(part: number): void {
     this.over.set(part, workLayer)
   }
@@ -195,8 +200,8 @@ export class Checkpoint implements VisitCheckpoint {
   }
 
   /**
-   * Runs the policy at `layer`, and deletes its progress when it ends. The progress is kept if the policy only parked
-   * the run.
+   * Runs a policy such as a retry or timeout, and deletes its saved progress when it ends. The progress is kept if the
+   * policy only unloaded the run to wait (`Parked`).
    */
   clearUnlessParked(layer: number, effect: AnyEffect): AnyEffect {
     return Effect.onExitPrimitive(effect, (exit) => {
@@ -226,7 +231,9 @@ const remapLayers = <A>(
   return all
 }
 
-/** For checkpoints that do not name their policies, we assume that every policy is still at the same layer. */
+/**
+ * Used for checkpoints that do not name their policies. We then assume that the order of the policies has not changed.
+ */
 const byPosition = { restartsTimeouts: false, toCurrentLayer: Function.identity<number> }
 
 /**

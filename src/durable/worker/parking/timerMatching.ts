@@ -31,8 +31,8 @@ import { pendingTimerOf } from "../../records/legacyCheckpoints.ts"
 type State = Pick<Node, "timers" | "isWait">
 
 /**
- * Rewrites a checkpoint for the state's current timers. If a handler that may already have acted could be called again
- * with a different idempotency key, returns `isAmbiguous` and leaves the stored timers as they were.
+ * Rewrites a checkpoint to match the state's current timers. If a timer's handler may already have run, and would now
+ * get a different idempotency key, sets `isAmbiguous` and leaves the stored timers unchanged.
  */
 export const matchStoredTimers = (
   checkpoint: CheckpointData,
@@ -48,8 +48,8 @@ export const matchStoredTimers = (
   const isAmbiguous =
     (storedMatches.includes(undefined) && removed.some((timer) => mayHaveActed(checkpoint, timer))) ||
     current.some((timer, index) => changesFirstCallKey(checkpoint, storedMatches[index], timer))
-  // If an earlier release stored no `timers`, use an empty list, or the current timers would be saved as if they were
-  // the old ones.
+  // Earlier releases stored no `timers`. Use an empty list then, because a missing list would be filled with the
+  // current timers, which would hide the change.
   if (isAmbiguous) return { notes: { ...checkpoint, timers: checkpoint.timers ?? [] }, isAmbiguous }
 
   const since = checkpoint.heard?.since ?? checkpoint.began ?? enteredAt
@@ -62,8 +62,8 @@ export const matchStoredTimers = (
     const time = former && progressOf(checkpoint, former)
     const staysDeadline = name === waitDeadlineName && former?.name === name
     if (former !== undefined) names.set(former.name, name)
-    // A timer that has not fired yet is rescheduled if its duration changed. The deadline of a wait always keeps its
-    // stored time.
+    // A timer that has not fired yet is rescheduled if its duration changed. The deadline for receiving a signal always
+    // keeps its stored time.
     if (time !== undefined && (staysDeadline || former!.limit === limit || wasCalled(checkpoint, former!)))
       times.set(name, time)
     const key = former === undefined ? claimKeyName(keys, limit) : keyOf(former)
@@ -92,8 +92,8 @@ export const matchStoredTimers = (
 }
 
 /**
- * Whether a deploy changed the longest duration but kept the number and order of the timers. From [3, 7] to [1, 3]
- * days, the old 3 became the 1.
+ * Whether a deploy changed the longest duration, but kept the number of timers and their order by duration. The timers
+ * then match by position: from [3, 7] to [1, 3] days, the old 3 became the 1.
  */
 const areRescaled = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray<TimerIdentity>): boolean => {
   const limitsOf = (timers: ReadonlyArray<TimerIdentity>) => timers.map(({ limit }) => Number.parseFloat(limit))
@@ -105,8 +105,8 @@ const areRescaled = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArra
 }
 
 /**
- * Returns the matching stored timer for each current one. Timers with equal or computed durations only match if there
- * are still as many of them.
+ * Returns the matching stored timer for each current timer. If several timers have the same duration, or a computed
+ * one, they only match if the deploy has not changed how many there are.
  */
 const pairTimers = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray<TimerIdentity>) => {
   const withSameLimit = (timers: ReadonlyArray<TimerIdentity>, { limit }: TimerIdentity) =>
@@ -121,8 +121,8 @@ const pairTimers = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray
 }
 
 /**
- * Reconstructs the timers for a checkpoint from an earlier release, which stored neither their order nor the duration
- * of the wait's deadline.
+ * Reconstructs the timers for a checkpoint from an earlier release, which stored neither their order nor how long the
+ * state waits for a signal.
  */
 const inferLegacyTimers = (checkpoint: CheckpointData, { timers, isWait }: State): ReadonlyArray<TimerIdentity> => {
   const stored = Object.keys(checkpoint.heard?.times ?? {})
@@ -136,7 +136,8 @@ const inferLegacyTimers = (checkpoint: CheckpointData, { timers, isWait }: State
   const mayBeComputed = !isSameNumber && stored.includes(computedTimerName) && timers[0]?.limit === computedTimerName
   const deadline = { name: waitDeadlineName, limit: mayBeComputed ? computedTimerName : "" }
   const hasStoredDeadline = isWait && (progressOf(checkpoint, deadline) !== undefined || checkpoint.isExpiring === true)
-  // The wait's deadline is not stored between two attempts, so assume that there was one if the state has one now.
+  // Between two attempts, the checkpoint holds no deadline for receiving a signal. So assume that the old code had such
+  // a deadline if the current code has one.
   const isPresumed = isSameNumber && stored.length > 0 && timers.length > current.length
   return hasStoredDeadline || isPresumed ? [deadline, ...afterTimers] : afterTimers
 }
@@ -171,8 +172,9 @@ const mayHaveActed = (checkpoint: CheckpointData, timer: TimerIdentity): boolean
   progressOf(checkpoint, timer)?.isPlain ? pendingTimerOf(checkpoint) === timer.name : wasCalled(checkpoint, timer)
 
 /**
- * Whether a deploy moved a timer to or from the wait's deadline during its first call. That changes the call's
- * idempotency key, because only the deadline uses the state's own key.
+ * Whether a deploy turned the deadline for receiving a signal into an ordinary timer, or the reverse, during the
+ * timer's first call. That changes the call's idempotency key, because only the deadline's handler uses the state's own
+ * key.
  */
 const changesFirstCallKey = (
   checkpoint: CheckpointData,

@@ -19,16 +19,22 @@ export interface InvocationWorker {
 }
 
 export interface CleanupResult {
-  /** True if runs were deleted. Another round may then find more, including their children. */
+  /** True if runs were deleted. Cleaning up again may then find more to delete, such as their children. */
   readonly hasDeleted: boolean
   /** When the next deletion is due, in epoch milliseconds, or `Infinity` if there is none. */
   readonly next: number
 }
 
 export interface InvocationJob {
-  /** Keeps processing the job's ticks while the workers are busy, until it is interrupted. */
+  /**
+   * Keeps starting the job's scheduled runs as they become due while the workers are busy. Runs until it is
+   * interrupted.
+   */
   readonly ticks: Effect.Effect<never>
-  /** Records whether the job's last run has ended, and processes its due ticks. Returns whether that made a run due. */
+  /**
+   * Records whether the scheduled job's last run has ended, and handles the scheduled times that have passed. Returns
+   * whether a run is now due as a result.
+   */
   readonly advance: Effect.Effect<boolean, JournalUnavailable>
   /** When `advance` next has to be called, in epoch milliseconds, or `Infinity` if never. */
   readonly next: () => number
@@ -37,13 +43,13 @@ export interface InvocationJob {
 export interface Invocation {
   readonly workers: Array<InvocationWorker>
   readonly jobs: Array<InvocationJob>
-  /** When the call started, in epoch milliseconds. */
+  /** When the `Durable.work` call started, in epoch milliseconds. */
   readonly began: number
-  /** How long the call may take, in milliseconds. */
+  /** How long the `Durable.work` call may take, in milliseconds. */
   readonly timeout: number
 }
 
-/** No new step starts after this time, which is halfway through the call's timeout. */
+/** No new step starts after this time, which is halfway through the timeout of the `Durable.work` call. */
 export const lastStepStart = ({ began, timeout }: Invocation): number => began + timeout / 2
 
 /** Running steps are interrupted at this time, which leaves the last tenth of the timeout for writing their status. */

@@ -29,7 +29,10 @@ interface Parts {
 
 interface TrackedStep extends Pick<ChildStep, "path" | "workKey" | "work"> {
   readonly run: Run
-  /** The name of the step's journal part. A repeated step gets the same name, which is how it is recognised. */
+  /**
+   * The name of the step's journal row. A step that is repeated after a restart gets the same name, and so finds its
+   * old row.
+   */
   readonly name: string
   key: PartKey | undefined
 }
@@ -44,14 +47,14 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   private readonly oneAtATime = Semaphore.makeUnsafe(1).withPermits(1)
   private writesInFlight = 0
   private readonly callsWithRecoveredSteps = new Set<string>()
-  /**
-   * A description of each step left by an earlier process, for use in warnings. Keyed by the name of its journal part.
-   */
   private readonly recoveredDescriptions = new Map<string, string>()
   /** Steps whose values could not be stored in full, so only this process can undo them. */
   private readonly incomplete = new Set<CompletedStep>()
 
-  /** The journal parts whose steps this process holds in memory or has dropped. A rollback must not load them again. */
+  /**
+   * The keys of the journal rows for steps that this process holds in memory or has discarded. A rollback must not load
+   * those steps again.
+   */
   get keys(): ReadonlyArray<PartKey> {
     return [...this.dropped, ...[...this.tracked.values()].flatMap(({ key }) => key ?? [])]
   }
@@ -74,8 +77,8 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   }
 
   /**
-   * Warns when steps from before a restart are about to be undone. The child may have skipped them only because it
-   * found the work already done.
+   * Warns that steps from before a restart are about to be undone because the child did not repeat them. Undoing them
+   * may be wrong, since the child may have skipped them after finding the work already done.
    */
   warnOfUnrepeated(steps: ReadonlyArray<CompletedStep>): Effect.Effect<void> {
     const { id, state, workflow } = this.execution.run
@@ -90,8 +93,8 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   get shouldSkipUndo(): boolean {
     const { stop } = this.execution
     if (!stop.isSuspended) return stop.reason === "terminated"
-    // Another process can only undo the steps if all their values can be stored. `toPart` adds those that cannot to
-    // `incomplete`.
+    // Another process can only undo the steps if all their values can be stored. Serializing each step finds that out,
+    // and adds any that fail to `incomplete`.
     for (const step of this.unwritten) this.toPart(step)
     return this.incomplete.size === 0
   }
@@ -113,11 +116,12 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
     const workId = undo.kind === "run" ? run.keys.childId(generation) : workKey
     const name = this.partName(undo.kind, workId, branch)
     const key = this.execution.parts.takeOver(name)
-    // Repeating work that was completed before a restart does not make it unfinished. The stored step still undoes it.
+    // If this work was completed before a restart, do not record it as unfinished while it is repeated. Its stored step
+    // already provides the undo.
     if (undo.kind === "unfinished" && key === undefined && this.wasCompletedEarlier(workId, branch)) return false
     this.tracked.set(step, { run, path, workKey, work: run.keys.toChildWorkId(seq, generation), name, key })
-    // Do not write a step that is merely repeated. Any write resets the crash count, which would hide a run that keeps
-    // crashing.
+    // Do not write a step that had already finished once and is only being repeated. Any write resets the crash count,
+    // which would hide a run that keeps crashing.
     if (key === undefined && !execution.cells.metadata.has(finishedStepMarker(execution.seq, name)))
       this.ensurePartKey(step)
     return true
@@ -137,7 +141,10 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
     })
   }
 
-  /** Formats the name like a child run's id, so that the step's branch can be read from its end in the same way. */
+  /**
+   * Builds the name of a step's journal row. It has the format of a child run's id, so that the same parser can extract
+   * the branch.
+   */
   private partName(kind: Undo["kind"], work: string, branch: Named | undefined): string {
     return formatChildId(`${kind} ${work}`, this.execution.seq, { state: 1, number: 1, branch })
   }
@@ -146,10 +153,6 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
     return completedKinds.some((kind) => this.execution.parts.isRecovered(this.partName(kind, work, branch)))
   }
 
-  /**
-   * Returns the key of the step's journal part. If there is none yet, allocates one and adds the step to the next
-   * write.
-   */
   private ensurePartKey(step: CompletedStep): PartKey {
     // The entry exists, because a child only keeps steps that `add` has accepted.
     const tracked = this.tracked.get(step)!

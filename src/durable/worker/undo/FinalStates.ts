@@ -23,17 +23,17 @@ export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAt
    * again.
    */
   readonly mayBeRepeated: boolean = this.host.code.compensates || isChildRun(this.execution.loaded)
-  /** The number of the run's latest visit to a final state. No step before that visit can be undone. */
+  /** The run's step number when it last entered a final state. Earlier steps cannot be undone. */
   since: number = readLastFinalVisit(this.execution.loaded)
   /**
-   * The visit number, if the run was already in a final state or exit when it was loaded. Only then can old undo
+   * The run's step number, if it was already in a final state or exit when it was loaded. Only then can old undo
    * records be left over.
    */
   private readonly loadedAtFinal = this.execution.run.node.isFinal ? this.execution.seq : undefined
 
   /**
-   * Loads the list of children that have final steps. It cannot be in the constructor, because it needs
-   * `execution.finality` to be set.
+   * Loads the list of children whose steps can no longer be undone. This cannot happen in the constructor, because it
+   * needs `execution.finality` to be set.
    */
   recover(loaded: LoadedRun): void {
     for (const id of readFinalCalls(loaded)) {
@@ -50,8 +50,8 @@ export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAt
   }
 
   /**
-   * Records with the next write that the child `id` has final steps. `replaced` lists children from an earlier state,
-   * whose records are removed.
+   * Records with the next write that the child `id` has steps that can no longer be undone. Removes the records of the
+   * children in `replaced`, which belong to an earlier state.
    */
   recordFinalChild(id: string, replaced: ReadonlyArray<string>): void {
     const { key, pending } = this.execution
@@ -63,8 +63,8 @@ export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAt
   }
 
   /**
-   * Reads the steps that should already be final, if the run was loaded in a final state and the journal may still list
-   * them for undo.
+   * If the run was loaded in a final state, reads the steps that the journal still lists for undo although they should
+   * be permanent by now.
    */
   get overdueSteps(): Effect.Effect<FinalizedSteps> | undefined {
     const { seq } = this.execution.visit
@@ -72,8 +72,8 @@ export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAt
   }
 
   /**
-   * Whether the transition into the current state has taken effect. A delayed one has, if its delay ended before the
-   * run was cancelled or timed out.
+   * Whether the transition into the current state has taken effect. A delayed transition counts if its delay ended
+   * before the run was cancelled or timed out.
    */
   get hasEntered(): boolean {
     const { inbox, loaded, visit } = this.execution
@@ -121,7 +121,7 @@ export const withFinalizedSteps = (change: Change, { isEntering, seq, steps }: F
   }
 }
 
-/** Keeps a completed branch's result in the journal, as a part that has nothing to undo. */
+/** Returns a journal row that keeps a completed branch's result, but is no longer marked for undo. */
 const toResultOnlyPart = (step: Part): ReadonlyArray<Part> =>
   isDone(step) ? [{ ...step, n: partNumbers.finalValue + step.n, undo: false }] : []
 

@@ -13,16 +13,15 @@ export class RecoveredParts {
   /** Completed branches whose stored results have not been used yet, keyed by `workIdName`. */
   private readonly completed = new Map<string, Part>()
   /**
-   * Steps that started but did not lead to a transition: unfinished work, child calls, and work with a rejected result.
-   * The first matching step that starts again takes over the record.
+   * Steps from before the restart that did not lead to a transition: unfinished work, child calls, and work whose
+   * result failed validation. A step that starts again takes over its old record.
    */
   private readonly started = new Set<CompletedStep>()
   private readonly childStepsByBranch = new Map<string, ReadonlyArray<CompletedStep>>()
-  /** The work that has started again since the restart, by `workIdName`. */
   private readonly restarted = new Set<string>()
   /**
-   * The part numbers of steps whose undo was interrupted: steps that an in-memory child was about to undo, and calls of
-   * children that failed.
+   * The journal row numbers of steps whose undo must still be finished: steps that an in-memory child was about to
+   * undo, and calls to children that failed.
    */
   readonly interruptedUndos = new Set<number>()
 
@@ -81,8 +80,8 @@ export class RecoveredParts {
   }
 
   /**
-   * Removes and returns the step for a branch result that was rejected, or for a chosen target whose transition was
-   * never written.
+   * Removes and returns the recovered step for a branch whose result failed validation (`branch`), or for work that
+   * chose a transition that was never written (`target`).
    */
   takeResult(kind: "branch" | "target", generation: WorkId | undefined): CompletedStep | undefined {
     return this.started.size === 0 ? undefined : this.takeByName(`${kind} ${workIdName(generation)}`)
@@ -126,10 +125,6 @@ export class RecoveredParts {
     return call && childRunName(call)
   }
 
-  /**
-   * Returns the state's generation (the counter that increases each time it is undone) under which the branch had
-   * started.
-   */
   stateGenerationOf({ name }: Named): number | undefined {
     for (const step of this.started)
       if (step.generation?.branch?.name === name && !isInMemoryChildStep(step)) return step.generation.state
@@ -145,7 +140,7 @@ export class RecoveredParts {
     return [...this.doneBranches, ...startedBranches]
   }
 
-  /** The recovered steps that the restarted state has not taken over, and that therefore have to be undone. */
+  /** The steps from before the restart that have not been repeated, and therefore have to be undone. */
   get abandoned(): ReadonlyArray<CompletedStep> {
     return [...this.started].filter(
       ({ generation, undo }) => undo.kind !== "unfinished" || !this.restarted.has(workIdName(generation))
@@ -163,7 +158,7 @@ export class RecoveredParts {
 export const isInMemoryChildStep = ({ undo }: CompletedStep): boolean =>
   undo.kind === "run" && undo.callee === undefined
 
-// Only used for child calls, whose `produced` is always a `CompletedBranch`.
+// The cast is safe because this is only used for child calls, whose `produced` is always a `CompletedBranch`.
 const childRunName = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
 
 export const workIdName = ({ branch, call, number }: WorkId = firstGeneration): string =>

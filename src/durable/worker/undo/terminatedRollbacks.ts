@@ -19,8 +19,8 @@ export const rollbackOf = ({ notes, reason, status }: LoadedRun): CheckpointData
 export type OperatorCommand = "cancel" | "terminate" | undefined
 
 /**
- * Updates the operator's command for a run with one more message. Commands from the parent are ignored, and terminate
- * overrides cancel.
+ * Returns the operator command (cancel or terminate) that applies to a run after it receives this message. Commands
+ * from the run's parent are ignored, and terminate overrides cancel.
  */
 export const nextOperatorCommand = (
   command: OperatorCommand,

@@ -1,6 +1,6 @@
 /**
- * Writes store values in the middle of a state: when a stored branch or its compensation finishes, or when a signal or
- * timer handler lets the state continue. Each value builds on the earlier changes, so these writes must happen one at a
+ * Writes store values in the middle of a state: when a branch's result is saved or undone, or when a signal or timer
+ * handler keeps the run in its state. Each value builds on the earlier changes, so these writes must happen one at a
  * time.
  */
 import { Effect, Option, Result, Semaphore } from "effect"
@@ -42,8 +42,8 @@ export class StoreWrites extends ExecutionHelper<{ inbox: Inbox }> {
       const json = Result.try(() => (Option.isSome(value) ? encoder.encodeStoreValue(name, value.value) : null))
       if (Result.isSuccess(json)) encoded[name] = json.success
       else {
-        // Only warn about a value that cannot be encoded, because the join may still replace it. If it does not, the
-        // transition fails.
+        // If a value cannot be encoded, only warn, because the join may still overwrite it. If the value is still there
+        // at the transition, the run fails then.
         values.delete(name)
         problems.push(
           `cannot store its change of store key '${name}', which a crash would lose: ${formatErrorLine(json.failure)}`
