@@ -8,7 +8,6 @@ import type { Named } from "./idempotency/idempotencyKeys.ts"
 import type { Label, Run, Visit } from "./model.ts"
 import { logWith, warnOnce } from "./warnOnce.ts"
 
-/** Returns the warning for a pattern in the run's current state, or `undefined` if that state has already logged it. */
 const warnOncePerState = (
   pattern: keyof typeof discouragedPatternAdvice,
   run: Run,
@@ -41,7 +40,10 @@ export const warnAboutInMemoryChild = (parent: Run, child: string, effect: strin
     `Durable workflow '${parent.workflow}' calls '${child}', which lives in memory and ${effect}, in state '${parent.state}'`
   )
 
-/** Warns that a guard is repeating work that has compensations, or whose attempts cannot run concurrently. */
+/**
+ * Warns that a `.guard` policy runs its work more than once, although that work has compensations or cannot run
+ * concurrently with itself.
+ */
 export const warnAboutRepeatingGuard = ({ runtime: run }: Visit, problem: string): Effect.Effect<void> =>
   Effect.suspend(
     () =>

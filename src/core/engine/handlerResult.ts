@@ -10,27 +10,26 @@ import { isExit } from "./effectInternals.ts"
 import type { Transition, Visit } from "./model.ts"
 import { isPromise, PromiseAwaiter } from "./userCode/PromiseAwaiter.ts"
 
-/** What to do next with the value that a user function produced. */
 export type Continue = (value: unknown) => AnyEffect
 
 /** Resolves an option that is either a constant or a function of the handler's context. */
 export const resolvePerRun = <A>(visit: Visit, option: PerRun<A>): A =>
-  // The casts are sound because no such option has a function as its constant value.
+  // The casts are sound because an option's constant value is never a function.
   typeof option === "function" ? (option as (context: object) => A)(visit.context) : (option as A)
 
 /**
- * Returns a transition's target. The casts are harmless for other values, because their result matches no state or
- * exit.
+ * Returns a transition's target. The casts are harmless if `result` is not a transition, because the returned value
+ * then matches no state or exit.
  */
 export const tagOf = (result: unknown): string => (result as Transition | undefined | null)?._tag as string
 
 /**
- * Several times faster than `Effect.isEffect`, whose shared `in` check is slowed down by seeing objects of every shape.
+ * Several times faster than `Effect.isEffect`. The JIT cannot optimize that function's `in` check, because it is shared
+ * code that sees objects of every shape.
  */
 export const isEffect = (value: unknown): value is AnyEffect =>
   ((typeof value === "object" && value !== null) || typeof value === "function") && Effect.TypeId in value
 
-/** Converts a value, an Effect, a Promise or a generator to an Effect. */
 export const toEffect = (result: unknown): AnyEffect => {
   if (isEffect(result)) return result
   if (isGenerator(result)) return driveGenerator(result, undefined, Effect.succeed)
@@ -61,8 +60,8 @@ export const tapEffect = (result: unknown, receive: (value: unknown) => void): A
 export type EffectGenerator = Generator<AnyEffect, unknown, unknown>
 
 /**
- * Whether a generator function created this value. Other iterators, such as a Map's, count as plain values. An async
- * generator counts as neither.
+ * Whether a synchronous generator function created this value. False for async generators and for other iterators, such
+ * as a Map's.
  */
 export const isGenerator = (value: unknown): value is EffectGenerator =>
   typeof value === "object" && value !== null && (value as Tagged)[Symbol.toStringTag] === "Generator"

@@ -15,7 +15,7 @@ export const inMemoryTiming: Timing = {
   guardAttemptLog: () => undefined
 }
 
-/** Makes a retry tell the run's hooks when its next attempt will start. */
+/** Changes a retry schedule so that it reports to telemetry when each next attempt will start. */
 const withWaitReporting = (hooks: Hooks, { schedule, ...options }: RetryOptions): RetryOptions =>
   schedule === undefined
     ? options

@@ -4,7 +4,8 @@ const warnedSubjects = /* @__PURE__ */ new WeakMap<object, Set<string>>()
 
 /**
  * Returns an Effect that logs a warning, or `undefined` if `owner` has already warned about this subject. To warn once
- * per workflow, pass `machine.specs` rather than the `Machine`, which each worker and each `work` call creates afresh.
+ * per workflow, pass `machine.specs` as `owner`. The `Machine` itself would not do, because it is recreated for each
+ * worker and each call of `work`.
  */
 export const warnOnce = (
   owner: object,

@@ -16,9 +16,11 @@ import { parseCallingGeneration, type WorkId } from "../idempotency/idempotencyK
 import type { Run, Visit } from "../model.ts"
 
 /**
- * Returns the failure to raise if a new child would repeat a cancelled child or irreversible steps, or `undefined` if
- * the call may go ahead. Retry policies stop earlier, so irreversible steps get here only from a guard or a restart.
- * After a restart, a failed child first replays its failure.
+ * Checks whether a new child run may start. Returns `undefined` if so, or a failure if it would redo the work of an
+ * earlier child that was cancelled or has irreversible steps.
+ *
+ * Retry policies check for irreversible steps themselves, so that case only arises here under a `.guard` policy or
+ * after a restart. After a restart, we first replay the earlier child's failure.
  */
 export const checkChildCall = (
   run: Run,
@@ -28,8 +30,8 @@ export const checkChildCall = (
   const cancelled = run.keys.cancelledCall(generation?.branch)
   if (cancelled !== undefined && cancelled.id !== run.keys.childId(generation)) {
     const { state, id } = cancelled
-    // Record the cancellation in this visit too, because an operator's retry can only lift what the failed visit
-    // recorded.
+    // Record the cancellation for this execution of the state too. To allow the call again, an operator's retry only
+    // clears the records of the execution that failed.
     const pendingWrite = run.keys.recordCancellation(generation?.branch, id, state) ?? Effect.void
     const beforeFailing = state === "below" ? Effect.andThen(pendingWrite, child.failAgain(id)) : pendingWrite
     return Effect.andThen(beforeFailing, Effect.fail(new RunCancelled({ workflow: child.name, runId: id })))

@@ -1,12 +1,12 @@
 /**
- * Builds idempotency keys and child run ids, and tracks the generations that they contain.
+ * Builds idempotency keys and child run ids.
  *
  * A unit of work is a state's work, a branch, or a call of a signal or timer handler. It keeps its key through retries,
- * crashes and deploys. Once it is undone, its generation ends and the next execution gets a new key. Otherwise an
- * external service would recognize the old key, and return the result that was just undone.
+ * crashes and deploys. Once it is undone, a counter in the key (its generation) advances. Otherwise an external service
+ * would recognize the old key, and return the result that was just undone.
  *
- * A generation also ends if only its child workflow failed or was undone. The next child then gets a new id, but the
- * work keeps its key.
+ * The generation also advances if only the work's child workflow failed or was undone. The next child then gets a new
+ * id, but the work keeps its key.
  */
 import { continuationMarker } from "../storedNames.ts"
 import { randomUuid } from "./runId.ts"
@@ -21,17 +21,19 @@ export interface Named {
 }
 
 /**
- * Identifies one generation of a unit of work. Undoing work starts a new generation, which has a new idempotency key.
+ * Identifies a state's work, a branch or a handler call, together with its generation: a counter that advances when the
+ * work is undone, giving it a new idempotency key.
  */
 export interface WorkId {
-  /** The generation of the state's own work: 1 at first, and higher each time that work is undone. */
+  /** Starts at 1, and increases each time that the state's work as a whole is undone. */
   readonly state: number
   /** Absent for the state's own work. */
   readonly branch?: Named | undefined
-  /** Names the call of a signal or timer handler that has its own key, such as `signal/12`. */
+  /** Names the call of a signal or timer handler that has its own idempotency key, such as `signal/12`. */
   readonly call?: string | undefined
   /**
-   * The generation number of the branch or handler call, starting from 1. For the state's own work, it equals `state`.
+   * Starts at 1, and increases each time that this branch or handler call is undone. For the state's own work, it
+   * equals `state`.
    */
   readonly number: number
 }
@@ -44,8 +46,8 @@ export const isSameGeneration = (a: WorkId = firstGeneration, b: WorkId = firstG
   a.number === b.number && a.call === b.call && a.branch?.name === b.branch?.name
 
 /**
- * Creates the prefix for a run's keys: its id plus 8 random letters and digits. The suffix is needed because the same
- * id may be reused by another workflow, in another journal, or after a purge.
+ * Creates the prefix for a run's idempotency keys: its id plus 8 random letters and digits. The random part is needed
+ * because the same id may be reused by another workflow, in another journal, or after a purge.
  */
 export const makeOrigin = (id: string): string => {
   // The last 48 bits of a UUID are random. We avoid `Math.random` because the application may have replaced it with a
@@ -65,11 +67,14 @@ export const formatKey = (origin: string, seq: number, generation: WorkId = firs
     : `${origin}/${seq}/${state}.${encodeName(branch.name)}${suffix}`
 }
 
-/** Returns the id of the child run that a unit of work calls. The id is also the prefix of all that child's keys. */
+/**
+ * Returns the id of the child run that a state or a branch calls. The id is also the prefix of all that child's
+ * idempotency keys.
+ */
 export const formatChildId = (origin: string, seq: number, generation: WorkId): string =>
   generation.branch === undefined ? `${origin}/${seq}/${generation.state}` : formatKey(origin, seq, generation)
 
-/** Extracts from a child run's id the generation of the parent's work that called it. */
+/** Parses a child run's id to find which work in the parent (the state or a branch) called it. */
 export const parseCallingGeneration = (id: string): WorkId => {
   const [, state = "1", name, number = "1"] = /\/(\d+)(?:\.([^/]+?)(?:\.(\d+))?)?$/.exec(id) ?? []
   return name === undefined
@@ -77,19 +82,20 @@ export const parseCallingGeneration = (id: string): WorkId => {
     : { state: Number(state), branch: { name: decodeURIComponent(name) }, number: Number(number) }
 }
 
-/** Extracts from a child run's id the number of the parent's visit that called it. */
+/** Parses a child run's id to find the sequence number of the parent's state that called it. */
 export const parseCallingVisit = (id: string): number => Number(/\/(\d+)\/[^/]+$/.exec(id)?.[1] ?? 0)
 
 /** Returns the ids that a run's parent might have, judging by the run's own id. */
 export const possibleParentIds = (id: string): ReadonlyArray<string> => {
   const [, origin] = /^(.+)\/\d+\/\d+(?:\.[^/]+)?$/s.exec(id) ?? []
-  // If the parent is itself a child, its origin is its id. Otherwise the origin has a random suffix to strip.
+  // `origin` is the parent's idempotency key prefix. That is the parent's id if the parent is itself a child, and
+  // otherwise its id plus a random suffix.
   return origin === undefined ? [] : [origin, origin.replace(/\/[0-9a-z]{8}$/, "")]
 }
 
 /**
- * Which of a wait's handlers owns the visit's idempotency key: the first one that returned `stay`. Later handlers get
- * their own keys. `both` comes from an older release, which gave the key to both the first signal and the deadline.
+ * Which of a wait state's handlers owns the state's idempotency key: the first one that returned `stay`. Later handlers
+ * get their own keys. `both` comes from an older release, which gave the key to both the first signal and the deadline.
  */
 export type KeyHolder = "signal" | "time" | "both"
 
@@ -98,11 +104,16 @@ export type KeyHolder = "signal" | "time" | "both"
  * failed, until that work is undone.
  */
 export interface FirstCall {
-  /** The generation of the key that the handler owns. `life` is the stored name for a generation. */
+  /**
+   * The version (generation) of the idempotency key that the handler owns. The journal stores this field name, so it
+   * cannot change.
+   */
   readonly life: number
-  /** The number of the signal that it handled. Absent for the deadline handler. */
+  /** The sequence number of the signal that was handled. Absent if the deadline fired instead. */
   readonly signal?: number | undefined
-  /** Set if the handler returned `stay`, which makes whatever it did under the key permanent. */
+  /**
+   * Set if the handler kept the run in its state by returning `stay`, which makes the handler's side effects permanent.
+   */
   readonly hasStayed?: true
 }
 
@@ -114,32 +125,37 @@ const encodeName = (name: string): string =>
   encodeURIComponent(name.replace(/\p{Surrogate}/gu, "\ufffd")).replaceAll(".", "%2E")
 
 /**
- * The stored form of a visit's ended generations, by unit of work. The first number is a range and the rest are single
- * generations, so `[2, 5]` means that 1, 2 and 5 have ended.
+ * The stored form of which idempotency key versions (generations) have been retired, per state, branch or handler call.
+ * The first number is a range and the rest are single values, so `[2, 5]` means 1, 2 and 5.
  */
 export type EndedGenerations = Readonly<Record<string, ReadonlyArray<number>>>
 
 /**
- * One execution of the work by a guard. `numbers` holds the generation that it uses in each branch's idempotency key.
+ * One attempt that a `.guard` policy makes at its work. `numbers` holds the version of each branch's idempotency key
+ * that this attempt uses.
  */
 export interface GuardAttempt {
   /** The enclosing attempt, if guards are nested. */
   readonly outer: GuardAttempt | undefined
   readonly numbers: Map<string, number>
   /**
-   * Set if the guard wraps a single branch, in which case all its attempts use the same state generation in their keys.
+   * Set if the `.guard` policy wraps a single branch. All its attempts then use the same number for the state in their
+   * idempotency keys.
    */
   readonly branch?: { readonly state: number | undefined } | undefined
   /** Whether any function in this attempt has been given an idempotency key. */
   hasIssuedKey?: true
 }
 
-/** Tracks which generations of a visit's work have ended, and so decides which idempotency key the work gets next. */
+/**
+ * Tracks how often each piece of a state's work has been undone (its generation), and so decides which idempotency key
+ * it gets next.
+ */
 export class Generations {
   private readonly ended: Map<string, ReadonlyArray<number>>
   /**
-   * The guard attempts in progress. They may run concurrently, so each reserves its own generations, and therefore its
-   * own keys.
+   * The attempts that `.guard` policies have in progress. They may run concurrently, so each reserves its own
+   * idempotency keys.
    */
   private readonly openAttempts = new Set<GuardAttempt>()
 
@@ -152,15 +168,15 @@ export class Generations {
   }
 
   /**
-   * Whether some of this visit's work was undone. False if any work merely lost its child workflow, since that child's
-   * steps may still be in effect.
+   * Whether some of the state's work was undone. Always false once a child workflow was replaced without its caller
+   * being undone, since that child's steps may still be in effect.
    */
   get hasUndoneWork(): boolean {
     const names = [...this.ended.keys()]
     return names.length > 0 && !names.some((name) => name.startsWith(`/${continuationMarker("")}`))
   }
 
-  /** Returns the current generation of a branch, or of the state's own work. */
+  /** Identifies the current version of the idempotency key for a branch, or for the state's own work. */
   current(branch: Named | undefined, attempt: GuardAttempt | undefined): WorkId {
     let stateAttempt = attempt
     while (stateAttempt?.branch !== undefined) stateAttempt = stateAttempt.outer
@@ -170,7 +186,6 @@ export class Generations {
       : { state, branch, number: this.currentNumber(counterName(branch), attempt) }
   }
 
-  /** Returns the current generation number of a signal or timer handler call. */
   currentCallNumber(call: string): number {
     return this.currentNumber(`/${call}`, undefined)
   }
@@ -186,7 +201,7 @@ export class Generations {
     return !this.hasEnded(generation) && !this.hasNumberEnded("", state)
   }
 
-  /** Ends a generation. Returns `false` if it had already ended. */
+  /** Marks one version (generation) of some work as ended. Returns `false` if it had already ended. */
   end({ branch, call, number }: WorkId): boolean {
     const name = call === undefined ? counterName(branch) : `/${call}`
     if (this.hasNumberEnded(name, number)) return false
@@ -199,8 +214,8 @@ export class Generations {
   }
 
   /**
-   * Ends a generation whose child failed or was undone. The next child gets a new id, but the work keeps its
-   * idempotency key. Returns the ended generations for the journal.
+   * Retires the id of a child run that failed or was undone. The next child gets a new id, but the calling work keeps
+   * its idempotency key. Returns the changes to write to the journal.
    */
   endChildCall(generation: WorkId): ReadonlyArray<WorkId> {
     if (!this.end(generation)) return []
@@ -208,7 +223,8 @@ export class Generations {
     const name = counterName(branch)
     const next = withNumber(generation, number + 1)
     const attemptNumbers = [...this.openAttempts].map(({ numbers }) => numbers)
-    // If another guard attempt has taken the next generation, this work cannot carry its key over to it.
+    // If a concurrent attempt has reserved the next number, this work cannot move to that number and keep its
+    // idempotency key.
     if (attemptNumbers.some((numbers) => numbers.get(name) === next.number)) return [generation]
     if (this.hasEnded(next) && !this.isContinued(next)) return [generation]
     for (const numbers of attemptNumbers) if (numbers.get(name) === number) numbers.set(name, next.number)
@@ -217,8 +233,8 @@ export class Generations {
   }
 
   /**
-   * Retires the key of undone work, by ending its generation and any later ones that share the key. Returns the ended
-   * generations for the journal.
+   * Retires the idempotency key of undone work, including any later versions (generations) that kept the same key.
+   * Returns the changes to write to the journal.
    */
   endWork(generation: WorkId): ReadonlyArray<WorkId> {
     let last = generation
@@ -228,8 +244,8 @@ export class Generations {
   }
 
   /**
-   * Returns the generation that appears in the work's idempotency key. A failed child advances the generation without
-   * changing the key, so this may be an earlier one.
+   * Returns the counter value (generation) that appears in the work's idempotency key. A failed child advances the
+   * counter without changing the key, so the result may be lower than `generation`.
    */
   keyGeneration(generation: WorkId): WorkId {
     if (generation.number === 1 || generation.call !== undefined) return generation
@@ -240,8 +256,9 @@ export class Generations {
   }
 
   /**
-   * Yields the earlier generations whose child call is now being retried, newest first, stopping at work that was
-   * undone. An older release did not store why a generation ended, so we assume an undo if the work has a compensation.
+   * Yields the earlier attempts at a child call that is now being retried, newest first, and stops at one that was
+   * undone. An older release did not store whether an attempt was undone or only failed, so we assume an undo if the
+   * work has a compensation.
    */
   *repeatedGenerations(generation: WorkId, hasCompensation: boolean): Generator<WorkId> {
     for (let number = generation.number - 1; number > 0; number--) {
@@ -255,7 +272,7 @@ export class Generations {
     return this.hasNumberEnded(`/${toContinuationMarker(generation).call}`, generation.number)
   }
 
-  /** Registers a guard attempt. It reserves its generations until `closeAttempt` is called. */
+  /** Registers an attempt by a `.guard` policy. Its idempotency keys stay reserved until `closeAttempt` is called. */
   openAttempt(outer?: GuardAttempt, branch?: GuardAttempt["branch"]): GuardAttempt {
     const attempt: GuardAttempt = { outer, numbers: new Map(), branch }
     this.openAttempts.add(attempt)
@@ -267,8 +284,8 @@ export class Generations {
   }
 
   /**
-   * Returns the generation number that a guard attempt should use. It starts from the enclosing attempt's number, or
-   * the first that may be free, and skips any that have ended or that another attempt is using.
+   * Returns the number that `attempt` should use in the idempotency key for the work called `name`. We start from the
+   * enclosing attempt's number, if any, and skip numbers that are retired or in use by another attempt.
    */
   private currentNumber(name: string, attempt: GuardAttempt | undefined): number {
     const reserved = attempt?.numbers.get(name)
@@ -296,7 +313,8 @@ const withNumber = ({ branch, state }: WorkId, number: number): WorkId =>
   branch === undefined ? { state: number, number } : { state, branch, number }
 
 /**
- * Marks that the next generation keeps this one's key. The marker is stored as the ended generation of a made-up call.
+ * Builds the marker which says that work keeps its idempotency key after its child is replaced. It has the form of a
+ * handler call, so that it can be stored in `ended`.
  */
 const toContinuationMarker = ({ branch, number }: WorkId): WorkId => ({
   state: 1,
@@ -307,5 +325,5 @@ const toContinuationMarker = ({ branch, number }: WorkId): WorkId => ({
 const isWithin = (attempt: GuardAttempt | undefined, outer: GuardAttempt): boolean =>
   attempt !== undefined && (attempt === outer || isWithin(attempt.outer, outer))
 
-/** Returns the name under which a branch's generations are counted. The state's own work uses the empty string. */
+/** Returns the name of the counter in a branch's idempotency key. The state's own work uses the empty string. */
 const counterName = (branch: Named | undefined): string => (branch === undefined ? "" : `.${branch.name}`)

@@ -1,5 +1,6 @@
 /**
- * Lets branches and compensations resume their retries and timeouts after a run parks.
+ * Lets branches and compensations resume their retries and timeouts after a waiting run is unloaded from memory
+ * (parked).
  *
  * Their progress is written to the journal once all of the run's work is waiting. After a restart, each record can be
  * resumed only once, so a second execution of the same work starts from the beginning.
@@ -15,7 +16,7 @@ export interface Position {
   readonly count?: number
   /** When the retry schedule first advanced. */
   readonly since?: number
-  /** Set for a guard attempt that has nothing left to undo. */
+  /** Set if this record is for an attempt by a `.guard` policy, and that attempt has nothing left to undo. */
   readonly isUndone?: true
 }
 
@@ -50,7 +51,7 @@ export class IdleCheckpoint {
   readonly activeTimeouts: Set<Position> = new Set()
   /** When the parent next checks whether its paused children are holding up a compensation, in epoch milliseconds. */
   nextStallCheck: number | undefined
-  /** Whether the run was idle when its checkpoint was written. */
+  /** Whether all of the run's work was waiting when its progress was saved. */
   readonly wasIdle: boolean
 
   constructor(
@@ -62,7 +63,10 @@ export class IdleCheckpoint {
     this.wasIdle = positions !== undefined
   }
 
-  /** Clears the records inside a branch's retry policy, so that its next attempt starts afresh. */
+  /**
+   * Clears the saved progress of everything that a branch's retry policy wraps, so that the branch's next attempt
+   * starts afresh.
+   */
   resetForBranchRetry(branch: string, layer: number): void {
     for (let inner = 0; inner < layer; inner++)
       for (const kind of recordKinds) this.forget(branchRecord(branch, kind, inner))

@@ -1,6 +1,6 @@
 /**
- * Remembers a failure while its work is being undone, in case the run parks during the undo. After the restart, the
- * work fails again with the recorded cause instead of being executed a second time.
+ * Remembers a failure while the failed work is being undone, in case the run is unloaded from memory during the undo.
+ * When the run resumes, the work fails again with the recorded cause instead of being executed a second time.
  */
 import { type Cause, Effect } from "effect"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
@@ -10,8 +10,8 @@ import type { Frame } from "../undo/frame.ts"
 import { undoFailedWork } from "../undo/undoFailedWork.ts"
 
 /**
- * Runs `work`, and `undo` if it fails. If the run parked during that undo, the recorded failure is replayed instead of
- * running the work.
+ * Runs `work`, and runs `undo` if it fails. If the run is resuming in the middle of that undo, we replay the recorded
+ * failure instead of running the work again.
  */
 export const runOrReplayFailure = (
   { runtime: run, named, frame }: Visit,
@@ -49,7 +49,7 @@ export const withRecordedFailure = (
         return Effect.onExitPrimitive(undo, () => void all.delete(name))
       })
 
-/** Returns the cause that was recorded under `name` when the run parked. Later calls return `undefined`. */
+/** Returns the cause that was recorded under `name` before the run was unloaded. Later calls return `undefined`. */
 export const takeRecordedFailure = (journal: RunJournal | undefined, name: string): Cause.Cause<unknown> | undefined =>
   journal?.visit.loaded.failures === undefined ? undefined : journal.waits.notes.failures.take(name)
 

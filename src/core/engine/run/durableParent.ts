@@ -9,8 +9,8 @@ import type { Run } from "../model.ts"
 import { logWith, warnOnce } from "../warnOnce.ts"
 
 /**
- * Returns the run that could repeat this run's steps: the nearest durable run, starting from itself, or else its
- * outermost ancestor.
+ * Returns the run whose restart or retry could repeat this run's steps: this run if it is durable, or else its nearest
+ * durable ancestor, or else its outermost ancestor.
  */
 export const findRepeatingAncestor = <R extends Run>(run: R): R => {
   // `callingRun` is the parent run, and all runs are instances of the same class.
@@ -18,7 +18,6 @@ export const findRepeatingAncestor = <R extends Run>(run: R): R => {
   return run.journal !== undefined || parent === undefined ? run : findRepeatingAncestor(parent)
 }
 
-/** Returns an in-memory run's nearest durable ancestor, if it has one. */
 const findDurableParent = (run: Run): Run | undefined => {
   const durableParent = findRepeatingAncestor(run)
   return run.journal === undefined && durableParent.journal !== undefined ? durableParent : undefined
@@ -39,7 +38,8 @@ export const warnIfSideEffectsInMemory = (run: Run): AnyEffect | undefined => {
   const keys = run.settings?.childKeys
   const durableParent = keys && findDurableParent(run)
   if (keys === undefined || durableParent === undefined) return undefined
-  // An async function reads its key outside any fiber, so capture the logger's services now.
+  // An async function reads its idempotency key outside any fiber, where no logger is available. So capture the
+  // services for logging now.
   return Effect.map(Effect.context<never>(), (services) => {
     keys.onRead = () =>
       logWith(services, warnAboutInMemoryChild(durableParent, run.workflow, "uses an idempotency key"))

@@ -39,8 +39,8 @@ const deriveRunContext = (caller: AnyFiber, run: Run): Context.Context<never> =>
   withCallerDispatcher(caller, annotateLogs(caller.context, run))
 
 /**
- * How many times the run's fiber hands control back to a caller that is still on the stack. After that it yields, so
- * that the caller suspends and no more handovers are needed.
+ * How many times the run's fiber returns synchronously to its caller so that the caller can check for an interruption.
+ * After that the fiber yields, which suspends the caller and makes further checks unnecessary.
  */
 const maxHandovers = 256
 
@@ -127,8 +127,8 @@ const interrupt = (fiber: AnyFiber, cause: Cause.Cause<unknown>): Effect.Effect<
       trackDepth(() => fiber.interruptUnsafe(reason.fiberId, Cause.reasonAnnotations(reason)))
     return join(fiber)
   })
-  // The fiber adds its spans to an interruption, which Effect would then count as a second one. So restore the original
-  // reason.
+  // The interrupted fiber adds its tracing spans to the interruption's reason, and Effect would count the changed
+  // reason as a second interruption. So we put the original reason back.
   const toOriginalReason = (reason: Cause.Reason<unknown>) =>
     interruptions.find(({ fiberId }) => Cause.isInterruptReason(reason) && reason.fiberId === fiberId) ?? reason
   return Effect.matchCause(yieldIfTooDeep(interruptAndJoin), {
@@ -145,12 +145,12 @@ const join = (fiber: AnyFiber): AnyEffect =>
     })
   })
 
-/** The schedulers that already forward their tasks to a caller's dispatcher, and so need no second wrapper. */
+/** The schedulers that `withCallerDispatcher` created, so that it does not wrap them again. */
 const forwardingSchedulers = new WeakSet<Scheduler.Scheduler>()
 
 /**
- * Under `Effect.runSync`, schedules the run's tasks through its caller, because `runSync` only executes its own fiber's
- * tasks.
+ * Under `Effect.runSync`, queues the run's tasks on the calling fiber's dispatcher, because `runSync` would not execute
+ * tasks that are queued anywhere else.
  */
 const withCallerDispatcher = (caller: AnyFiber, context: Context.Context<never>): Context.Context<never> => {
   const scheduler = getScheduler(caller)
@@ -166,11 +166,12 @@ const withCallerDispatcher = (caller: AnyFiber, context: Context.Context<never>)
 }
 
 /**
- * How many synchronous calls between runs and their callers are on the stack. Runs can call each other to any depth.
+ * How many synchronous calls into or out of a run's fiber are on the stack. We count them because runs can be nested to
+ * any depth.
  */
 let depth = 0
 
-/** Beyond this depth we yield first, so that deeply nested runs cannot overflow the stack. */
+/** Beyond this nesting depth we yield before going deeper, so that nested runs cannot overflow the stack. */
 const maxDepth = 50
 
 const trackDepth = <A>(call: () => A): A => {

@@ -1,6 +1,9 @@
 /**
- * Reads a function's source text to find out which context properties it uses. If the source is hidden or unusual, the function is
- * assumed to use all of them. docs/architecture.md lists where this affects more than speed. Do not add to that list.
+ * Reads a function's source text to find out which context properties it uses. If the source is hidden or unusual, we
+ * assume that it uses all of them.
+ *
+ * This should only affect speed. docs/architecture.md lists the few places where it affects behaviour too. Do not add
+ * more.
  */
 import type { AnyFunction } from "../../types/Result.ts"
 
