@@ -8,8 +8,8 @@ import * as Http from "sluice/http"
 import * as Page from "sluice/page"
 import { make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { readUnconsumedSignals } from "../../src/durable/client/unconsumedSignals.ts"
-import { untakenLines } from "../../src/operate/cli/describeRun.ts"
-import { storedGraph } from "../../src/operate/cli/storedGraphs.ts"
+import { formatUnconsumedSignals } from "../../src/operate/cli/describeRun.ts"
+import { loadStoredGraph } from "../../src/operate/cli/storedGraphs.ts"
 import { invoices, sendJson } from "../support/invoices.ts"
 import { send, served } from "./http/shop.ts"
 
@@ -42,9 +42,9 @@ it.live("HTTP, the page and the command show them, without secrets", () =>
       expect(page).toMatch(/Signals left over.*Pay.*7.*Card/s)
       expect(page).not.toContain("4242 4242")
     }).pipe(Effect.provide(Layer.provideMerge(served(Layer.provide(routes, runs)), runs)))
-    const stored = (yield* storedGraph(journal, "Invoice", 1))!
+    const stored = (yield* loadStoredGraph(journal, "Invoice", 1))!
     const shown = yield* readUnconsumedSignals(journal, stored, (yield* journal.find("Invoice", "i"))!)
-    expect(untakenLines(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
+    expect(formatUnconsumedSignals(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
       "signal Pay left over  7",
       "signal Card left over  <redacted>",
       "signal Unknown left over  <redacted>"

@@ -14,10 +14,10 @@ import type { StandardSchema } from "sluice/types"
 import * as v from "valibot"
 import { z } from "zod"
 import * as platform from "../../src/operate/cli/platform.ts"
-import { definitionsOf } from "../../src/operate/cli/publishedFile.ts"
-import { compareWith } from "../../src/operate/deploy/compareDefinition.ts"
-import { publishedOf, writeDefinitions } from "../../src/operate/deploy/publishedDefinitions.ts"
-import { filledWith, presentOf, readPayload } from "../../src/operate/page/payloadFields.ts"
+import { loadPublishedCode } from "../../src/operate/cli/publishedFile.ts"
+import { compareDefinition } from "../../src/operate/deploy/compareDefinition.ts"
+import { toPublished, writeDefinitions } from "../../src/operate/deploy/publishedDefinitions.ts"
+import { parsePayloadForm, prefillForm, toCurrentPayload } from "../../src/operate/page/payloadFields.ts"
 import { makeShop, removeShops } from "./deploy/shop.ts"
 import { send, served } from "./http/shop.ts"
 
@@ -83,9 +83,9 @@ describe("HTTP", () => {
 describe("a form", () => {
   const formOf = (schema: StandardSchema, value: unknown) => {
     const given = { name: "A", payload: definitionOf(schema).payload("A") }
-    const present = presentOf(given, value)
-    const { form } = filledWith(given, present)
-    return { form, read: () => readPayload(given, form, present) }
+    const present = toCurrentPayload(given, value)
+    const { form } = prefillForm(given, present)
+    return { form, read: () => parsePayloadForm(given, form, present) }
   }
 
   it.each(carts)("has a field for each property of %s, with its problem", (_, schema) => {
@@ -119,16 +119,16 @@ describe("a form", () => {
 describe("a published definition", () => {
   const compared = (before: StandardSchema, now: StandardSchema) =>
     Effect.gen(function* () {
-      const text = writeDefinitions([publishedOf(definitionOf(before).graph, undefined)], true)
-      const [published] = yield* definitionsOf(text, { file: makeShop("").file, timeout: Duration.infinity })
-      return compareWith(published!, { graph: definitionOf(now).graph, migrations: [], specs: undefined })
+      const text = writeDefinitions([toPublished(definitionOf(before).graph, undefined)], true)
+      const [published] = yield* loadPublishedCode(text, { file: makeShop("").file, timeout: Duration.infinity })
+      return compareDefinition(published!, { graph: definitionOf(now).graph, migrations: [], specs: undefined })
     }).pipe(Effect.provide(platform.layer))
 
   const bare = ["Valibot without a JSON Schema", v.object({ a: v.string() })] as const
   const flags = ["a pattern with flags", z.string().regex(/^a+$/i)] as const
 
   it.live.each([...carts, ...trees, bare, flags])("fits itself: %s", ([, schema]) =>
-    Effect.map(compared(schema, schema), (found) => expect(found).toMatchObject({ problems: [], leftOut: [] }))
+    Effect.map(compared(schema, schema), (found) => expect(found).toMatchObject({ problems: [], unchecked: [] }))
   )
 
   it.live.each<readonly [string, StandardSchema, StandardSchema]>([

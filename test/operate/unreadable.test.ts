@@ -12,9 +12,9 @@ import { readUnconsumedSignals } from "../../src/durable/client/unconsumedSignal
 import { textCodec } from "../../src/durable/encoding/codecs.ts"
 import { fingerprintNoteName } from "../../src/durable/journal/storedNames.ts"
 import { fingerprint } from "../../src/durable/versions/fingerprint.ts"
-import { untakenLines } from "../../src/operate/cli/describeRun.ts"
-import { storedGraph } from "../../src/operate/cli/storedGraphs.ts"
-import { readPayload } from "../../src/operate/page/payloadFields.ts"
+import { formatUnconsumedSignals } from "../../src/operate/cli/describeRun.ts"
+import { loadStoredGraph } from "../../src/operate/cli/storedGraphs.ts"
+import { parsePayloadForm } from "../../src/operate/page/payloadFields.ts"
 import { until } from "../durable/postgres.ts"
 import { invoices, sendJson } from "../support/invoices.ts"
 import { send, served } from "./http/shop.ts"
@@ -42,9 +42,9 @@ it.live("HTTP rejects such a signal, and HTTP, the page and the command show tho
     const page = yield* Effect.flatMap(HttpClient.get("/runs/Invoice/i"), ({ text }) => text)
     expect(page).toMatch(/Signals set aside.*Pay.*ten.*Expected number.*Card/s)
     expect(page).not.toMatch(/4242 4242|<b>ten/)
-    const stored = (yield* storedGraph(journal, "Invoice", 1))!
+    const stored = (yield* loadStoredGraph(journal, "Invoice", 1))!
     const shown = yield* readUnconsumedSignals(journal, stored, (yield* journal.find("Invoice", "i"))!)
-    expect(untakenLines(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
+    expect(formatUnconsumedSignals(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
       'signal Pay set aside  "<b>ten"  Expected number',
       "signal Card set aside  <redacted>  its payload does not match its schema"
     ])
@@ -63,7 +63,7 @@ const storedSignal = (payload: Schema.Codec<unknown, unknown>) =>
     const { graph } = Workflow.define("Any").signal("Go", payload).state("Open", Schema.Void, ["Open"]).start("Open")
     const journal = make()
     yield* journal.note(fingerprintNoteName("Any", 1), JSON.stringify(fingerprint(graph)))
-    return (yield* storedGraph(journal, "Any", 1))!.signals[0]!
+    return (yield* loadStoredGraph(journal, "Any", 1))!.signals[0]!
   })
 
 class Term extends Schema.Class<Term>("Term")({ until: Schema.Date }) {}
@@ -119,7 +119,7 @@ it.effect.each<readonly [string, Schema.Codec<unknown, unknown>]>([
 
 it.effect("a page without the definition names the field of a wrong date", () =>
   Effect.map(storedSignal(Schema.Struct({ until: Schema.Date })), (signal) => {
-    const read = readPayload(signal, new URLSearchParams({ "payload.until": typo }))
+    const read = parsePayloadForm(signal, new URLSearchParams({ "payload.until": typo }))
     expect(Result.isFailure(read) && [...read.failure.issues]).toEqual([["until", "Expected a valid Date"]])
   })
 )

@@ -1,21 +1,20 @@
-/** `sluice diagram`: draws a definition or a workflow, or writes it as data. */
+/** `sluice diagram FILE` draws a definition or workflow as Mermaid, DOT or SVG, or writes its graph as JSON. */
 import { Console, Effect, FileSystem, Option, Path } from "effect"
 import { CliError, Command, Flag } from "effect/cli"
 import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import * as Diagram from "../../observe/diagram/index.ts"
 import { extractSizeWarnings } from "../../observe/diagram/mermaid.ts"
-import { writeJson } from "./graphJson.ts"
-import { source } from "./loadModule.ts"
-import { choose, findIn } from "./moduleExports.ts"
-import { refusal, type UserError, userErrors } from "./userErrors.ts"
+import { graphToJson } from "./graphJson.ts"
+import { moduleArguments } from "./loadModule.ts"
+import { chooseExport, loadExports } from "./moduleExports.ts"
+import { cliErrors, type UserError, withUserErrors } from "./userErrors.ts"
 
 const formats = ["mermaid", "dot", "svg", "json"] as const
 
 type Format = (typeof formats)[number]
 
-/** File endings by format. */
-const extensions = {
+const extensionsByFormat = {
   mermaid: [".mermaid", ".mmd"],
   dot: [".dot", ".gv"],
   svg: [".svg"],
@@ -33,15 +32,14 @@ const draw = (graph: Graph, format: Format): Effect.Effect<string, Diagram.Graph
     case "svg":
       return Diagram.svg({ graph })
     case "json":
-      return writeJson(graph)
+      return graphToJson(graph)
   }
 }
 
-/** `sluice diagram FILE` */
 export const diagram = Command.make(
   "diagram",
   {
-    ...source,
+    ...moduleArguments,
     name: Flag.String("export").pipe(
       Flag.withDescription("Name of the export to draw, if there are several"),
       Flag.optional
@@ -55,13 +53,14 @@ export const diagram = Command.make(
   Effect.fnUntraced(function* ({ format, name, out, ...source }) {
     const path = yield* Path.Path
     const file = Option.getOrUndefined(Option.filter(out, (file) => file !== path.resolve("-")))
-    const chosen = Option.getOrUndefined(format) ?? (file === undefined ? "mermaid" : yield* formatOf(path, file))
-    const { graph } = yield* choose(yield* findIn(source), name)
-    const drawn = yield* draw(graph, chosen)
-    if (file === undefined) return yield* Console.log(drawn.trimEnd())
+    const outputFormat =
+      Option.getOrUndefined(format) ?? (file === undefined ? "mermaid" : yield* inferFormatFromExtension(path, file))
+    const { graph } = yield* chooseExport(yield* loadExports(source), name)
+    const output = yield* draw(graph, outputFormat)
+    if (file === undefined) return yield* Console.log(output.trimEnd())
     const fs = yield* FileSystem.FileSystem
-    yield* Effect.mapError(fs.writeFileString(file, drawn), (cause) => refusal.writeFailed(file, cause))
-  }, userErrors)
+    yield* Effect.mapError(fs.writeFileString(file, output), (cause) => cliErrors.writeFailed(file, cause))
+  }, withUserErrors)
 ).pipe(
   Command.withDescription("Draws a definition or a workflow of a module, or writes its graph as JSON"),
   Command.withExamples([
@@ -70,12 +69,11 @@ export const diagram = Command.make(
   ])
 )
 
-/** Returns the format that the extension of a file names. */
-const formatOf = (path: Path.Path, file: string): Effect.Effect<Format, CliError.ShowHelp> => {
-  const ending = path.extname(file).toLowerCase()
-  const format = formats.find((format) => extensions[format].some((known) => known === ending))
+const inferFormatFromExtension = (path: Path.Path, file: string): Effect.Effect<Format, CliError.ShowHelp> => {
+  const extension = path.extname(file).toLowerCase()
+  const format = formats.find((format) => extensionsByFormat[format].some((candidate) => candidate === extension))
   if (format !== undefined) return Effect.succeed(format)
-  const expected = `a file that ends in ${formats.flatMap((format) => extensions[format]).join(", ")}, or --format`
+  const expected = `a file that ends in ${formats.flatMap((format) => extensionsByFormat[format]).join(", ")}, or --format`
   const error = new CliError.InvalidValue({ option: "out", value: escapeControlChars(file), expected, kind: "flag" })
   return Effect.fail(new CliError.ShowHelp({ commandPath: ["sluice", "diagram"], errors: [error] }))
 }

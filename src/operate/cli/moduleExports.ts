@@ -1,114 +1,125 @@
-/** Definitions and workflows that a module exports. */
+/**
+ * Finds the definitions, workflows and migrations that the user's module exports. They may come from another copy of
+ * this package, so they are recognized by their shape.
+ */
 import { Array, Effect, Option, Predicate, Schema } from "effect"
 import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { HandlerSpec, Policy } from "../../core/graph/HandlerSpec.ts"
 import { definitionProblems } from "../../core/graph/validate.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
-import { load, type Source } from "./loadModule.ts"
-import { overlaps, partsOf } from "./shadowedHandlers.ts"
-import { refusal, type UserError } from "./userErrors.ts"
+import { loadModule, type ModuleSource } from "./loadModule.ts"
+import { findShadowedHandlers, getWorkflowParts } from "./shadowedHandlers.ts"
+import { cliErrors, type UserError } from "./userErrors.ts"
 
-/** Definition or workflow, with the names of its exports. */
-export interface Found {
-  /** Name of the export; `default` only if it has no other name. */
+/** A definition or workflow that the user's module exports. */
+export interface ExportedWorkflow {
+  /** The export name to use in messages. It is `default` only if the value has no named export. */
   readonly name: string
-  /** Names of all exports with this value. */
+  /** Every name under which the module exports this value. */
   readonly names: ReadonlyArray<string>
   readonly kind: "definition" | "workflow"
   readonly graph: Graph
-  /** Handlers of a workflow as data, by state. */
+  /** The description of each state's handler, by state name. `undefined` for a definition, which has no handlers. */
   readonly specs: ReadonlyMap<string, HandlerSpec> | undefined
-  /** Policies that the handlers share. */
+  /** Policies, such as a retry or a timeout, that the workflow applies to all its handlers. */
   readonly shared: ReadonlyArray<Policy> | undefined
-  /** Problems of the definition, and exported handlers that no workflow uses. */
+  /** Validation errors in the definition, plus any exported handlers that are shadowed by another handler. */
   readonly problems: ReadonlyArray<string>
 }
 
-export interface Exports {
+export interface ModuleExports {
   readonly file: string
   readonly names: ReadonlyArray<string>
-  readonly found: Array.NonEmptyReadonlyArray<Found>
-  /** Migrations that the module exports, singly or in lists. */
+  readonly found: Array.NonEmptyReadonlyArray<ExportedWorkflow>
+  /** Migrations that the module exports, either directly or in arrays. */
   readonly migrations: ReadonlyArray<AnyMigration>
 }
 
-/** Loads a module, and finds its definitions and workflows. Fails if there are none. */
-export const findIn = Effect.fnUntraced(function* (source: Source) {
+/** Imports a module and collects its definitions and workflows. Fails if it exports none. */
+export const loadExports = Effect.fnUntraced(function* (source: ModuleSource) {
   const { file } = source
-  const module = yield* load(source)
-  // Node 24 repeats the default export of a CommonJS module under this name.
+  const module = yield* loadModule(source)
+  // Node 24 exposes a CommonJS module's default export a second time, under the name `module.exports`.
   const names = Object.keys(module).filter((name) => name !== "module.exports")
-  const graphs = names.flatMap((name) => Option.toArray(graphOf(module[name])).map((graph) => ({ name, graph })))
+  const graphs = names.flatMap((name) => Option.toArray(extractGraph(module[name])).map((graph) => ({ name, graph })))
   const workflows = new Map(
-    graphs.flatMap(({ graph, name }) => Option.toArray(partsOf(module[name])).map((parts) => [graph, parts] as const))
+    graphs.flatMap(({ graph, name }) =>
+      Option.toArray(getWorkflowParts(module[name])).map((parts) => [graph, parts] as const)
+    )
   )
-  const found = [...new Set(graphs.map(({ graph }) => graph))].map((graph): Found => {
-    const own = graphs.filter((other) => other.graph === graph).map(({ name }) => name)
+  const found = [...new Set(graphs.map(({ graph }) => graph))].map((graph): ExportedWorkflow => {
+    const exportNames = graphs.filter((candidate) => candidate.graph === graph).map(({ name }) => name)
     return {
-      name: own.find((name) => name !== "default") ?? "default",
-      names: own,
+      name: exportNames.find((name) => name !== "default") ?? "default",
+      names: exportNames,
       kind: graph.policies === undefined ? "definition" : "workflow",
       graph,
       specs: workflows.get(graph)?.specs,
       shared: workflows.get(graph)?.shared.policies,
-      problems: [...definitionProblems(graph), ...overlaps(graph, workflows, module)]
+      problems: [...definitionProblems(graph), ...findShadowedHandlers(graph, workflows, module)]
     }
   })
-  if (!Array.isReadonlyArrayNonEmpty(found)) return yield* refusal.nothingFound(file, names)
+  if (!Array.isReadonlyArrayNonEmpty(found)) return yield* cliErrors.nothingFound(file, names)
   const migrations = names.flatMap((name) => Array.ensure(module[name])).filter(isMigration)
-  return { file, names, found, migrations: [...new Set(migrations)] } satisfies Exports
+  return { file, names, found, migrations: [...new Set(migrations)] } satisfies ModuleExports
 })
 
-/** Returns the definition or workflow with a name. Without a name, the module must have only one. */
-export const choose = (
-  { file, found, names }: Exports,
+/**
+ * Returns the export that `--export` names. Without that flag, the module must export exactly one workflow or
+ * definition.
+ */
+export const chooseExport = (
+  { file, found, names }: ModuleExports,
   name: Option.Option<string>
-): Effect.Effect<Found, UserError> => {
-  const described = found.map(describeFound)
+): Effect.Effect<ExportedWorkflow, UserError> => {
+  const descriptions = found.map(formatExportName)
   if (Option.isSome(name)) {
-    const chosen = found.find((one) => one.names.includes(name.value))
+    const chosen = found.find((exported) => exported.names.includes(name.value))
     return chosen === undefined
-      ? Effect.fail(refusal.exportNotFound(file, name.value, names.includes(name.value), described))
+      ? Effect.fail(cliErrors.exportNotFound(file, name.value, names.includes(name.value), descriptions))
       : Effect.succeed(chosen)
   }
-  // A workflow contains all data of its definition. So the definition is not a second choice.
-  const [first = found[0], ...others] = found.filter((one) => workflowsOf(one, found).length === 0)
-  return others.length === 0 ? Effect.succeed(first) : Effect.fail(refusal.severalFound(file, described))
+  // A module that exports both a definition and its workflow is not ambiguous, because the workflow includes the
+  // definition.
+  const [first = found[0], ...others] = found.filter((exported) => findImplementations(exported, found).length === 0)
+  return others.length === 0 ? Effect.succeed(first) : Effect.fail(cliErrors.severalFound(file, descriptions))
 }
 
-/** Returns the workflows that implement a definition. */
-export const workflowsOf = ({ graph, kind }: Found, found: ReadonlyArray<Found>): ReadonlyArray<Found> =>
+export const findImplementations = (
+  { graph, kind }: ExportedWorkflow,
+  found: ReadonlyArray<ExportedWorkflow>
+): ReadonlyArray<ExportedWorkflow> =>
   kind === "workflow"
     ? []
-    : // The graph of a workflow is a copy, but its `entries` are the same object as in the definition.
-      found.filter((other) => other.kind === "workflow" && other.graph.entries === graph.entries)
+    : // A workflow's graph is a copy of its definition's graph, but both share the same `entries` array.
+      found.filter((candidate) => candidate.kind === "workflow" && candidate.graph.entries === graph.entries)
 
-/** Name of an export in the output of the command. */
-export const describeFound = ({ graph, kind, name }: Found): string =>
+export const formatExportName = ({ graph, kind, name }: ExportedWorkflow): string =>
   `${escapeControlChars(name)} (${kind} '${escapeControlChars(graph.name)}')`
 
 /**
- * Returns the graph of a definition or a workflow. The value may come from another copy of this package, so only its structure is checked.
+ * Returns the graph if the value is a definition or workflow. Only the shape is checked, because the value may come
+ * from another copy of this package.
  */
-export const graphOf = (value: unknown): Option.Option<Graph> => Option.filter(graphProperty(value), isGraph)
+export const extractGraph = (value: unknown): Option.Option<Graph> => Option.filter(tryReadGraph(value), isGraph)
 
-/** Returns the `graph` of a value. The value can be any export of a module, and may throw when it is read. */
-const graphProperty = Option.liftThrowable((value: unknown) => Predicate.hasProperty(value, "graph") && value.graph)
+/** A module can export anything, including an object that throws when `graph` is read, so errors become `None`. */
+const tryReadGraph = Option.liftThrowable((value: unknown) => Predicate.hasProperty(value, "graph") && value.graph)
 
-/** Returns whether a value is a migration. The value can be any export of a module, and may throw when it is read. */
-const isMigration = (value: unknown): value is AnyMigration => Option.getOrElse(migrationShape(value), () => false)
+/** An export that throws when its properties are read does not count as a migration. */
+const isMigration = (value: unknown): value is AnyMigration => Option.getOrElse(tryMatchMigration(value), () => false)
 
-const migrationShape = Option.liftThrowable(
+const tryMatchMigration = Option.liftThrowable(
   (value: unknown) =>
     Predicate.hasProperty(value, "cases") &&
     Predicate.hasProperty(value, "from") &&
     Predicate.hasProperty(value, "to") &&
-    isShape(value.from) &&
-    isShape(value.to)
+    hasGraphShape(value.from) &&
+    hasGraphShape(value.to)
 )
 
-const Shape = Schema.Struct({
+const GraphShape = Schema.Struct({
   name: Schema.String,
   start: Schema.String,
   entries: Schema.Array(Schema.String),
@@ -124,6 +135,6 @@ const Shape = Schema.Struct({
   cells: Schema.Record(Schema.String, Schema.Unknown)
 })
 
-const isShape = Schema.is(Shape)
+const hasGraphShape = Schema.is(GraphShape)
 
-const isGraph = (value: unknown): value is Graph => isShape(value)
+const isGraph = (value: unknown): value is Graph => hasGraphShape(value)

@@ -1,15 +1,13 @@
-/**
- * Name of the operator who uses a command.
- */
+/** The `--by` flag, which names the person running a command so that the run's history can record who changed it. */
 import { userInfo } from "node:os"
 import { Option } from "effect"
 import { Flag } from "effect/cli"
 
-/** User name on this machine. A container may have none. */
-const userName = Option.liftThrowable(() => userInfo().username)
+/** `userInfo()` throws if the current user has no name, which can happen in a container. */
+const tryGetUserName = Option.liftThrowable(() => userInfo().username)
 
-export const by = Flag.String("by").pipe(
+export const operatorFlag = Flag.String("by").pipe(
   Flag.withDescription("Name of the operator, for the history of the run. Default: the user name on this machine"),
   Flag.optional,
-  Flag.map((by) => Option.getOrUndefined(Option.orElse(by, userName)))
+  Flag.map((by) => Option.getOrUndefined(Option.orElse(by, tryGetUserName)))
 )

@@ -1,23 +1,30 @@
-/** `sluice runs compare`: finds past decisions that the code of a module would take differently. */
+/**
+ * `sluice runs compare FILE` replays the decisions of past runs with a module's code, and lists those that would now
+ * come out differently.
+ */
 import { Console, Effect } from "effect"
 import { Command, Flag } from "effect/cli"
 import { count } from "../../core/base/displayText.ts"
 import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import { formatFirstEntries } from "../../core/base/formatErrorLine.ts"
-import { compareDecisions, type Decisions, type Difference, waysOf } from "../deploy/compareDecisions.ts"
-import { notCalledIn, wayOf } from "../deploy/report.ts"
-import { place } from "./journal.ts"
-import { source } from "./loadModule.ts"
-import { findIn } from "./moduleExports.ts"
-import { servedBy } from "./servedWorkflows.ts"
-import { refusal, refusing, userErrors } from "./userErrors.ts"
+import {
+  compareDecisions,
+  type DecisionComparison,
+  type Difference,
+  groupDifferences
+} from "../deploy/compareDecisions.ts"
+import { describeDifference, formatSkippedStates } from "../deploy/report.ts"
+import { journalFlags } from "./journal.ts"
+import { moduleArguments } from "./loadModule.ts"
+import { loadExports } from "./moduleExports.ts"
+import { findDeployedWorkflows } from "./servedWorkflows.ts"
+import { cliErrors, mapToUserError, withUserErrors } from "./userErrors.ts"
 
-/** `sluice runs compare FILE` */
 export const compare = Command.make(
   "compare",
   {
-    ...source,
-    place,
+    ...moduleArguments,
+    place: journalFlags,
     last: Flag.Int("last").pipe(
       Flag.withDescription("Number of ended runs to compare for each workflow, the newest first. Default: 1000"),
       Flag.filter(
@@ -32,60 +39,72 @@ export const compare = Command.make(
     )
   },
   Effect.fnUntraced(function* ({ last, place, showsPayloads, ...source }) {
-    const served = yield* servedBy(yield* findIn(source))
-    const deciding = served.flatMap(({ specs, ...deployed }) => (specs === undefined ? [] : [{ ...deployed, specs }]))
-    if (deciding.length === 0) return yield* refusal.nothingDecides(source.file)
+    const deployedWorkflows = yield* findDeployedWorkflows(yield* loadExports(source))
+    const implementedWorkflows = deployedWorkflows.flatMap(({ specs, ...deployed }) =>
+      specs === undefined ? [] : [{ ...deployed, specs }]
+    )
+    if (implementedWorkflows.length === 0) return yield* cliErrors.noImplementedWorkflow(source.file)
     const journal = yield* place.open
-    const leftOut: Array<string> = []
-    for (const deployed of deciding) {
+    const unchecked: Array<string> = []
+    for (const deployed of implementedWorkflows) {
       const { name } = deployed.graph
-      const decisions = yield* refusing(compareDecisions(journal, deployed, last))
-      yield* Console.log(report(name, decisions, showsPayloads))
-      if (!hasCompared(decisions)) leftOut.push(`the decisions of '${escapeControlChars(name)}': ${whyNot(decisions)}`)
+      const decisions = yield* mapToUserError(compareDecisions(journal, deployed, last))
+      yield* Console.log(formatComparison(name, decisions, showsPayloads))
+      if (!hasComparedAny(decisions))
+        unchecked.push(`the decisions of '${escapeControlChars(name)}': ${explainNothingCompared(decisions)}`)
     }
-    if (leftOut.length === deciding.length) return yield* refusal.notLookedAt(leftOut)
-  }, userErrors)
+    if (unchecked.length === implementedWorkflows.length) return yield* cliErrors.checkIncomplete(unchecked)
+  }, withUserErrors)
 ).pipe(
   Command.withDescription("Repeats past decisions with the code of a module, and lists those that would differ"),
   Command.withExamples([{ command: "sluice runs compare src/orders.ts --db orders.db --last 1000" }])
 )
 
-const hasCompared = ({ asked, differences, random }: Decisions): boolean =>
+const hasComparedAny = ({ replayed: asked, differences, nondeterministic: random }: DecisionComparison): boolean =>
   differences.length > 0 || [...asked.keys()].some((state) => !random.has(state))
 
-const whyNot = ({ runs }: Decisions): string =>
+const explainNothingCompared = ({ runs }: DecisionComparison): string =>
   runs === 0
     ? "the journal has no ended run of it"
     : "none could be compared. Keep a decision apart from the work, in a state that only chooses or in a join"
 
-export const report = (workflow: string, decisions: Decisions, showsPayloads: boolean): string => {
-  const { asked, differences, notAsked, notCalled, random, runs } = decisions
-  const different = new Set(differences.map(({ runId }) => runId)).size
-  const sum = [...asked.values()].reduce((sum, number) => sum + number, 0)
-  const open = [...notAsked].map(([state, number]) =>
+export const formatComparison = (workflow: string, decisions: DecisionComparison, showsPayloads: boolean): string => {
+  const {
+    replayed: asked,
+    differences,
+    notReplayable: notAsked,
+    skippedAsUnsafe: notCalled,
+    nondeterministic: random,
+    runs
+  } = decisions
+  const changedRunCount = new Set(differences.map(({ runId }) => runId)).size
+  const total = [...asked.values()].reduce((total, number) => total + number, 0)
+  const notComparable = [...notAsked].map(([state, number]) =>
     asked.has(state) ? `${state} (${number} of ${number + asked.get(state)!} decisions)` : state
   )
-  const but = notCalled.size === 0 ? "" : `, but ${count(notCalled.size, "state")} not looked at`
-  const verdict = hasCompared(decisions) ? `${different} would now take a different transition${but}` : "not looked at"
+  const caveat = notCalled.size === 0 ? "" : `, but ${count(notCalled.size, "state")} not looked at`
+  const verdict = hasComparedAny(decisions)
+    ? `${changedRunCount} would now take a different transition${caveat}`
+    : "not looked at"
   return [
     `${escapeControlChars(workflow)}: ${count(runs, "run")}, ${verdict}`,
-    ...waysOf(differences).flatMap((alike) => [
-      `  ${wayOf(alike[0])}: ${alike.length}`,
-      `    ${formatFirstEntries(alike, ({ runId }) => escapeControlChars(runId)).join(", ")}`,
-      ...(showsPayloads ? alike.slice(0, 3).map(payloadsOf) : [])
+    ...groupDifferences(differences).flatMap((group) => [
+      `  ${describeDifference(group[0])}: ${group.length}`,
+      `    ${formatFirstEntries(group, ({ runId }) => escapeControlChars(runId)).join(", ")}`,
+      ...(showsPayloads ? group.slice(0, 3).map(formatPayloads) : [])
     ]),
-    `  ${count(sum, "decision")} repeated`,
-    ...notCalledIn(notCalled).map((line) => `  ${line}`),
+    `  ${count(total, "decision")} repeated`,
+    ...formatSkippedStates(notCalled).map((line) => `  ${line}`),
     ...(random.size === 0
       ? []
       : [`  not comparable, since the result is random: ${[...random].map(escapeControlChars).join(", ")}`]),
-    ...(open.length === 0
+    ...(notComparable.length === 0
       ? []
-      : [`  not comparable, since they need an Effect or fail: ${open.map(escapeControlChars).join(", ")}`])
+      : [`  not comparable, since they need an Effect or fail: ${notComparable.map(escapeControlChars).join(", ")}`])
   ].join("\n")
 }
 
-const payloadsOf = ({ before, now, payload }: Difference): string =>
+const formatPayloads = ({ oldPayload: before, newPayload: now, payload }: Difference): string =>
   [
     `    with ${escapeControlChars(payload)}`,
     `      was ${escapeControlChars(before)}`,

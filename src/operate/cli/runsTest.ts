@@ -1,47 +1,51 @@
 /**
- * `sluice runs test`: writes a test for the state in which a run has failed.
+ * `sluice runs test FILE ID` prints a unit test that reproduces a run's failure, using the smallest payload that still
+ * fails.
  */
 import { Console, Effect, Option, Result, Schema } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
 import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { hasRedacted } from "../../durable/encoding/redaction.ts"
-import { smallestFailure } from "../deploy/shrinkPayload.ts"
-import { locate, place, workflow } from "./journal.ts"
-import { source } from "./loadModule.ts"
-import { findIn } from "./moduleExports.ts"
-import { servedBy } from "./servedWorkflows.ts"
-import { refusal, refusing, userErrors } from "./userErrors.ts"
+import { shrinkFailure } from "../deploy/shrinkPayload.ts"
+import { journalFlags, locateRun, workflowFlag } from "./journal.ts"
+import { moduleArguments } from "./loadModule.ts"
+import { loadExports } from "./moduleExports.ts"
+import { findDeployedWorkflows } from "./servedWorkflows.ts"
+import { cliErrors, mapToUserError, withUserErrors } from "./userErrors.ts"
 
-/** `sluice runs test FILE ID` */
 export const testRun = Command.make(
   "test",
   {
-    ...source,
+    ...moduleArguments,
     id: Argument.String("id").pipe(Argument.withDescription("Id of a failed run")),
-    place,
-    workflow,
+    place: journalFlags,
+    workflow: workflowFlag,
     withTexts: Flag.Boolean("with-texts").pipe(
       Flag.withDescription("Writes texts of the run that the failure needs. They may be personal data"),
       Flag.withDefault(false)
     )
   },
   Effect.fnUntraced(function* ({ id, place, withTexts, workflow, ...source }) {
-    const exports = yield* findIn(source)
+    const moduleExports = yield* loadExports(source)
     const journal = yield* place.open
-    const { run } = yield* locate(journal, place, id, workflow)
-    const served = (yield* servedBy(exports)).find(({ graph }) => graph.name === run.workflow)
-    if (served?.specs === undefined) return yield* refusal.workflowMissing(exports.file, run.workflow)
-    const { graph } = served
-    if ([run.visit.place, graph.start].some((name) => isHidden(graph, name))) return yield* refusal.payloadHidden(id)
-    const found = yield* refusing(smallestFailure(journal, { ...served, specs: served.specs }, run))
-    if (Result.isFailure(found))
-      return yield* (found.failure === "notCalled" ? refusal.notCalled : refusal.failsInEffect)(id, run.visit.place)
-    const { input, mayQuote, payload, state, texts } = found.success
-    if (texts.length > 0 && !withTexts) return yield* refusal.needsTexts(id, texts)
+    const { run } = yield* locateRun(journal, place, id, workflow)
+    const deployed = (yield* findDeployedWorkflows(moduleExports)).find(({ graph }) => graph.name === run.workflow)
+    if (deployed?.specs === undefined) return yield* cliErrors.workflowMissing(moduleExports.file, run.workflow)
+    const { graph } = deployed
+    if ([run.visit.place, graph.start].some((name) => hasRedactedPayload(graph, name)))
+      return yield* cliErrors.payloadHidden(id)
+    const result = yield* mapToUserError(shrinkFailure(journal, { ...deployed, specs: deployed.specs }, run))
+    if (Result.isFailure(result))
+      return yield* (result.failure === "notCalled" ? cliErrors.handlerMayHaveSideEffects : cliErrors.failsInEffect)(
+        id,
+        run.visit.place
+      )
+    const { input, mayLeakRunData: mayQuote, payload, state, realStringPaths: texts } = result.success
+    if (texts.length > 0 && !withTexts) return yield* cliErrors.needsPersonalData(id, texts)
     const error =
-      mayQuote && !withTexts ? (/^\w*Error\b/.exec(found.success.error)?.[0] ?? "an error") : found.success.error
-    const name = exports.found.find((one) => one.graph === graph)!.name
+      mayQuote && !withTexts ? (/^\w*Error\b/.exec(result.success.error)?.[0] ?? "an error") : result.success.error
+    const name = moduleExports.found.find((exported) => exported.graph === graph)!.name
     const options = Option.match(input, {
       onNone: () => "",
       onSome: (input) => `, { input: ${JSON.stringify(input)} }`
@@ -56,7 +60,7 @@ export const testRun = Command.make(
         `  ${name}.step(${JSON.stringify(state)}, ${JSON.stringify(payload)}${options}))`
       ].join("\n")
     )
-  }, userErrors)
+  }, withUserErrors)
 ).pipe(
   Command.withDescription(
     "Writes a test for the state in which a run has failed, with the smallest payload that fails"
@@ -64,7 +68,7 @@ export const testRun = Command.make(
   Command.withExamples([{ command: "sluice runs test src/orders.ts o-17 --db orders.db" }])
 )
 
-const isHidden = ({ places }: Graph, name: string): boolean => {
+const hasRedactedPayload = ({ places }: Graph, name: string): boolean => {
   const payload = places.find((place) => place.name === name)?.payload
   return payload !== undefined && Schema.isSchema(payload) && hasRedacted(payload)
 }

@@ -1,36 +1,49 @@
-/** Finds the schema of the journal that a URL means. Prisma has the parameter `schema`, too, for its own tables, and a service ignores it. */
+/**
+ * Interprets the `?schema=` parameter of a PostgreSQL URL. The CLI takes it as the schema of the journal, but Prisma
+ * uses the same parameter for its own tables, and a Sluice service ignores it. So a URL copied from an application
+ * could point the CLI at the wrong schema.
+ */
 import type { PgClient } from "@effect/sql-pg/PgClient"
 import { Console, Effect } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import { quoteIdentifier } from "../../durable/backends/postgres/quoting.ts"
 
-/** Returns the schema for the parameter `schema`. That is `sluice` if it names a schema of Prisma without a journal in use. */
-export const schemaFor = Effect.fnUntraced(function* (
+/**
+ * Returns `requestedSchema`, unless it seems to be Prisma's schema and has no journal in use. In that case returns the
+ * default, `sluice`.
+ */
+export const disambiguateSchema = Effect.fnUntraced(function* (
   sql: PgClient,
-  named: string
+  requestedSchema: string
 ): Effect.fn.Return<string, SqlError> {
-  const has = (schema: string, table: string) =>
+  const hasTable = (schema: string, table: string) =>
     Effect.map(
       sql`select from pg_tables where schemaname = ${schema} and tablename = ${table}`,
       ({ length }) => length > 0
     )
-  const isOfPrisma = named === "public" || (yield* has(named, "_prisma_migrations"))
-  const hasJournal = yield* has(named, "sluice_migration")
-  const hasDefault = yield* has("sluice", "sluice_migration")
-  const means = isOfPrisma && (!hasJournal || (hasDefault && !(yield* isUsed(sql, named)))) ? "sluice" : named
-  if (means !== named)
+  const looksLikePrisma = requestedSchema === "public" || (yield* hasTable(requestedSchema, "_prisma_migrations"))
+  const hasJournal = yield* hasTable(requestedSchema, "sluice_migration")
+  const hasDefaultJournal = yield* hasTable("sluice", "sluice_migration")
+  const resolvedSchema =
+    looksLikePrisma && (!hasJournal || (hasDefaultJournal && !(yield* hasBeenUsed(sql, requestedSchema))))
+      ? "sluice"
+      : requestedSchema
+  if (resolvedSchema !== requestedSchema)
     yield* Console.error(
-      `Using schema 'sluice', as a service with this URL does. For a journal in '${named}', write \`sluice_schema=${named}\` in the URL`
+      `Using schema 'sluice', as a service with this URL does. For a journal in '${requestedSchema}', write \`sluice_schema=${requestedSchema}\` in the URL`
     )
-  else if (hasDefault && (isOfPrisma || !hasJournal))
+  else if (hasDefaultJournal && (looksLikePrisma || !hasJournal))
     yield* Console.error(
-      `Using schema '${named}', but a service with this URL uses the journal in 'sluice', unless it has the option \`schema\`. Choose one for both by \`sluice_schema=NAME\` in the URL`
+      `Using schema '${requestedSchema}', but a service with this URL uses the journal in 'sluice', unless it has the option \`schema\`. Choose one for both by \`sluice_schema=NAME\` in the URL`
     )
-  return means
+  return resolvedSchema
 })
 
-/** Whether a journal has ever had a run or an owner. A role without rights for sequences sees only the present ones. */
-const isUsed = (sql: PgClient, schema: string): Effect.Effect<boolean, SqlError> => {
+/**
+ * Whether the journal in this schema has ever had a run or a worker process. Deleted ones are detected through the id
+ * sequences, so a database role that cannot read sequences only sees those that still exist.
+ */
+const hasBeenUsed = (sql: PgClient, schema: string): Effect.Effect<boolean, SqlError> => {
   const tables = quoteIdentifier(schema)
   const query = `select 1 from ${tables}.sluice_run union all select 1 from ${tables}.sluice_process
     union all select 1 from pg_sequences

@@ -1,25 +1,32 @@
-/** Workflows of a module that continue runs after a deploy, with their migrations. */
+/** Works out which of a module's exports would execute runs after a deploy, and which migrations belong to each. */
 import { Effect } from "effect"
 import { migrationProblems } from "../../durable/versions/migrationProblems.ts"
 import type { Deployed } from "../deploy/compareDefinition.ts"
-import type { Exports } from "./moduleExports.ts"
-import { refusal, type UserError } from "./userErrors.ts"
+import type { ModuleExports } from "./moduleExports.ts"
+import { cliErrors, type UserError } from "./userErrors.ts"
 
-/** Returns the workflows of a module. For a name without a workflow, it returns the latest definition. */
-export const servedBy = ({ found, migrations }: Exports): Effect.Effect<ReadonlyArray<Deployed>, UserError> => {
-  const serving = found.filter(
+/**
+ * Returns every exported workflow with its migrations. For a name that only has definitions, the latest version stands
+ * in for the workflow.
+ */
+export const findDeployedWorkflows = ({
+  found,
+  migrations
+}: ModuleExports): Effect.Effect<ReadonlyArray<Deployed>, UserError> => {
+  const deployed = found.filter(
     ({ graph, kind }) =>
       kind === "workflow" ||
       !found.some(
         (other) => other.graph.name === graph.name && (other.kind === "workflow" || other.graph.version > graph.version)
       )
   )
-  return Effect.forEach(serving, ({ graph, shared, specs }) => {
-    // A workflow of an older version may be exported beside its successor. It then continues its own runs.
-    const own = migrations.filter(({ to }) => to.name === graph.name && to.version <= graph.version)
-    const problems = migrationProblems(graph, own)
+  return Effect.forEach(deployed, ({ graph, shared, specs }) => {
+    // A module may export an old version alongside the new one. The old version keeps executing its own runs, so it
+    // must not get later migrations.
+    const applicableMigrations = migrations.filter(({ to }) => to.name === graph.name && to.version <= graph.version)
+    const problems = migrationProblems(graph, applicableMigrations)
     return problems.length > 0
-      ? Effect.fail(refusal.migrationsRefused(graph.name, problems))
-      : Effect.succeed({ graph, migrations: own, shared, specs })
+      ? Effect.fail(cliErrors.invalidMigrations(graph.name, problems))
+      : Effect.succeed({ graph, migrations: applicableMigrations, shared, specs })
   })
 }

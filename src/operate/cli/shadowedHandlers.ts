@@ -1,6 +1,7 @@
 /**
- * Handlers that a module exports, singly or in records, and lost handlers among them. Two records may each have a handler for the same
- * state. If they are spread into one record, `implement` sees only the last of these handlers.
+ * Detects handlers that are lost by accident. If two records both have a handler for the same state and are spread into
+ * one, as in `implement({ ...payments, ...shipping })`, the last one silently wins. We can notice this when the module
+ * exports both handlers, directly or in records.
  */
 import { Array, Option, Predicate } from "effect"
 import { HandlerTypes, isHandler } from "../../core/builder/Handler.ts"
@@ -8,73 +9,86 @@ import { PartsKey, type WorkflowParts } from "../../core/builder/Implementation.
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { HandlerSpec, HandlerValue } from "../../core/graph/HandlerSpec.ts"
 
-/** Returns the parts of a workflow; none for any other value. */
-export const partsOf = (value: unknown): Option.Option<WorkflowParts> =>
+/**
+ * Returns a workflow's internals, or `None` if the value is not a workflow. The cast is safe because only workflows
+ * have `PartsKey`.
+ */
+export const getWorkflowParts = (value: unknown): Option.Option<WorkflowParts> =>
   Predicate.hasProperty(value, PartsKey) ? Option.some(value[PartsKey] as WorkflowParts) : Option.none()
 
 /**
- * Returns the problems of the workflow with a graph. A state has a problem if the module exports several handlers for it, and its
- * workflows do not use all of them.
+ * Returns a problem for each state that has several exported handlers, at least one of which no workflow in the module
+ * uses.
  */
-export const overlaps = (
+export const findShadowedHandlers = (
   graph: Graph,
   workflows: ReadonlyMap<Graph, WorkflowParts>,
   module: Readonly<Record<string, unknown>>
 ): ReadonlyArray<string> => {
   const parts = workflows.get(graph)
   if (parts === undefined) return []
-  const used = [...workflows.values()]
-  const isUsed = ({ state, work }: Exported) =>
-    used.some(({ specs }) => Option.exists(Option.fromUndefinedOr(specs.get(state)), (spec) => workOf(spec) === work))
-  const handlers = handlersIn(module, parts.definition)
+  const allWorkflows = [...workflows.values()]
+  const isUsed = ({ state, work }: ExportedHandler) =>
+    allWorkflows.some(({ specs }) =>
+      Option.exists(Option.fromUndefinedOr(specs.get(state)), (spec) => workIdentity(spec) === work)
+    )
+  const handlers = findExportedHandlers(module, parts.definition)
   return [...parts.specs.keys()].flatMap((state) => {
-    const own = handlers.filter((handler) => handler.state === state)
-    const different = Array.dedupeWith(own, (one, other) => one.work === other.work)
-    const lost = different.filter((handler) => !isUsed(handler)).map(({ name }) => name)
-    if (different.length < 2 || lost.length === 0) return []
-    const all = different.map(({ name }) => name).join(", ")
-    return [`state '${state}' has ${different.length} handlers (${all}), and no workflow uses ${lost.join(", ")}`]
+    const stateHandlers = handlers.filter((handler) => handler.state === state)
+    const distinctHandlers = Array.dedupeWith(stateHandlers, (a, b) => a.work === b.work)
+    const unusedNames = distinctHandlers.filter((handler) => !isUsed(handler)).map(({ name }) => name)
+    if (distinctHandlers.length < 2 || unusedNames.length === 0) return []
+    const allNames = distinctHandlers.map(({ name }) => name).join(", ")
+    return [
+      `state '${state}' has ${distinctHandlers.length} handlers (${allNames}), and no workflow uses ${unusedNames.join(", ")}`
+    ]
   })
 }
 
-/** Handler of a state, with the name of its export. */
-interface Exported {
+/** A handler that the module exports. `name` is the export's name, such as `charge` or `payments.Charge`. */
+interface ExportedHandler {
   readonly name: string
   readonly state: string
   readonly work: unknown
 }
 
-const handlersIn = (module: Readonly<Record<string, unknown>>, definition: Graph): ReadonlyArray<Exported> =>
+const findExportedHandlers = (
+  module: Readonly<Record<string, unknown>>,
+  definition: Graph
+): ReadonlyArray<ExportedHandler> =>
   Object.entries(module).flatMap(([name, value]) =>
     isHandler(value)
-      ? ofDefinition(name, value[HandlerTypes], definition)
-      : recordEntries(value, definition).flatMap(([state, handler]) =>
+      ? keepIfForDefinition(name, value[HandlerTypes], definition)
+      : handlerRecordEntries(value, definition).flatMap(([state, handler]) =>
           isHandler(handler)
-            ? ofDefinition(`${name}.${state}`, handler[HandlerTypes], definition)
+            ? keepIfForDefinition(`${name}.${state}`, handler[HandlerTypes], definition)
             : [{ name: `${name}.${state}`, state, work: handler }]
         )
   )
 
-const ofDefinition = (name: string, value: HandlerValue, definition: Graph): ReadonlyArray<Exported> =>
-  value.definition === definition ? [{ name, state: value.state, work: workOf(value.spec) }] : []
+const keepIfForDefinition = (name: string, value: HandlerValue, definition: Graph): ReadonlyArray<ExportedHandler> =>
+  value.definition === definition ? [{ name, state: value.state, work: workIdentity(value.spec) }] : []
 
 /**
- * Returns the entries of a record of handlers. Such a record contains only functions and handlers, by state. Any other value gives no
- * entries.
+ * Returns the value's entries if it looks like a record of handlers, meaning that every key is a state name and every
+ * value is a function or handler. Otherwise returns an empty array.
  */
-const recordEntries = (value: unknown, { places }: Graph): ReadonlyArray<[string, unknown]> => {
+const handlerRecordEntries = (value: unknown, { places }: Graph): ReadonlyArray<[string, unknown]> => {
   const states = new Set(places.filter(({ kind }) => kind === "state").map(({ name }) => name))
-  const entries = Option.getOrElse(entriesOf(value), () => [])
+  const entries = Option.getOrElse(tryGetEntries(value), () => [])
   return entries.every(([key, value]) => states.has(key) && (Predicate.isFunction(value) || isHandler(value)))
     ? entries
     : []
 }
 
-/** Returns the properties of a value. The value can be any export of a module, and may throw when it is read. */
-const entriesOf = Option.liftThrowable((value: unknown) => (Predicate.isObject(value) ? Object.entries(value) : []))
+/** A module can export anything, including an object whose getters throw, so errors become `None`. */
+const tryGetEntries = Option.liftThrowable((value: unknown) => (Predicate.isObject(value) ? Object.entries(value) : []))
 
-/** Returns a value that identifies the work of a handler, regardless of its policies. */
-const workOf = ({ work }: HandlerSpec): unknown => {
+/**
+ * Returns a value that identifies a handler's code, and stays the same when a policy such as a retry is wrapped around
+ * it.
+ */
+const workIdentity = ({ work }: HandlerSpec): unknown => {
   if (work._tag === "task") return work.run
   return work._tag === "wait" ? work.cases : work
 }

@@ -32,7 +32,7 @@ const patternsAndExamples: Readonly<Record<string, readonly [pattern: string, ex
   jwt: [String.raw`[^.]+\.[^.]*\.[^.]*`, "a JSON Web Token"]
 }
 
-/** Some checks, such as `z.url()`, ignore surrounding spaces. */
+/** The patterns allow surrounding whitespace, because some validators, such as `z.url()`, ignore it. */
 const formats = new Map(
   Object.entries(patternsAndExamples).map(([format, [pattern, expected]]) => [
     format,
@@ -45,7 +45,10 @@ export const withFormatPattern = (schema: JsonSchema.JsonSchema): JsonSchema.Jso
   return format === undefined || schema.type !== "string" ? schema : { pattern: format.pattern, ...schema }
 }
 
-/** Effect reports a mismatch by quoting the pattern. This replaces that quote with words. */
+/**
+ * Effect's error message quotes the regular expression that failed. This replaces it with a phrase such as "an email
+ * address".
+ */
 export const describeFormats = (message: string): string =>
   [...formats.values()].reduce(
     (text, { expected, pattern }) =>

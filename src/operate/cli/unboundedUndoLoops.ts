@@ -1,60 +1,82 @@
-/** Finds loops in which a run collects steps to undo without an end. */
+/**
+ * Finds loops in which a run accumulates compensations without limit. If each round of a loop completes a step that can
+ * be undone, and no state in the loop is marked `final`, then one failure rolls back every round since the start of the
+ * run.
+ */
 import { type Graph, type GraphPlace, type GraphPolicy, targetsOf } from "../../core/graph/Graph.ts"
 
 /**
- * Returns the loops that pass no final state, and in which a step has a compensation. A loop is the names of its states. `others` has the
- * graphs of the workflows that may be called. A callee that is not among them counts as one without compensations.
+ * Returns each loop, as a list of state names, that has a step with a compensation and no final state. Child workflows
+ * are looked up in `knownGraphs`, and any that are missing are assumed to have no compensations.
  */
-export const growingLoops = (graph: Graph, others: ReadonlyArray<Graph>): ReadonlyArray<ReadonlyArray<string>> => {
-  const open = graph.places.filter(({ final }) => !final)
-  const reached = new Map(open.map((place) => [place, reachedFrom(graph, place)]))
-  const loops = open.flatMap((place) => {
-    const loop = open.filter((other) => reached.get(place)!.has(other) && reached.get(other)!.has(place))
+export const findUnboundedUndoLoops = (
+  graph: Graph,
+  knownGraphs: ReadonlyArray<Graph>
+): ReadonlyArray<ReadonlyArray<string>> => {
+  const nonFinalPlaces = graph.places.filter(({ final }) => !final)
+  const reachable = new Map(nonFinalPlaces.map((place) => [place, findReachable(graph, place)]))
+  const loops = nonFinalPlaces.flatMap((place) => {
+    const loop = nonFinalPlaces.filter((other) => reachable.get(place)!.has(other) && reachable.get(other)!.has(place))
     return loop[0] === place ? [loop] : []
   })
   return loops
-    .filter((loop) => loop.some((place) => leavesStep(place, loop, others, [graph.name])))
+    .filter((loop) => loop.some((place) => mayLeaveUndoableStep(place, loop, knownGraphs, [graph.name])))
     .map((loop) => loop.map(({ name }) => name))
 }
 
-/** Returns the places that a run can reach from a place, in one transition or more, without entering a final place. */
-const reachedFrom = (graph: Graph, from: GraphPlace): ReadonlySet<GraphPlace> => {
-  const next = (place: GraphPlace) => {
+/**
+ * Returns the states and exits that are reachable from `from` in one or more transitions, without entering one that is
+ * marked `final`.
+ */
+const findReachable = (graph: Graph, from: GraphPlace): ReadonlySet<GraphPlace> => {
+  const successors = (place: GraphPlace) => {
     const targets = targetsOf(graph, place)
     return graph.places.filter(({ final, name }) => !final && targets.includes(name))
   }
-  const reached = new Set(next(from))
-  for (const place of reached) for (const target of next(place)) reached.add(target)
-  return reached
+  const reachable = new Set(successors(from))
+  for (const place of reachable) for (const target of successors(place)) reachable.add(target)
+  return reachable
 }
 
-/** Whether a step of a state may have to be undone after a transition to one of `targets`. `callers` are the workflows around it. */
-const leavesStep = (
+/**
+ * Whether leaving this state for one of `targets` can leave a completed step to undo. `ancestors` names the enclosing
+ * workflows, so that recursive workflows are not followed forever.
+ */
+const mayLeaveUndoableStep = (
   { work }: GraphPlace,
   targets: ReadonlyArray<GraphPlace>,
-  others: ReadonlyArray<Graph>,
-  callers: ReadonlyArray<string>
+  knownGraphs: ReadonlyArray<Graph>,
+  ancestors: ReadonlyArray<string>
 ): boolean => {
   if (work === undefined || targets.length === 0) return false
-  const { branchCallees = {}, callee, compensated = false, policies } = work
-  const undoes = (policy: GraphPolicy) =>
+  const { branchCallees = {}, callee: childName, compensated = false, policies } = work
+  const compensatesTarget = (policy: GraphPolicy) =>
     policy.kind === "compensate" && targets.some(({ name }) => policy.targets.includes(name))
-  const called = [callee, ...Object.values(branchCallees)]
+  const childNames = [childName, ...Object.values(branchCallees)]
   return (
-    policies.some(undoes) ||
+    policies.some(compensatesTarget) ||
     (typeof compensated === "boolean" ? compensated : compensated.length > 0) ||
-    others.some(
-      (other) => called.includes(other.name) && !callers.includes(other.name) && passesSteps(other, others, callers)
+    knownGraphs.some(
+      (other) =>
+        childNames.includes(other.name) &&
+        !ancestors.includes(other.name) &&
+        mayPassStepsToParent(other, knownGraphs, ancestors)
     )
   )
 }
 
-/** Whether a callee may reach an exit with steps that its caller has to undo. */
-const passesSteps = (graph: Graph, others: ReadonlyArray<Graph>, callers: ReadonlyArray<string>): boolean => {
-  const isKeeping = ({ kind, rollback }: GraphPlace) => kind === "exit" && !rollback
-  const leading = graph.places.filter((place) => !place.final && [place, ...reachedFrom(graph, place)].some(isKeeping))
+/** Whether a child workflow can finish with completed steps that its parent's rollback would have to undo. */
+const mayPassStepsToParent = (
+  graph: Graph,
+  knownGraphs: ReadonlyArray<Graph>,
+  ancestors: ReadonlyArray<string>
+): boolean => {
+  const isExitWithoutRollback = ({ kind, rollback }: GraphPlace) => kind === "exit" && !rollback
+  const placesBeforeExit = graph.places.filter(
+    (place) => !place.final && [place, ...findReachable(graph, place)].some(isExitWithoutRollback)
+  )
   return graph.places.some((place) => {
-    const targets = leading.filter(({ name }) => targetsOf(graph, place).includes(name))
-    return leavesStep(place, targets, others, [...callers, graph.name])
+    const targets = placesBeforeExit.filter(({ name }) => targetsOf(graph, place).includes(name))
+    return mayLeaveUndoableStep(place, targets, knownGraphs, [...ancestors, graph.name])
   })
 }

@@ -1,69 +1,85 @@
-/** Executes the runs of an object under its alarm. Between two alarms, no timer is left, so the object may hibernate. */
+/**
+ * Executes a Durable Object's runs from its alarm handler. No timers are left running between alarms, so the object can
+ * hibernate.
+ */
 import { Effect } from "effect"
 import type { ObjectStorage } from "../../durable/backends/cloudflare/storage.ts"
 
-/** Longest time of one alarm, in milliseconds. The limits of the platform are for one alarm, so longer work goes on from one to the next. */
-const longestAlarm = 5000
+/**
+ * How long one alarm invocation waits for the work. Cloudflare's limits apply per invocation, so longer work is carried
+ * over to a new alarm.
+ */
+const maxAlarmMillis = 5000
 
-/** Longest time until an alarm, in milliseconds. The platform refuses one that is centuries ahead. */
-const longestSleep = 10 * 365 * 86_400_000
+/** Cloudflare rejects an alarm that is centuries in the future, so we never schedule more than ten years ahead. */
+const maxSleepMillis = 10 * 365 * 86_400_000
 
 export class Alarm {
   private readonly storage: ObjectStorage
   private readonly work: Effect.Effect<number | undefined>
   private readonly isDeleted: () => boolean
-  /** Whether a caller has written something that no work has begun after. The alarm is then set, or the work goes on. */
-  private hasNews = false
-  /** Whether an alarm is set only in case that the object dies. */
-  private isWatched = false
-  private working: Promise<void> | undefined
+  /**
+   * Whether a client has written something since the last round of work began. If so, either an alarm is set or the
+   * work loop will go around again.
+   */
+  private hasPendingWrites = false
+  /** Whether the current alarm is only a watchdog, set to restart the work in case the object crashes. */
+  private hasWatchdogAlarm = false
+  private workLoop: Promise<void> | undefined
 
-  /** `work` does what is due, and returns when something is due again. A deleted tenant sets no alarm, which would bring it back. */
+  /**
+   * `work` executes everything that is due, and returns the next due time in epoch milliseconds. Once `isDeleted` is
+   * true, no more alarms are set, because an alarm would bring the deleted object back.
+   */
   constructor(storage: ObjectStorage, work: Effect.Effect<number | undefined>, isDeleted: () => boolean) {
     this.storage = storage
     this.work = work
     this.isDeleted = isDeleted
   }
 
-  /** Records that something may be due. The alarm is set only once, as each later time would put it off. */
+  /**
+   * Signals that new work may be due. Only the first call sets the alarm, because setting it again would postpone it.
+   */
   wake(): void {
-    if (!this.hasNews && this.working === undefined) void this.storage.setAlarm(Date.now())
-    this.hasNews = true
+    if (!this.hasPendingWrites && this.workLoop === undefined) void this.storage.setAlarm(Date.now())
+    this.hasPendingWrites = true
   }
 
   /**
-   * The platform repeats an alarm in which the object dies, but only six times, which is less than `maxRecoveries`. One poison run would
-   * put all runs of its object to sleep. So each repetition sets a new alarm first. A first alarm does not, as that row is billed.
+   * Handles an alarm. If the object crashes during one, Cloudflare retries it, but only six times, which is fewer than
+   * `maxRecoveries`. A run that keeps crashing would then leave all the object's runs without an alarm. So each retry
+   * sets a fresh alarm first. The first attempt does not, because setting an alarm is a billed write.
    */
-  async ring(isRetry: boolean): Promise<void> {
+  async handleAlarm(isRetry: boolean): Promise<void> {
     if (this.isDeleted()) return
-    this.isWatched = false
-    if (isRetry) await this.watch(longestAlarm)
-    this.working ??= this.workUntilIdle()
-    const { working } = this
+    this.hasWatchdogAlarm = false
+    if (isRetry) await this.setWatchdog(maxAlarmMillis)
+    this.workLoop ??= this.workUntilIdle()
+    const { workLoop } = this
     await Effect.runPromise(
       Effect.timeoutOption(
-        Effect.promise(() => working),
-        longestAlarm
+        Effect.promise(() => workLoop),
+        maxAlarmMillis
       )
     )
-    if (this.working !== undefined && !this.isDeleted()) await this.watch(0)
+    if (this.workLoop !== undefined && !this.isDeleted()) await this.setWatchdog(0)
   }
 
-  private watch(after: number): Promise<void> {
-    this.isWatched = true
-    return this.storage.setAlarm(Date.now() + after)
+  private setWatchdog(delayMillis: number): Promise<void> {
+    this.hasWatchdogAlarm = true
+    return this.storage.setAlarm(Date.now() + delayMillis)
   }
 
   private async workUntilIdle(): Promise<void> {
-    let next: number | undefined
+    let nextDueAt: number | undefined
     do {
-      this.hasNews = false
-      next = await Effect.runPromise(this.work)
+      this.hasPendingWrites = false
+      nextDueAt = await Effect.runPromise(this.work)
       if (this.isDeleted()) return
-    } while (this.hasNews)
-    this.working = undefined
-    if (next !== undefined) await this.storage.setAlarm(Math.min(Math.max(next, Date.now()), Date.now() + longestSleep))
-    else if (this.isWatched) await this.storage.deleteAlarm()
+    } while (this.hasPendingWrites)
+    this.workLoop = undefined
+    if (nextDueAt !== undefined)
+      await this.storage.setAlarm(Math.min(Math.max(nextDueAt, Date.now()), Date.now() + maxSleepMillis))
+    else if (this.hasWatchdogAlarm) await this.storage.deleteAlarm()
   }
 }

@@ -1,3 +1,9 @@
+/**
+ * Types for the Durable Object class. They use Cloudflare's own types if the application has them installed, and fall
+ * back to minimal ones otherwise. The `ts-ignore` directives are doc comments because only those survive into the
+ * declaration file.
+ */
+
 /** Types of an object. They are those of Cloudflare where a program has these. Only a doc comment reaches the declaration file. */
 // biome-ignore-all lint/suspicious/noTsIgnore: there is no error where the types of Cloudflare are installed.
 
@@ -7,30 +13,35 @@ type PlatformState = DurableObjectState
 /** @ts-ignore */
 type PlatformEnv = Cloudflare.Env
 
-/** A name that the compiler does not find has all keys. */
+/**
+ * Picks `Otherwise` if `Platform` is not installed. An unresolved type acts like `any`, whose keys include `symbol`.
+ */
 type IfKnown<Platform, Otherwise> = symbol extends keyof Platform ? Otherwise : Platform
 
-/** Part of `ctx`, for a program without the types of Cloudflare. */
-type State = {
+/** The subset of `ctx` that is available to applications that do not have Cloudflare's types. */
+type FallbackState = {
   readonly id: { readonly name?: string; toString(): string }
   readonly storage: { deleteAll(): Promise<void>; deleteAlarm(): Promise<void> }
 }
 
-/** The `ctx` of an object. */
-export type ObjectState = IfKnown<PlatformState, State>
+/** The type of a Durable Object's `ctx`. */
+export type ObjectState = IfKnown<PlatformState, FallbackState>
 
-/** Only a class can declare protected members. */
+/** This is a class rather than an interface because only classes can declare protected members. */
 declare class WithContext<Env> {
   protected ctx: ObjectState
   protected env: unknown extends Env ? IfKnown<PlatformEnv, unknown> : Env
 }
 
-/** Durable Object with a journal. Its methods are for the platform and for `layer`. A subclass has `this.ctx` and `this.env`. */
+/**
+ * A Durable Object that contains a journal. Its methods are called by Cloudflare and by `layer`, not by your code. A
+ * subclass can use `this.ctx` and `this.env`.
+ */
 export interface JournalObject<Env> extends WithContext<Env> {
-  /** The types of Cloudflare know the classes of objects by this. */
+  /** The brand by which Cloudflare's types recognize a Durable Object class. */
   readonly __DURABLE_OBJECT_BRAND: never
-  /** Answers a call of `layer`. */
+  /** Handles a remote call from a journal created with `layer`. */
   journal(call: never): Promise<unknown>
-  /** Executes what is due. */
+  /** Executes the runs that are due. Cloudflare calls this when the object's alarm fires. */
   alarm(info?: { readonly isRetry: boolean }): Promise<void>
 }

@@ -1,4 +1,7 @@
-/** The journal of an object and the work on it, until `deleteAll()`. */
+/**
+ * Holds a Durable Object's open journal and the alarm that executes its runs. After `deleteAll()` wipes the object's
+ * storage, the `Tenant` is replaced by a new one.
+ */
 import { type Context, Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import { type AnyLayers, chainLayers } from "../../core/builder/provideLayers.ts"
@@ -12,8 +15,8 @@ import { Journal } from "../../durable/journal/Journal.ts"
 import { workInContext } from "../../durable/worker/serverless/work.ts"
 import { Alarm } from "./Alarm.ts"
 
-/** Time until an object tries again whose Layer has failed, in milliseconds. */
-const afterFailure = 60_000
+/** How long the object waits before trying again after its Layers have failed. */
+const retryDelayMillis = 60_000
 
 export interface TenantOptions {
   readonly storage: ObjectStorage
@@ -26,38 +29,38 @@ export interface TenantOptions {
 export class Tenant {
   readonly alarm: Alarm
   private readonly options: TenantOptions
-  private opened: OpenStorage | undefined
+  private openedStorage: OpenStorage | undefined
 
   constructor(options: TenantOptions) {
     this.options = options
     const { layers, logging, storage, subscribers } = options
-    const working = Effect.suspend(() => {
+    const runDueWork = Effect.suspend(() => {
       const { journal, whenDeleted } = this.open()
-      const due = Effect.provideService(
+      const work = Effect.provideService(
         workInContext(chainLayers(layers())),
         Journal,
         yieldToRuntime(subscribers.withNotifications(journal), storage)
       )
-      return Effect.raceFirst(due, Effect.as(whenDeleted, undefined))
+      return Effect.raceFirst(work, Effect.as(whenDeleted, undefined))
     })
-    const next = Effect.matchCauseEffect(working, {
-      onSuccess: (next) => Effect.succeed(next?.epochMilliseconds),
+    const workAndGetNextDue = Effect.matchCauseEffect(runDueWork, {
+      onSuccess: (nextDue) => Effect.succeed(nextDue?.epochMilliseconds),
       onFailure: (cause) =>
         this.isDeleted()
           ? Effect.undefined
           : Effect.as(
               Effect.logError("The Durable Object cannot execute its runs, and tries again in a minute", cause),
-              Date.now() + afterFailure
+              Date.now() + retryDelayMillis
             )
     })
-    this.alarm = new Alarm(storage, Effect.provideContext(next, logging), () => this.isDeleted())
+    this.alarm = new Alarm(storage, Effect.provideContext(workAndGetNextDue, logging), () => this.isDeleted())
   }
 
   isDeleted(): boolean {
-    return this.opened?.isDeleted() ?? false
+    return this.openedStorage?.isDeleted() ?? false
   }
 
-  answer(call: ObjectCall): Promise<ObjectResponse> {
+  handleCall(call: ObjectCall): Promise<ObjectResponse> {
     return handleCall(
       this.options.storage,
       () => this.open(),
@@ -66,17 +69,20 @@ export class Tenant {
     )
   }
 
-  /** The constructor does not open the storage, as callers would take its errors for those of the platform. */
+  /**
+   * Storage is opened on first use rather than in the constructor, because callers would mistake a constructor error
+   * for a Cloudflare failure.
+   */
   private open(): OpenStorage {
-    if (this.opened !== undefined) return this.opened
+    if (this.openedStorage !== undefined) return this.openedStorage
     const { storage, subscribers } = this.options
     const codecs = this.options.codecs()
     const problems = [...codecProblems(codecs), ...storageProblems(storage)]
     if (problems.length > 0) throw new InvalidOptions({ of: "ObjectJournal.make", problems })
-    this.opened = openStorage(storage, codecs, subscribers)
-    // The jobs of a scheduler begin with the first work.
-    if (this.opened.isNew) this.alarm.wake()
-    return this.opened
+    this.openedStorage = openStorage(storage, codecs, subscribers)
+    // Wake a brand-new object once, because scheduled jobs are only registered during the first round of work.
+    if (this.openedStorage.isNew) this.alarm.wake()
+    return this.openedStorage
   }
 }
 

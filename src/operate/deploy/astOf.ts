@@ -1,4 +1,7 @@
-/** Structure of a schema, as it is published and compared. */
+/**
+ * Converts any payload schema, including one from a library such as Zod, to an Effect schema AST that can be published
+ * and compared.
+ */
 import { Function, Result, type Schema, type SchemaAST } from "effect"
 import { getSourceSchema } from "../../core/graph/standardSchema/convert.ts"
 import { inputShapeOf } from "../../core/graph/standardSchema/inputShape.ts"
@@ -6,21 +9,24 @@ import type { ForeignSchema } from "../../core/graph/standardSchema/safeCalls.ts
 import { decodeJson } from "../../core/graph/standardSchema/storedJson.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { placeholderCheck } from "../../durable/versions/schemaPlaceholders.ts"
-import { examplesOf } from "./sampleValues.ts"
+import { generateSamples } from "./sampleValues.ts"
 
-/** Returns the structure of a schema. For a Standard Schema, it is that of its input. */
+/** Returns a schema's AST. For a Standard Schema, such as one from Zod, the AST describes the input that it accepts. */
 export const astOf = (payload: PayloadSchema): SchemaAST.AST => {
   const source = getSourceSchema(payload)
-  // Definitions with payloads that have no schema are not published.
-  return source === undefined ? (payload as Schema.Top).ast : inputOf(source)
+  // The cast is safe because definitions with schemaless payloads are never published.
+  return source === undefined ? (payload as Schema.Top).ast : inferInputAst(source)
 }
 
 const refinement = placeholderCheck()
 
-/** Only values show refinements. If the library refuses a value of the shape, the shape gets a check that stands for them. */
-const inputOf = Function.memoize((source: ForeignSchema): SchemaAST.AST => {
+/**
+ * Another library's refinements are invisible to us, so we probe for them with sample values. If the library rejects a
+ * value of the right shape, we add a placeholder check to record that a refinement exists.
+ */
+const inferInputAst = Function.memoize((source: ForeignSchema): SchemaAST.AST => {
   const shape = inputShapeOf(source)
-  const isRefined = examplesOf(shape, [shape.ast]).some((text) =>
+  const isRefined = generateSamples(shape, [shape.ast]).some((text) =>
     Result.isFailure(decodeJson(source, JSON.parse(text)))
   )
   return (isRefined ? shape.check(refinement) : shape).ast

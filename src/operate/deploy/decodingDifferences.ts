@@ -1,4 +1,7 @@
-/** Changes of a schema that only values show: it accepts the stored texts, but reads something else in them. */
+/**
+ * Detects schema changes that only sample values reveal: the new schema accepts the stored JSON, but loses fields or
+ * decodes it to a different value.
+ */
 import { Array, Predicate, Result } from "effect"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
@@ -6,34 +9,50 @@ import { differsWithinType, yieldsEncodedValues } from "../../durable/versions/s
 import { astOf } from "./astOf.ts"
 import { hasHiddenCodec } from "./hiddenCodecs.ts"
 
-/** Returns the fields of the first text that a schema reads only in part, as when a union chooses a member that lacks them. */
-export const lostFields = (now: PayloadSchema, texts: ReadonlyArray<string>): ReadonlyArray<string> => {
+/**
+ * Returns the fields that are lost when a sample is decoded and re-encoded, for the first sample that loses any. This
+ * happens, for example, when a union now picks a member with fewer fields.
+ */
+export const findLostFields = (now: PayloadSchema, samples: ReadonlyArray<string>): ReadonlyArray<string> => {
   const { decode, encodeLenient: rewrite } = textCodec(now)
-  const lost = texts.map((text) => Result.try(() => missing(JSON.parse(text), JSON.parse(rewrite(decode(text))), [])))
+  const lost = samples.map((sample) =>
+    Result.try(() => findMissingPaths(JSON.parse(sample), JSON.parse(rewrite(decode(sample))), []))
+  )
   return Array.dedupe(Array.getSuccesses(lost).find((paths) => paths.length > 0) ?? [])
 }
 
-/** Keys that made-up records have, and that libraries leave out with any schema. */
+/**
+ * Generated records can contain these keys, but schema libraries always strip them, so losing them does not indicate a
+ * change.
+ */
 const unsafeKeys: ReadonlySet<string> = new Set(["__proto__", "constructor", "prototype"])
 
-const missing = (json: unknown, copy: unknown, path: ReadonlyArray<string>): ReadonlyArray<string> => {
-  if (Array.isArray(json) && Array.isArray(copy)) return json.flatMap((item, n) => missing(item, copy[n], path))
+const findMissingPaths = (json: unknown, copy: unknown, path: ReadonlyArray<string>): ReadonlyArray<string> => {
+  if (Array.isArray(json) && Array.isArray(copy))
+    return json.flatMap((item, n) => findMissingPaths(item, copy[n], path))
   if (!Predicate.isObject(json) || !Predicate.isObject(copy)) return []
-  return Object.entries(json).flatMap(([key, part]) => {
-    if (part === null || unsafeKeys.has(key)) return []
-    return Object.hasOwn(copy, key) ? missing(part, copy[key], [...path, key]) : [...path, key].join(".")
+  return Object.entries(json).flatMap(([key, value]) => {
+    if (value === null || unsafeKeys.has(key)) return []
+    return Object.hasOwn(copy, key) ? findMissingPaths(value, copy[key], [...path, key]) : [...path, key].join(".")
   })
 }
 
-/** Whether a schema has lost or got a codec between values of one type. */
-export const readsOtherwise = (before: PayloadSchema, now: PayloadSchema, texts: ReadonlyArray<string>): boolean => {
+/**
+ * Whether the new schema decodes the same JSON to a different value of the same type, as when a codec from cents to
+ * dollars is added or removed.
+ */
+export const decodesDifferently = (
+  before: PayloadSchema,
+  now: PayloadSchema,
+  samples: ReadonlyArray<string>
+): boolean => {
   if (yieldsEncodedValues(astOf(before))) return !hasHiddenCodec(now)
   const [old, { decode, encodeLenient: rewrite }] = [textCodec(before), textCodec(now)]
-  const readings = texts.map((text) =>
+  const results = samples.map((sample) =>
     Result.try(() => {
-      const tidy = rewrite(decode(text))
-      return differsWithinType(old.decode(tidy), decode(tidy))
+      const normalized = rewrite(decode(sample))
+      return differsWithinType(old.decode(normalized), decode(normalized))
     })
   )
-  return Array.getSuccesses(readings).includes(true)
+  return Array.getSuccesses(results).includes(true)
 }

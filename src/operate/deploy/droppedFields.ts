@@ -1,32 +1,49 @@
-/** Fields of stored values that a later schema ignores. Their data is lost when a run writes the value again. */
+/**
+ * Finds the fields of stored values that a new schema ignores. Their data is lost the next time that a run writes the
+ * value.
+ */
 import { Array, SchemaAST } from "effect"
 
 type AST = SchemaAST.AST
 
-/** Returns the paths of the fields that only the earlier schema has. Both schemas are in their stored form. `*` is any other key of a record. */
+/**
+ * Returns the paths of the fields that only the old schema has, with `*` standing for the arbitrary keys of a record.
+ * Both schemas must have been converted by `storedForm`.
+ */
 export const droppedFields = (before: AST, now: AST): ReadonlyArray<string> =>
-  Array.dedupe(dropped(before, [now], [])).map((path) => path.replace(/^\./, ""))
+  Array.dedupe(findDroppedPaths(before, [now], [])).map((path) => path.replace(/^\./, ""))
 
-const dropped = (before: AST, now: ReadonlyArray<AST>, around: ReadonlyArray<AST>): ReadonlyArray<string> => {
-  if (around.includes(before)) return []
-  const within = [...around, before]
-  return membersOf(before).flatMap((had) => {
-    const all = now.flatMap(membersOf).filter(({ _tag }) => _tag === had._tag)
-    // A value of another kind is a problem, or is kept whole.
-    if (all.length === 0) return []
-    if (!SchemaAST.isObjects(had)) return itemsOf(had).flatMap((item) => dropped(item, all.flatMap(itemsOf), within))
-    const objects = all.filter(SchemaAST.isObjects)
-    const alike = objects.filter((has) => !isOtherCase(had, has))
-    if (alike.length === 0) return []
-    const fields = had.propertySignatures.flatMap(({ name, type }) => {
-      const types = alike.flatMap((has) => Array.fromNullishOr(fieldOf(has, name) ?? has.indexSignatures[0]?.type))
-      return (types.length === 0 ? [""] : dropped(type, types, within)).map((path) => `.${String(name)}${path}`)
+const findDroppedPaths = (
+  before: AST,
+  now: ReadonlyArray<AST>,
+  ancestors: ReadonlyArray<AST>
+): ReadonlyArray<string> => {
+  if (ancestors.includes(before)) return []
+  const visited = [...ancestors, before]
+  return flattenUnion(before).flatMap((oldType) => {
+    const sameKind = now.flatMap(flattenUnion).filter(({ _tag }) => _tag === oldType._tag)
+    // The new schema has no member of this kind, so it either rejects the value or keeps all of it. Neither drops a
+    // field.
+    if (sameKind.length === 0) return []
+    if (!SchemaAST.isObjects(oldType))
+      return itemsOf(oldType).flatMap((item) => findDroppedPaths(item, sameKind.flatMap(itemsOf), visited))
+    const objects = sameKind.filter(SchemaAST.isObjects)
+    const candidates = objects.filter((newType) => !hasDifferentDiscriminant(oldType, newType))
+    if (candidates.length === 0) return []
+    const fields = oldType.propertySignatures.flatMap(({ name, type }) => {
+      const types = candidates.flatMap((newType) =>
+        Array.fromNullishOr(fieldOf(newType, name) ?? newType.indexSignatures[0]?.type)
+      )
+      return (types.length === 0 ? [""] : findDroppedPaths(type, types, visited)).map(
+        (path) => `.${String(name)}${path}`
+      )
     })
-    const losesOthers = had.indexSignatures.length > 0 && alike.every((has) => has.indexSignatures.length === 0)
+    const losesRecordKeys =
+      oldType.indexSignatures.length > 0 && candidates.every((newType) => newType.indexSignatures.length === 0)
     return [
       ...fields,
-      ...(losesOthers ? [".*"] : []),
-      ...itemsOf(had).flatMap((value) => dropped(value, alike.flatMap(itemsOf), within))
+      ...(losesRecordKeys ? [".*"] : []),
+      ...itemsOf(oldType).flatMap((value) => findDroppedPaths(value, candidates.flatMap(itemsOf), visited))
     ]
   })
 }
@@ -34,16 +51,19 @@ const dropped = (before: AST, now: ReadonlyArray<AST>, around: ReadonlyArray<AST
 const fieldOf = ({ propertySignatures }: SchemaAST.Objects, name: PropertyKey): AST | undefined =>
   propertySignatures.find((property) => property.name === name)?.type
 
-/** Whether two objects have different literals in the same field. */
-const isOtherCase = (one: SchemaAST.Objects, other: SchemaAST.Objects): boolean =>
-  one.propertySignatures.some(({ name, type }) => {
-    const field = fieldOf(other, name)
+/**
+ * Whether two structs are different cases of a discriminated union, meaning that they have different literals in the
+ * same field.
+ */
+const hasDifferentDiscriminant = (a: SchemaAST.Objects, b: SchemaAST.Objects): boolean =>
+  a.propertySignatures.some(({ name, type }) => {
+    const field = fieldOf(b, name)
     return field?._tag === "Literal" && type._tag === "Literal" && field.literal !== type.literal
   })
 
-const membersOf = (ast: AST): ReadonlyArray<AST> => {
-  if (SchemaAST.isSuspend(ast)) return membersOf(ast.thunk())
-  return SchemaAST.isUnion(ast) ? ast.types.flatMap(membersOf) : [ast]
+const flattenUnion = (ast: AST): ReadonlyArray<AST> => {
+  if (SchemaAST.isSuspend(ast)) return flattenUnion(ast.thunk())
+  return SchemaAST.isUnion(ast) ? ast.types.flatMap(flattenUnion) : [ast]
 }
 
 const itemsOf = (ast: AST): ReadonlyArray<AST> => {

@@ -1,20 +1,25 @@
-/** Code for a missing migration, with a function for each part of a run that the present version cannot read. */
+/**
+ * Generates the skeleton of a missing migration for the deploy report, with a stub for each kind of stored data that
+ * the new version cannot read.
+ */
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Problem } from "./compareDefinition.ts"
 import { writeKey } from "./schemaCode.ts"
 
-/** Names in the code of a migration: its own, and those of the two definitions. */
+/** The identifiers to use in the generated code: the migration's constant, and the old and new definitions. */
 export interface MigrationNames {
   readonly migration: string
   readonly from: string
   readonly to: string
 }
 
-/** Returns whether a migration can solve a problem. None converts exits, unfinished work, or the stored value of a branch. */
+/**
+ * Whether a migration could fix the problem. Migrations cannot convert exits, unfinished work or stored branch results.
+ */
 export const isMigratable = ({ kind, lacksCompensation }: Problem): boolean =>
   kind === "branch" ? lacksCompensation : kind !== "exit" && kind !== "unfinished"
 
-/** Writes a migration for some problems. It compiles, and each of its functions throws until it is written. */
+/** Returns source code for a migration that compiles, but whose functions throw until the user fills them in. */
 export const writeMigration = (
   before: Graph,
   now: Graph,
@@ -22,30 +27,32 @@ export const writeMigration = (
   problems: ReadonlyArray<Problem>
 ): string => {
   const statesOf = ({ places }: Graph) => places.filter(({ kind }) => kind === "state").map(({ name }) => name)
-  const named = (kind: Problem["kind"]) => problems.filter((problem) => problem.kind === kind).map(({ name }) => name)
-  const states = [...named("state"), ...statesOf(before).filter((name) => !statesOf(now).includes(name))]
-  // The function for a state also converts the payloads of the steps that led to this state.
+  const namesOfKind = (kind: Problem["kind"]) =>
+    problems.filter((problem) => problem.kind === kind).map(({ name }) => name)
+  const states = [...namesOfKind("state"), ...statesOf(before).filter((name) => !statesOf(now).includes(name))]
+  // A migration's function for a state also converts the payloads of completed steps that led to that state, so those
+  // need no stub of their own.
   const steps = problems.filter(
     ({ kind, lacksCompensation, part = "" }) => kind === "step" && (lacksCompensation || !states.includes(part))
   )
   const branches = problems.filter(({ kind, lacksCompensation }) => kind === "branch" && lacksCompensation)
-  const signals = named("signal").filter((name) => now.signals.some((signal) => signal.name === name))
+  const signals = namesOfKind("signal").filter((name) => now.signals.some((signal) => signal.name === name))
   const sections = [
     ["states", states, "({ payload, to }) => to.State(newPayload)"],
     ["signals", signals, "({ payload }) => newPayload"],
-    ["cells", named("cell"), "({ value }) => newValue"],
+    ["cells", namesOfKind("cell"), "({ value }) => newValue"],
     ["undo", steps.map(({ name }) => name), "({ payload, target }) => effect"],
     ["undoBranches", branches.map(({ name }) => name), "({ branch, value }) => effect"]
   ] as const
   const cases = [
-    ...named("input").map(() => `  input: ${unwritten("({ input }) => newInput")}`),
-    ...sections.flatMap(([section, keys, form]) => {
-      const lines = [...new Set(keys)].map((key) => `    ${writeKey(key)}: ${unwritten(form)}`)
+    ...namesOfKind("input").map(() => `  input: ${writeStub("({ input }) => newInput")}`),
+    ...sections.flatMap(([section, keys, signature]) => {
+      const lines = [...new Set(keys)].map((key) => `    ${writeKey(key)}: ${writeStub(signature)}`)
       return lines.length === 0 ? [] : [`  ${section}: {\n${lines.join(",\n")}\n  }`]
     })
   ]
-  const given = cases.length === 0 ? "" : `, {\n${cases.join(",\n")}\n}`
-  return `export const ${names.migration} = Durable.migrate(${names.from}, ${names.to}${given})`
+  const casesArgument = cases.length === 0 ? "" : `, {\n${cases.join(",\n")}\n}`
+  return `export const ${names.migration} = Durable.migrate(${names.from}, ${names.to}${casesArgument})`
 }
 
-const unwritten = (form: string): string => `() => { throw new Error("Write ${form}") }`
+const writeStub = (signature: string): string => `() => { throw new Error("Write ${signature}") }`

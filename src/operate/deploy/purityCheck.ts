@@ -1,7 +1,10 @@
 /**
- * Decides whether a function can be called without acting on the world. An Effect does nothing until it is run, but a Promise has already
- * started. A function can act only through what its source names. So it is harmless if each of those names is data, a function of the
- * language or of Effect that only computes, or another harmless function. In doubt, it is not.
+ * Decides whether a handler can be called during a replay without causing side effects.
+ *
+ * Returning an Effect is safe, because it does nothing until it is run, but a Promise starts its work immediately. A
+ * function can only reach what its source code names. So we consider it harmless if every name refers to plain data, a
+ * pure function from JavaScript or Effect, or another harmless function. Anything that we cannot classify counts as
+ * unsafe.
  */
 import { types } from "node:util"
 import {
@@ -34,106 +37,128 @@ import {
   Struct,
   Tuple
 } from "effect"
-import { capturedBy } from "./closures.ts"
+import { readCapturedVariables } from "./closures.ts"
 
-export const isHarmless = (f: object): boolean => isInert(f, new Set())
+export const isHarmless = (fn: object): boolean => isInert(fn, new Set())
 
-const ofLanguage = `Array BigInt Boolean Date Intl JSON Map Math Number Object RegExp Set String Symbol URL URLSearchParams console
+const pureGlobalNames = `Array BigInt Boolean Date Intl JSON Map Math Number Object RegExp Set String Symbol URL URLSearchParams console
   decodeURIComponent encodeURIComponent isFinite isNaN parseFloat parseInt structuredClone`
 
-const ofEffect: ReadonlyArray<object> = [
+const pureEffectModules: ReadonlyArray<object> = [
   ...[EffectArray, BigDecimal, EffectBigInt, EffectBoolean, Cause, Chunk, Data, DateTime, Duration, Effect],
   ...[Equal, Exit, EffectFunction, HashMap, HashSet, Match, EffectNumber, Option, Order, Predicate],
   ...[EffectRecord, Redacted, Result, Schedule, Schema, EffectString, Struct, Tuple]
 ]
 
-/** Values that only compute, or only describe work. */
-const computing: ReadonlySet<unknown> = new Set([
-  ...ofLanguage.split(/\s+/).map((name) => Reflect.get(globalThis, name)),
-  ...ofEffect
+/**
+ * Built-ins that only compute values or describe work. Effect's `run…` functions are excluded, because they execute it.
+ */
+const pureBuiltIns: ReadonlySet<unknown> = new Set([
+  ...pureGlobalNames.split(/\s+/).map((name) => Reflect.get(globalThis, name)),
+  ...pureEffectModules
     .flatMap((module) => Object.entries(module))
     .flatMap(([name, value]) => (name.startsWith("run") ? [] : [value]))
 ])
 
-const containers: ReadonlySet<unknown> = new Set([
+const plainPrototypes: ReadonlySet<unknown> = new Set([
   null,
-  ...[Object, Array, Map, Set, Date, RegExp].map((one) => one.prototype)
+  ...[Object, Array, Map, Set, Date, RegExp].map((type) => type.prototype)
 ])
 
-/** Whether nothing that can be reached from a value acts. Values in `seen` are being examined. */
+/** Whether nothing reachable from `value` can cause a side effect. `seen` prevents endless recursion on cycles. */
 const isInert = (value: unknown, seen: Set<unknown>): boolean => {
-  if (!Predicate.isObjectKeyword(value) || computing.has(value) || seen.has(value)) return true
+  if (!Predicate.isObjectKeyword(value) || pureBuiltIns.has(value) || seen.has(value)) return true
   if (types.isProxy(value)) return false
   seen.add(value)
   if ([Effect.isEffect, Schema.isSchema, Duration.isDuration, DateTime.isDateTime].some((is) => is(value))) return true
   if (typeof value === "function") {
-    // A generator does its work in the Effects that it yields.
+    // Calling a synchronous generator executes none of its body. Its work happens in the Effects that it yields, which
+    // we never run.
     if (types.isGeneratorFunction(value)) return !types.isAsyncFunction(value)
     if (value === Error || value.prototype instanceof Error) return true
     if (!hasInertSource(value, seen)) return false
-  } else if (!containers.has(Object.getPrototypeOf(value))) return false
+  } else if (!plainPrototypes.has(Object.getPrototypeOf(value))) return false
   const entries = value instanceof Map || value instanceof Set ? [...value] : []
-  const properties = Object.values(Object.getOwnPropertyDescriptors(value)).flatMap((one) => [
-    one.value,
-    one.get,
-    one.set
+  const properties = Object.values(Object.getOwnPropertyDescriptors(value)).flatMap((descriptor) => [
+    descriptor.value,
+    descriptor.get,
+    descriptor.set
   ])
-  return [...entries, ...properties].every((part) => isInert(part, seen))
+  return [...entries, ...properties].every((child) => isInert(child, seen))
 }
 
-/** Matches the words that make or await a Promise, or reach something without naming it. */
-const opaque = /\b(?:async|await|then|this|super|import|eval|constructor)\b|\[native code\]|\\u/
+/**
+ * Matches keywords that create or await a Promise, and constructs such as `this` or `eval` that can reach a value
+ * without naming it.
+ */
+const unanalyzablePattern = /\b(?:async|await|then|this|super|import|eval|constructor)\b|\[native code\]|\\u/
 
-/** Matches `bank.cards.charge`, but neither a property of another expression nor the key in `{ bank: 1 }`. */
-const paths = /(?<![\p{ID_Continue}$]|(?<!\.\.)\.)[\p{ID_Start}$_][\p{ID_Continue}$]*(?:\??\.[\p{ID_Continue}$]+)*/gu
-const keys = /(?<=[{,]\s*)[\w$]+\s*:/g
+/**
+ * Matches property paths that start with a variable, such as `bank.cards.charge`. Object keys, as in `{ bank: 1 }`, are
+ * stripped beforehand.
+ */
+const pathPattern =
+  /(?<![\p{ID_Continue}$]|(?<!\.\.)\.)[\p{ID_Start}$_][\p{ID_Continue}$]*(?:\??\.[\p{ID_Continue}$]+)*/gu
+const objectKeyPattern = /(?<=[{,]\s*)[\w$]+\s*:/g
 
-/** Matches parameters without default values. */
-const parameters = /^(?:function\b)?[\w$\s]*\(([\w$\s,{}]*)\)\s*(?:=>|\{)/
+/** Captures a function's parameter list, unless it contains default values. */
+const parameterPattern = /^(?:function\b)?[\w$\s]*\(([\w$\s,{}]*)\)\s*(?:=>|\{)/
 
-const hasInertSource = (f: object, seen: Set<unknown>): boolean => {
-  const source = codeOf(Function.prototype.toString.call(f)).replace(keys, "")
-  if (opaque.test(source)) return false
-  const own = new Set(parameters.exec(source)?.[1]?.split(/[\s,{}]+/))
-  const named = Array.from(source.matchAll(paths), ([path]) => path.split(/\??\./)).filter(([name]) => !own.has(name!))
-  const captured = capturedBy(f, new Set(named.map(([name]) => name!)))
+const hasInertSource = (fn: object, seen: Set<unknown>): boolean => {
+  const source = stripInactiveCode(Function.prototype.toString.call(fn)).replace(objectKeyPattern, "")
+  if (unanalyzablePattern.test(source)) return false
+  const parameterNames = new Set(parameterPattern.exec(source)?.[1]?.split(/[\s,{}]+/))
+  const referencedPaths = Array.from(source.matchAll(pathPattern), ([path]) => path.split(/\??\./)).filter(
+    ([name]) => !parameterNames.has(name!)
+  )
+  const captured = readCapturedVariables(fn, new Set(referencedPaths.map(([name]) => name!)))
   if (captured === undefined) return false
-  // Any other name is a keyword or a local variable, and reads as `undefined`.
-  const variable = (name: string): unknown =>
+  // A name that is neither captured nor global must be a keyword or a local variable, so it resolves to a harmless
+  // `undefined`.
+  const resolveVariable = (name: string): unknown =>
     captured.has(name)
       ? captured.get(name)
       : Object.hasOwn(globalThis, name)
         ? Reflect.get(globalThis, name)
         : undefined
-  return named.every(([name, ...path]) => isInert(partOf(variable(name!), path), seen))
+  return referencedPaths.every(([name, ...path]) => isInert(resolvePath(resolveVariable(name!), path), seen))
 }
 
-/** Follows a path through modules and records, because a function reaches only that part of them. */
-const partOf = (value: unknown, [key, ...rest]: ReadonlyArray<string>): unknown => {
+/**
+ * Follows a property path through modules and plain objects. A function that only uses `utils.round` is harmless even
+ * if the rest of `utils` is not.
+ */
+const resolvePath = (value: unknown, [key, ...rest]: ReadonlyArray<string>): unknown => {
   if (value === process && key === "env") return undefined
-  if (key === undefined || !Predicate.isObject(value) || computing.has(value)) return value
+  if (key === undefined || !Predicate.isObject(value) || pureBuiltIns.has(value)) return value
   const isModule = Reflect.get(value, Symbol.toStringTag) === "Module" || Object.hasOwn(value, "__esModule")
-  if (isModule) return partOf(value[key], rest)
+  if (isModule) return resolvePath(value[key], rest)
   const property = types.isProxy(value) ? undefined : Object.getOwnPropertyDescriptor(value, key)
-  return property !== undefined && "value" in property ? partOf(property.value, rest) : value
+  return property !== undefined && "value" in property ? resolvePath(property.value, rest) : value
 }
 
-const textsAndComments = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\/\/.*|\/\*[\s\S]*?\*\//g
+const stringOrCommentPattern = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\/\/.*|\/\*[\s\S]*?\*\//g
 
-/** Matches the start of a function that only a running Effect calls, as in `Effect.tryPromise(() => fetch(url))`. */
-const deferring =
+/**
+ * Matches the start of a callback that only executes when its Effect is run, as in
+ * `Effect.tryPromise(() => fetch(url))`.
+ */
+const deferredCallbackPattern =
   /\bEffect\.(?:callback|gen|promise|suspend|sync|try|tryPromise)\((?=\s*(?:\{\s*try:\s*)?(?:async\s*)?(?:function\b|\(\w*\)\s*=>))/
 
-/** Removes what a call does not execute. A template or a regular expression may contain quotes and brackets, so its source stays whole. */
-const codeOf = (source: string): string => {
-  const code = source.replace(textsAndComments, " ")
+/**
+ * Strips strings, comments and deferred callbacks, none of which execute when the function is called. Source with a
+ * template or regex literal is returned unchanged, because quotes and brackets inside those would confuse our patterns.
+ */
+const stripInactiveCode = (source: string): string => {
+  const code = source.replace(stringOrCommentPattern, " ")
   return /[`/]/.test(code) ? source : withoutDeferred(code)
 }
 
 const withoutDeferred = (code: string): string => {
-  const found = deferring.exec(code)
-  if (found === null) return code
-  const start = found.index + found[0].length
+  const match = deferredCallbackPattern.exec(code)
+  if (match === null) return code
+  const start = match.index + match[0].length
   let end = start
   for (let depth = 1; depth > 0 && end < code.length; end++)
     depth += Number(code[end] === "(") - Number(code[end] === ")")

@@ -1,4 +1,8 @@
-/** Form of a schema that a published file can contain: it has the codecs of Effect, and no function of the program. */
+/**
+ * Reduces a schema to its "stored form", which describes the stored JSON without any of the application's code.
+ * Effect's built-in codecs are preserved, but custom transformations are not, because a published file cannot contain
+ * them.
+ */
 
 import { Predicate, Schema, SchemaAST } from "effect"
 import { withChanges } from "../../core/base/withChanges.ts"
@@ -6,19 +10,22 @@ import { placeholderCheck } from "../../durable/versions/schemaPlaceholders.ts"
 
 type AST = SchemaAST.AST
 
-/** Codec that Effect exports. */
+/** A built-in codec and its export name in `Schema`, such as `DateFromString`. */
 export interface NamedCodec {
   readonly name: string
   readonly ast: AST
 }
 
-/** Codecs of Effect. Those with more checks come first, because they may share their functions with others. */
-const codecs: ReadonlyArray<NamedCodec> = Object.entries<unknown>(Schema)
+/**
+ * All of Effect's built-in codecs. Several can share one transformation, so those with more checks come first and the
+ * most specific one matches.
+ */
+const builtInCodecs: ReadonlyArray<NamedCodec> = Object.entries<unknown>(Schema)
   .flatMap(([name, value]) => (Schema.isSchema(value) && value.ast.encoding ? [{ name, ast: value.ast }] : []))
-  .toSorted((one, other) => (other.ast.checks?.length ?? 0) - (one.ast.checks?.length ?? 0))
+  .toSorted((a, b) => (b.ast.checks?.length ?? 0) - (a.ast.checks?.length ?? 0))
 
-const codecOf = ({ _tag, checks, encoding }: AST): NamedCodec | undefined =>
-  codecs.find(
+const findBuiltInCodec = ({ _tag, checks, encoding }: AST): NamedCodec | undefined =>
+  builtInCodecs.find(
     ({ ast }) =>
       ast._tag === _tag &&
       (ast.checks ?? []).every((check) => checks?.includes(check)) &&
@@ -29,63 +36,69 @@ const codecOf = ({ _tag, checks, encoding }: AST): NamedCodec | undefined =>
       )
   )
 
-/** Stands for a function of the program, which may reject any value. */
-const own = placeholderCheck()
+/** Marks a spot where the real schema has a custom function, which might reject any value. */
+const customFunctionMarker = placeholderCheck()
 
 /**
- * Returns a function that converts schemas. A conversion by the program becomes the schema of its encoded values, with a check that stands
- * for its function. `leaf` converts the codecs of Effect.
+ * Returns a memoized function that converts a schema to its stored form. A custom transformation is replaced by its
+ * encoded side plus a marker check. Built-in codecs are passed to `convertCodec`.
  */
-export const makeStoredForm = (leaf: (ast: AST, codec: NamedCodec) => AST): ((ast: AST) => AST) => {
-  const made = new WeakMap<AST, AST>()
-  const form = (ast: AST): AST => {
-    const known = made.get(ast) ?? make(ast)
-    made.set(ast, known)
-    return known
+export const makeStoredForm = (convertCodec: (ast: AST, codec: NamedCodec) => AST): ((ast: AST) => AST) => {
+  const cache = new WeakMap<AST, AST>()
+  const convert = (ast: AST): AST => {
+    const result = cache.get(ast) ?? convertUncached(ast)
+    cache.set(ast, result)
+    return result
   }
-  const make = (ast: AST): AST => {
+  const convertUncached = (ast: AST): AST => {
     const last = ast.encoding?.at(-1)
-    if (last === undefined) return withParts(ast, form)
-    const codec = codecOf(ast)
-    if (codec !== undefined) return leaf(ast, codec)
-    const encoded = form(last.to)
+    if (last === undefined) return mapChildren(ast, convert)
+    const codec = findBuiltInCodec(ast)
+    if (codec !== undefined) return convertCodec(ast, codec)
+    const encoded = convert(last.to)
     if (acceptsAll(ast, last.to) || SchemaAST.isSuspend(encoded)) return encoded
-    return withChanges(encoded, { checks: [...(encoded.checks ?? []), own] })
+    return withChanges(encoded, { checks: [...(encoded.checks ?? []), customFunctionMarker] })
   }
-  return form
+  return convert
 }
 
-/** Returns the stored form of a schema. */
+/** Strips a schema's custom transformations, leaving Effect's built-in codecs as they are. */
 export const storedForm: (ast: AST) => AST = makeStoredForm((ast) => ast)
 
-/** Whether a conversion only makes an instance of a class, or only adds a default. */
+/**
+ * Whether a transformation cannot reject anything, because it only constructs a class instance or fills in a default.
+ */
 const acceptsAll = (ast: AST, encoded: AST): boolean => {
   if (ast.encoding?.length !== 1 || (SchemaAST.isDeclaration(ast) && ast.checks !== undefined)) return false
   if (SchemaAST.isDeclaration(ast)) return ast.typeParameters[0] === encoded
   const members = SchemaAST.isUnion(encoded) ? encoded.types : [encoded]
-  const hasParts = SchemaAST.isObjects(ast) || SchemaAST.isArrays(ast) || SchemaAST.isUnion(ast)
+  const hasChildren = SchemaAST.isObjects(ast) || SchemaAST.isArrays(ast) || SchemaAST.isUnion(ast)
   const isDefault = SchemaAST.isOptional(encoded) && !SchemaAST.isOptional(ast)
-  return isDefault && !hasParts && members.some(({ _tag, checks }) => _tag === ast._tag && checks === ast.checks)
+  return isDefault && !hasChildren && members.some(({ _tag, checks }) => _tag === ast._tag && checks === ast.checks)
 }
 
-const withParts = (ast: AST, form: (ast: AST) => AST): AST => {
+const mapChildren = (ast: AST, convert: (ast: AST) => AST): AST => {
   switch (ast._tag) {
     case "Suspend":
-      return withChanges(ast, { thunk: () => form(ast.thunk()) })
+      return withChanges(ast, { thunk: () => convert(ast.thunk()) })
     case "Union":
-      return withChanges(ast, { types: ast.types.map(form) })
+      return withChanges(ast, { types: ast.types.map(convert) })
     case "Arrays":
-      return withChanges(ast, { elements: ast.elements.map(form), rest: ast.rest.map(form) })
+      return withChanges(ast, { elements: ast.elements.map(convert), rest: ast.rest.map(convert) })
     case "Objects":
       return withChanges(ast, {
-        propertySignatures: ast.propertySignatures.map((one) => withChanges(one, { type: form(one.type) })),
-        indexSignatures: ast.indexSignatures.map((one) => withChanges(one, { type: form(one.type) }))
+        propertySignatures: ast.propertySignatures.map((signature) =>
+          withChanges(signature, { type: convert(signature.type) })
+        ),
+        indexSignatures: ast.indexSignatures.map((signature) =>
+          withChanges(signature, { type: convert(signature.type) })
+        )
       })
     case "Declaration": {
       if (Predicate.hasProperty(ast.annotations, "representation"))
-        return withChanges(ast, { typeParameters: ast.typeParameters.map(form) })
+        return withChanges(ast, { typeParameters: ast.typeParameters.map(convert) })
       const { ast: json } = Schema.toCodecJson(Schema.make<Schema.Codec<unknown, unknown>>(ast))
-      return json.encoding === undefined ? ast : withChanges(form(json), { context: ast.context })
+      return json.encoding === undefined ? ast : withChanges(convert(json), { context: ast.context })
     }
     default:
       return ast

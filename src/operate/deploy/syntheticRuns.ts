@@ -1,6 +1,7 @@
 /**
- * Made-up runs of a published definition. Each has one part that varies, and blank data otherwise. So a problem of one part hides no
- * problem of another.
+ * Builds fake stored runs of a published definition, to test whether new code can load them. Each fake run holds sample
+ * data in just one element, such as a payload or a signal, and is otherwise blank, so that one problem cannot mask
+ * another.
  */
 import { Record, Result, Schema } from "effect"
 import { defaultPriority } from "../../core/base/status.ts"
@@ -14,202 +15,225 @@ import type { AnyMigration } from "../../durable/versions/Migration.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
 import { astOf } from "./astOf.ts"
 import type { CompensatedWork, Published } from "./publishedDefinitions.ts"
-import { examplesOf } from "./sampleValues.ts"
+import { generateSamples } from "./sampleValues.ts"
 
-/** Part of a run. */
-export interface PartName {
+/**
+ * Identifies one element of a stored run, such as the payload of a state. The kind `cell` is a store key, and `step` is
+ * a completed step that can be undone.
+ */
+export interface ElementId {
   readonly kind: "input" | "state" | "exit" | "signal" | "event" | "cell" | "step" | "branch" | "unfinished"
-  /** Name of the state, the exit, the signal, the event or the store key. */
   readonly name: string
-  /** Target of a step, or name of a branch. */
+  /** For a `step`, the state that it led to. For a branch, the branch name. */
   readonly part?: string
 }
 
-/** Part of a run, and its way through the present code. */
-export interface StoredPiece {
-  readonly at: PartName
+/** One element of a stored run, with its published schema (`before`) and a way to test it against the new code. */
+export interface StoredElement {
+  readonly at: ElementId
   readonly before: PayloadSchema
-  /** Present schema of the same name, if there is one. */
+  /** The new code's schema for this element, or `undefined` if the element no longer exists. */
   readonly now: PayloadSchema | undefined
-  /** Whether a function of a migration receives the part. */
+  /** Whether a migration has a function that converts this element. */
   readonly isConverted: boolean
-  /** Whether a rollback reads the part. */
-  readonly isUndone: boolean
-  /** Whether the part is a signal that a branch has taken. */
-  readonly isTaken?: boolean
-  /** Hands a run with this stored text to the present code. */
-  readonly rehearse: (text: string) => Pick<Obstacle, "error"> | undefined
+  /** Whether this element has a compensation, so that a rollback must be able to read it. */
+  readonly isCompensated: boolean
+  /** Whether this element is a signal that a waiting branch has already consumed. */
+  readonly isConsumedSignal?: boolean
+  /**
+   * Passes the new code a fake run in which this element has the given JSON. Returns the error, or `undefined` if the
+   * run could continue.
+   */
+  readonly tryLoad: (text: string) => Pick<Obstacle, "error"> | undefined
 }
 
-/** Name of a state that accepts any payload. It is added to each version. */
-const blank = "\0"
+/**
+ * The name of a dummy state that accepts any payload. Fake runs sit in this state while some other element is being
+ * tested.
+ */
+const dummyState = "\0"
 
-export class MadeUpRuns {
+export class SyntheticRuns {
   private readonly published: Published
-  private readonly served: DeployedWorkflow
+  private readonly deployed: DeployedWorkflow
   private readonly withInput: DryRun
   private readonly withoutInput: DryRun
 
-  /** If no migration leads from the published definition, an empty one is added. It fails at the parts that need a function. */
-  constructor(published: Published, served: DeployedWorkflow) {
+  /**
+   * If there is no migration from the published version, we add an empty one. It then fails for exactly the elements
+   * that need converting.
+   */
+  constructor(published: Published, deployed: DeployedWorkflow) {
     const { graph: from } = published
-    // Only authors of migrations need their types, so the cast is safe.
-    const empty = { from, to: served.graph, cases: {} } as AnyMigration
+    // The cast is safe because a migration's type parameters only matter to the person who writes its functions.
+    const emptyMigration = { from, to: deployed.graph, cases: {} } as AnyMigration
     this.published = published
-    this.served = supportsVersion(served, from.version)
-      ? served
-      : { ...served, migrations: [...served.migrations, empty] }
-    this.withInput = new DryRun(withBlank(this.served, true))
-    this.withoutInput = new DryRun(withBlank(this.served, false))
+    this.deployed = supportsVersion(deployed, from.version)
+      ? deployed
+      : { ...deployed, migrations: [...deployed.migrations, emptyMigration] }
+    this.withInput = new DryRun(withDummyState(this.deployed, true))
+    this.withoutInput = new DryRun(withDummyState(this.deployed, false))
   }
 
-  get pieces(): ReadonlyArray<StoredPiece> {
+  get elements(): ReadonlyArray<StoredElement> {
     const { compensated, graph, kept, undone } = this.published
-    const each = <A>(
+    const flatMapByState = <A>(
       states: Readonly<Record<string, ReadonlyArray<A>>>,
-      make: (state: string, one: A) => StoredPiece
-    ) => Object.entries(states).flatMap(([state, all]) => all.map((one) => make(state, one)))
-    const isUndone = (state: string, name: string) =>
+      make: (state: string, entry: A) => StoredElement
+    ) => Object.entries(states).flatMap(([state, entries]) => entries.map((entry) => make(state, entry)))
+    const isCompensated = (state: string, name: string) =>
       Record.has(compensated, state) && compensated[state]!.some((work) => work[0] === "branch" && work[1] === name)
-    const onlyKept = Record.map(kept, (branches, state) => Object.keys(branches).filter((one) => !isUndone(state, one)))
+    const uncompensatedBranches = Record.map(kept, (branches, state) =>
+      Object.keys(branches).filter((branch) => !isCompensated(state, branch))
+    )
     return [
-      this.input(),
-      ...graph.places.map(({ kind, name }) => this.place(kind, name)),
-      ...graph.signals.map(({ name, payload }) => this.signal(name, payload)),
-      ...streamedEvents(graph).map(({ name, payload }) => this.event(name, payload)),
-      ...Object.entries(graph.cells).map(([name, cell]) => this.cell(name, schemaOf(cell))),
-      ...each(undone, (state, target) => this.step(state, target)),
-      ...each(onlyKept, (state, name) => this.work(state, ["branch", name], false)),
-      ...each(compensated, (state, work) => this.work(state, work, true))
+      this.inputElement(),
+      ...graph.places.map(({ kind, name }) => this.placeElement(kind, name)),
+      ...graph.signals.map(({ name, payload }) => this.signalElement(name, payload)),
+      ...streamedEvents(graph).map(({ name, payload }) => this.eventElement(name, payload)),
+      ...Object.entries(graph.cells).map(([name, declaration]) => this.storeElement(name, schemaOf(declaration))),
+      ...flatMapByState(undone, (state, target) => this.stepElement(state, target)),
+      ...flatMapByState(uncompensatedBranches, (state, name) => this.workElement(state, ["branch", name], false)),
+      ...flatMapByState(compensated, (state, work) => this.workElement(state, work, true))
     ]
   }
 
-  private input(): StoredPiece {
+  private inputElement(): StoredElement {
     const { graph } = this.published
     return {
       at: { kind: "input", name: graph.start },
       before: payloadOf(graph, graph.start)!,
-      now: payloadOf(this.served.graph, this.served.graph.start),
+      now: payloadOf(this.deployed.graph, this.deployed.graph.start),
       isConverted: this.migrations.some(({ cases }) => cases.input !== undefined),
-      isUndone: false,
-      rehearse: (input) => this.withInput.findObstacle(this.run({ input }))
+      isCompensated: false,
+      tryLoad: (input) => this.withInput.findObstacle(this.makeRun({ input }))
     }
   }
 
-  private place(kind: "state" | "exit", name: string): StoredPiece {
+  private placeElement(kind: "state" | "exit", name: string): StoredElement {
     return {
       at: { kind, name },
       before: payloadOf(this.published.graph, name)!,
-      now: payloadOf(this.served.graph, name),
+      now: payloadOf(this.deployed.graph, name),
       isConverted: this.converts("states", name),
-      isUndone: false,
-      rehearse: (payload) =>
+      isCompensated: false,
+      tryLoad: (payload) =>
         kind === "exit"
-          ? this.withoutInput.findObstacleForParent(this.visit(name, payload))
-          : this.withoutInput.findObstacle(this.run({ visit: this.visit(name, payload) }))
+          ? this.withoutInput.findObstacleForParent(this.makeVisit(name, payload))
+          : this.withoutInput.findObstacle(this.makeRun({ visit: this.makeVisit(name, payload) }))
     }
   }
 
-  private signal(name: string, before: PayloadSchema): StoredPiece {
+  private signalElement(name: string, before: PayloadSchema): StoredElement {
     return {
       at: { kind: "signal", name },
       before,
-      now: this.served.graph.signals.find((signal) => signal.name === name)?.payload,
+      now: this.deployed.graph.signals.find((signal) => signal.name === name)?.payload,
       isConverted: this.converts("signals", name),
-      isUndone: false,
-      rehearse: (payload) =>
-        this.withoutInput.findObstacle(this.run({ inbox: [{ n: 0, run: 0, kind: "signal", name, payload, at: 0 }] }))
+      isCompensated: false,
+      tryLoad: (payload) =>
+        this.withoutInput.findObstacle(
+          this.makeRun({ inbox: [{ n: 0, run: 0, kind: "signal", name, payload, at: 0 }] })
+        )
     }
   }
 
-  private event(name: string, before: PayloadSchema): StoredPiece {
-    const { graph } = this.served
+  private eventElement(name: string, before: PayloadSchema): StoredElement {
+    const { graph } = this.deployed
     return {
       at: { kind: "event", name },
       before,
       now: streamedEvents(graph).find((event) => event.name === name)?.payload,
       isConverted: false,
-      isUndone: false,
-      rehearse: (payload) => {
-        const read = Result.try(() => codecsOf(graph).event(name).decode(payload))
-        return Result.isFailure(read) ? { error: read.failure } : undefined
+      isCompensated: false,
+      tryLoad: (payload) => {
+        const decoded = Result.try(() => codecsOf(graph).event(name).decode(payload))
+        return Result.isFailure(decoded) ? { error: decoded.failure } : undefined
       }
     }
   }
 
-  private cell(name: string, before: PayloadSchema): StoredPiece {
-    const { cells } = this.served.graph
+  private storeElement(name: string, before: PayloadSchema): StoredElement {
+    const { cells } = this.deployed.graph
     return {
       at: { kind: "cell", name },
       before,
       now: Object.hasOwn(cells, name) ? schemaOf(cells[name]!) : undefined,
       isConverted: this.converts("cells", name),
-      isUndone: false,
-      rehearse: (text) => this.withoutInput.findObstacle(this.run({ cells: { [name]: text } }))
+      isCompensated: false,
+      tryLoad: (text) => this.withoutInput.findObstacle(this.makeRun({ cells: { [name]: text } }))
     }
   }
 
-  private step(state: string, target: string): StoredPiece {
+  private stepElement(state: string, target: string): StoredElement {
     return {
-      ...this.place("state", target),
+      ...this.placeElement("state", target),
       at: { kind: "step", name: state, part: target },
       isConverted: this.converts("states", target) || this.converts("undo", state),
-      isUndone: true,
-      rehearse: (value) => {
+      isCompensated: true,
+      tryLoad: (value) => {
         const step: Step = { seq: 0, n: 0, undo: true, state, kind: "target", name: target, value }
-        return this.withoutInput.findObstacle(this.run({}), [{ step, visit: this.visit(state, "null") }])
+        return this.withoutInput.findObstacle(this.makeRun({}), [{ step, visit: this.makeVisit(state, "null") }])
       }
     }
   }
 
-  /** A branch, an item or unfinished work. The run is still in its state. */
-  private work(state: string, [kind, name]: CompensatedWork, isUndone: boolean): StoredPiece {
-    const { before, rehearse } = this.place("state", state)
-    const payload = examplesOf(before, [astOf(before)]).find((text) => rehearse(text) === undefined)
-    const visit = this.visit(state, payload ?? "null")
-    // Without a readable payload, the state accepts any. But a function of a migration needs one: then only the state is reported.
+  /**
+   * Builds the element for a branch result, a `forEach` item or unfinished work. The fake run is still in the state
+   * that the work belongs to.
+   */
+  private workElement(state: string, [kind, name]: CompensatedWork, isCompensated: boolean): StoredElement {
+    const { before, tryLoad } = this.placeElement("state", state)
+    const payload = generateSamples(before, [astOf(before)]).find((text) => tryLoad(text) === undefined)
+    const visit = this.makeVisit(state, payload ?? "null")
+    // If no sample payload is readable, we let the state accept anything so that its branches can still be tested. That
+    // does not work if a migration converts the payload, and then only the state itself is reported.
     const isMasked = payload === undefined && this.converts("states", state)
-    const rehearsal = payload === undefined ? new DryRun(withBlank(this.served, false, state)) : this.withoutInput
+    const dryRun = payload === undefined ? new DryRun(withDummyState(this.deployed, false, state)) : this.withoutInput
     const isDone = kind === "branch" && name !== undefined
     const signal = isDone ? this.published.signalled[state]?.[name] : undefined
-    const work = this.served.graph.places.find((place) => place.name === this.placeAfter(visit))?.work
+    const work = this.deployed.graph.places.find((place) => place.name === this.migratedStateName(visit))?.work
     return {
       at: { kind, name: state, ...(name ? { part: name } : {}) },
       before: (isDone ? this.published.kept[state]?.[name] : undefined) ?? Schema.Void,
       now: isDone ? work?.kept?.[name] : Schema.Void,
       isConverted: this.converts("undoBranches", state),
-      isUndone,
-      isTaken: signal !== undefined,
-      rehearse: (text) => {
-        const step: Step = { seq: 0, n: 0, undo: isUndone, state, ...storedWork([kind, name], text) }
+      isCompensated,
+      isConsumedSignal: signal !== undefined,
+      tryLoad: (text) => {
+        const step: Step = { seq: 0, n: 0, undo: isCompensated, state, ...storedWork([kind, name], text) }
         if (isMasked) return undefined
-        const taken = signal === undefined ? [] : [{ signal, part: step }]
-        return rehearsal.findObstacle(this.run({ visit, parts: [step] }), isUndone ? [{ step, visit }] : [], taken)
+        const consumedSignals = signal === undefined ? [] : [{ signal, part: step }]
+        return dryRun.findObstacle(
+          this.makeRun({ visit, parts: [step] }),
+          isCompensated ? [{ step, visit }] : [],
+          consumedSignals
+        )
       }
     }
   }
 
-  private placeAfter(visit: Visit): string {
-    const { graph, migrations } = this.served
+  private migratedStateName(visit: Visit): string {
+    const { graph, migrations } = this.deployed
     const migrated = Result.try(() => new Migrations(graph, migrations, codecsOf(graph)).migrateVisit(visit))
     return Result.getOrElse(migrated, () => visit).place
   }
 
   private get migrations(): ReadonlyArray<AnyMigration> {
-    return this.served.migrations.filter(({ from }) => from.version >= this.published.graph.version)
+    return this.deployed.migrations.filter(({ from }) => from.version >= this.published.graph.version)
   }
 
   private converts(section: Exclude<keyof AnyMigration["cases"], "input">, name: string): boolean {
     return this.migrations.some(({ cases }) => Object.hasOwn(cases[section] ?? {}, name))
   }
 
-  private visit(place: string, payload: string): Visit {
+  private makeVisit(place: string, payload: string): Visit {
     return { seq: 0, place, payload, at: 0, version: this.published.graph.version }
   }
 
-  private run(data: Partial<LoadedRun>): LoadedRun {
+  private makeRun(data: Partial<LoadedRun>): LoadedRun {
     const { name: workflow, version } = this.published.graph
-    return { ...blankRun, workflow, version, visit: this.visit(blank, "null"), ...data }
+    return { ...blankRun, workflow, version, visit: this.makeVisit(dummyState, "null"), ...data }
   }
 }
 
@@ -239,7 +263,10 @@ const blankRun: Omit<LoadedRun, "workflow" | "version" | "visit"> = {
   recoveries: 0
 }
 
-/** Returns work as the journal stores it. An item is stored together with its index. */
+/**
+ * Builds the journal record for a branch result, `forEach` item or unfinished work. An item's value is stored together
+ * with its index.
+ */
 const storedWork = (
   [kind, name]: readonly [CompensatedWork[0], string | undefined],
   text: string
@@ -251,18 +278,21 @@ const storedWork = (
 const payloadOf = ({ places }: Graph, name: string): PayloadSchema | undefined =>
   places.find((place) => place.name === name)?.payload
 
-/** Adds the blank state to all versions. Without `hasInput`, it is also their start state. The state `open` accepts any payload. */
-const withBlank = (
+/**
+ * Adds the dummy state to the workflow and all its migrations. If `hasInput` is false, it also becomes the start state,
+ * so that any input is accepted. `relaxedState` optionally names a real state that should accept any payload too.
+ */
+const withDummyState = (
   { graph, migrations, specs }: DeployedWorkflow,
   hasInput: boolean,
-  open?: string
+  relaxedState?: string
 ): DeployedWorkflow => {
   const extend = (graph: Graph): Graph => ({
     ...graph,
-    start: hasInput ? graph.start : blank,
+    start: hasInput ? graph.start : dummyState,
     places: [
-      ...graph.places.map((place) => (place.name === open ? { ...place, payload: Schema.Unknown } : place)),
-      { kind: "state", name: blank, payload: Schema.Unknown, targets: [] }
+      ...graph.places.map((place) => (place.name === relaxedState ? { ...place, payload: Schema.Unknown } : place)),
+      { kind: "state", name: dummyState, payload: Schema.Unknown, targets: [] }
     ]
   })
   return {

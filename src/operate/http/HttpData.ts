@@ -1,81 +1,81 @@
-/** Data of requests and responses. These types do not need Effect's HTTP modules, so `sluice/types` can have them. */
+/** Request and response types. They avoid Effect's HTTP modules so that `sluice/types` can export them. */
 
 import type { Priority, RunStatus } from "../../core/base/status.ts"
 import type { AnyRun, PlaceName } from "../../core/types/Snapshot.ts"
 import type { AnyDefinition, Payload, Tags } from "../../core/types/Table.ts"
 import type { AnyVisit, VisitUnread } from "../../durable/client/DurableRun.ts"
 
-/** Request that starts a run. It has no `input` if the start state has no payload. */
+/** The body of a request to start a run. `input` is omitted if the start state has no payload. */
 export interface StartRequest<Input> {
   readonly input: Input
-  /** Id of the run, at most 100 characters. Requests with the same id start one run. Default: a new id. */
+  /** The run's id, at most 100 characters. Repeated requests with the same id start only one run. Default: a new id. */
   readonly id?: string
-  /** Priority among due runs, from 1, the highest, to 5. Default: 3. */
+  /** The run's priority among runs that are due, from 1 (highest) to 5. Default: 3. */
   readonly priority?: Priority
   /**
-   * Time for which the response waits for the end of the run, `"0s"` to `"60s"`. Default: `"0s"`.
+   * How long to wait for the run to end before responding, from `"0s"` to `"60s"`. Default: `"0s"`.
    *
-   * After 45 seconds, the response comes in any case, because a proxy would soon close the connection. It has the present state of the run.
-   * To wait longer, start the run again with the same `id`.
+   * The server always responds after 45 seconds, with the run's current state, because a proxy would soon close the
+   * connection. To wait longer, repeat the request with the same `id`.
    */
   readonly wait?: `${number}s`
-  /** Whether `wait` ends when the run, or one of its child workflows, is blocked. Default: `false`. */
+  /** Whether to stop waiting as soon as the run, or one of its child workflows, is blocked. Default: `false`. */
   readonly unlessBlocked?: boolean
 }
 
-/** Filter for a list of runs, the newest first. A run has to match every option. */
+/** Filters for listing runs, newest first. A run must match every option. */
 export type ListQuery<D extends AnyDefinition> = ListFilter<D> & {
   readonly [N in keyof Tags<D> & string as `tag.${N}`]?: Tags<D>[N]
 }
 
 interface ListFilter<D extends AnyDefinition> {
-  /** One status or several. */
+  /** Only list runs that have one of these statuses. */
   readonly status?: ReadonlyArray<RunStatus>
-  /** State or exit in which the runs are. */
+  /** Only list runs that are in this state or exit. */
   readonly state?: PlaceName<D>
-  /** First characters of the ids. */
+  /** Only list runs whose id starts with this prefix. */
   readonly idPrefix?: string
   /** Page size, 1 to 1,000. Default: 100. */
   readonly limit?: number
-  /** Value of `next` on the previous page. */
+  /** The pagination cursor: pass `next` from the previous page. */
   readonly after?: string
 }
 
 /** A page of runs. */
 export interface RunPage<D extends AnyDefinition> {
   readonly runs: ReadonlyArray<ListedRun<D>>
-  /** Value of `after` for the next page. Absent on the last page. */
+  /** Pass this as `after` to get the next page. Absent on the last page. */
   readonly next?: string
 }
 
-/** A run in a list, without its payloads. `state` is `undefined` if the definition cannot read the run. */
+/** A run as it appears in a list, without payloads. `state` is `undefined` if the definition cannot read the run. */
 export interface ListedRun<D extends AnyDefinition> extends AnyRun<D> {
   readonly status: RunStatus
   readonly state: PlaceName<D> | undefined
 }
 
-/** Query for the steps of a run, the oldest first. */
+/** Pagination options for a run's steps, which are listed oldest first. */
 export interface HistoryQuery {
-  /** Number of the first step. Default: 0. */
+  /** The number of the first step to return. Default: 0. */
   readonly from?: number
   /** Page size, 1 to 1,000. Default: 100. */
   readonly limit?: number
 }
 
-/** A step in a list. A payload of more than 2 kB is missing here, and the endpoint `visit` returns it. */
+/** A step in a run's history. Payloads over 2 kB are omitted, and can be fetched from the `visit` endpoint. */
 export type ListedVisit<D extends AnyDefinition> =
   | { readonly [N in PlaceName<D>]: ListedVisitIn<D, N> }[PlaceName<D>]
   | VisitUnread
 
-/** A visit of one state or exit in a list. */
+/** A step in a run's history, narrowed to the state or exit `N`. */
 export interface ListedVisitIn<D extends AnyDefinition, N extends PlaceName<D>> extends AnyVisit {
   readonly state: N
   readonly payload?: Payload<D, N>
 }
 
 /**
- * An event of a run, which has entered a state or exit, or has ended. After a lost connection, a client continues after the `id` of the
- * last event.
+ * A server-sent event saying that a run has entered a state or exit, or has ended. After a lost connection, a client
+ * resumes from the `id` of the last event that it received.
  */
 export type HttpEvent<D extends AnyDefinition> =
   | { readonly id: string; readonly event: "visit"; readonly data: ListedVisit<D> }

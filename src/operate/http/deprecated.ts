@@ -1,4 +1,4 @@
-/** Older names of `sluice/http`. */
+/** Deprecated exports of `sluice/http`. */
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type * as HttpDataTypes from "./HttpData.ts"
 

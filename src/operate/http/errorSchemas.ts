@@ -1,4 +1,4 @@
-/** Errors as the bodies of responses, in the format of RFC 9457 (problem details). A client decodes the original error from the body. */
+/** Encodes errors as RFC 9457 problem details, from which a client can decode the original error. */
 import { Function, Schema, SchemaTransformation } from "effect"
 import { ProblemDetails } from "effect/http"
 import { HttpApiSchema } from "effect/http-api"
@@ -10,7 +10,7 @@ const asProblem = <E extends Error>(
   error: Schema.Codec<E, unknown> & { readonly identifier: string },
   status: number,
   title: string,
-  shown: (error: E) => E = Function.identity
+  sanitize: (error: E) => E = Function.identity
 ) => {
   const type = `urn:sluice:${error.identifier}`
   return Schema.Struct({
@@ -25,7 +25,7 @@ const asProblem = <E extends Error>(
       Schema.toType(error),
       SchemaTransformation.transform({
         decode: ({ error }) => error,
-        encode: (error) => ({ type, status, title, detail: shown(error).message, error: shown(error) })
+        encode: (error) => ({ type, status, title, detail: sanitize(error).message, error: sanitize(error) })
       })
     ),
     HttpApiSchema.asJson({ contentType: ProblemDetails.contentType }),
@@ -43,6 +43,6 @@ export const JournalUnavailable = asProblem(
   Unavailable,
   503,
   "The journal is not available",
-  // The reason contains names of files and servers.
+  // Hide the real reason, because it may name files and servers.
   () => new Unavailable({ reason: "try again later" })
 )

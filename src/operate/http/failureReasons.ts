@@ -1,5 +1,6 @@
 /**
- * Reasons of failed runs for clients. The message of an undeclared error may name servers and users.
+ * Describes a run's failure to HTTP clients without leaking undeclared errors, whose messages may name servers and
+ * users.
  */
 import { Cause, Function, Predicate, Schema } from "effect"
 import { CompensationFailed, PollExhausted, Rejected, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
@@ -15,14 +16,14 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { withOptionalRefinements } from "../../core/graph/refinements/refinements.ts"
 import { withStoredErrors } from "../../durable/encoding/nestedErrors.ts"
 
-const unexpected = "unexpected error"
+const genericReason = "unexpected error"
 
 /**
- * Returns a function that describes a cause in one line. For an error that the definition does not declare, the line says only that there
- * was one. It has no text of such an error either if a declared one carries it.
+ * Returns a function that describes a failure in one line. Errors that the definition does not declare appear only as
+ * "unexpected error", and their messages stay hidden even when a declared error wraps them.
  */
-export const reasonOf = Function.memoize(({ failure }: Graph): ((cause: Cause.Cause<unknown>) => string) => {
-  // The type of the definition ensures that failures have a schema.
+export const makeReasonFormatter = Function.memoize(({ failure }: Graph): ((cause: Cause.Cause<unknown>) => string) => {
+  // The cast is safe because the definition's type requires a schema for failures.
   const declared = Schema.Union([
     RunTimeout,
     RunCancelled,
@@ -32,38 +33,41 @@ export const reasonOf = Function.memoize(({ failure }: Graph): ((cause: Cause.Ca
   return (cause) =>
     formatCauseLine(cause, (error) => {
       if (error instanceof CompensationFailed || error instanceof PollExhausted) return firstLine(error)
-      if (!Cause.hasFails(cause) || error instanceof Rejected || !isDeclared(error)) return unexpected
+      if (!Cause.hasFails(cause) || error instanceof Rejected || !isDeclared(error)) return genericReason
       if (aggregateErrorTags.includes(readProperty(error, "_tag"))) return firstLine(error)
-      const inner = carriedBy(declared, error)
-      if (inner.length === 0) return formatErrorLine(error)
-      if (inner.includes(error)) return unexpected
+      const wrappedErrors = findWrappedErrors(declared, error)
+      if (wrappedErrors.length === 0) return formatErrorLine(error)
+      if (wrappedErrors.includes(error)) return genericReason
       const message = getErrorMessage(error)
-      const isOwn = message !== undefined && !inner.some((one) => quotes(message, errorToJson(one)))
-      return isOwn ? formatErrorLine(error) : (getErrorName(error) ?? unexpected)
+      const isSafeToShow =
+        message !== undefined && !wrappedErrors.some((wrapped) => quotes(message, errorToJson(wrapped)))
+      return isSafeToShow ? formatErrorLine(error) : (getErrorName(error) ?? genericReason)
     })
 })
 
-/** The further lines of these messages contain the underlying errors. */
+/** Keeps only the first line of a message, because later lines quote the underlying errors. */
 const firstLine = (error: unknown): string =>
   formatErrorLine({ _tag: getErrorName(error), message: getErrorMessage(error)?.split("\n", 1)[0] })
 
-const carriedBy = (schema: Schema.Top, error: unknown): ReadonlyArray<unknown> => {
-  // The schema of another library does not show what its `cause` accepts.
+const findWrappedErrors = (schema: Schema.Top, error: unknown): ReadonlyArray<unknown> => {
+  // With other schema libraries we cannot see what `cause` may hold, so treat any untagged object as a wrapped error.
   const cause = readProperty(error, "cause")
-  const inner: Array<unknown> = Predicate.isObject(cause) && !("_tag" in cause) ? [cause] : []
-  withStoredErrors(schema, error, (one) => inner.push(one))
-  return inner
+  const wrappedErrors: Array<unknown> = Predicate.isObject(cause) && !("_tag" in cause) ? [cause] : []
+  withStoredErrors(schema, error, (wrapped) => wrappedErrors.push(wrapped))
+  return wrappedErrors
 }
 
-/** Number of characters in a row that count as a quotation. */
-const quotation = 12
+const minQuoteLength = 12
 
-/** Whether a message has a text of an error, or a part of one. */
+/**
+ * Whether `message` quotes any string from the serialized error, either whole or for at least `minQuoteLength`
+ * characters.
+ */
 const quotes = (message: string, json: Schema.Json): boolean => {
   if (Array.isArray(json)) return json.some((entry) => quotes(message, entry))
   if (isJsonObject(json))
     return Object.entries(json).some(([name, field]) => name !== "name" && name !== "stack" && quotes(message, field))
   if (typeof json !== "string" || json.length < 4) return false
-  const starts = Array.from({ length: Math.max(1, json.length - quotation + 1) }, (_, at) => at)
-  return starts.some((at) => message.includes(json.slice(at, at + quotation)))
+  const starts = Array.from({ length: Math.max(1, json.length - minQuoteLength + 1) }, (_, start) => start)
+  return starts.some((start) => message.includes(json.slice(start, start + minQuoteLength)))
 }

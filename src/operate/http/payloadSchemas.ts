@@ -1,4 +1,7 @@
-/** Schemas that a definition declares, with names for the OpenAPI document. */
+/**
+ * Adapts a definition's schemas for HTTP: it names them for the OpenAPI document, and hides `Redacted` values in
+ * responses.
+ */
 
 import { Effect, Function, Schema, SchemaAST } from "effect"
 import type { Graph, GraphEvent } from "../../core/graph/Graph.ts"
@@ -7,60 +10,65 @@ import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { maskRedacted } from "../../durable/encoding/redaction.ts"
 
-/** Names a schema, unless it already has a name. */
-export const named = (name: string, schema: Schema.Top): Schema.Top =>
-  SchemaAST.resolveIdentifier(schema.ast) === undefined ? renamed(name, schema) : schema
+export const ensureNamed = (name: string, schema: Schema.Top): Schema.Top =>
+  SchemaAST.resolveIdentifier(schema.ast) === undefined ? withName(name, schema) : schema
 
-const renamed = (name: string, schema: Schema.Top): Schema.Top =>
+const withName = (name: string, schema: Schema.Top): Schema.Top =>
   schema.annotate({ identifier: name.replaceAll(/[^\w.-]/g, "_") })
 
-/** Names the schema of a payload, and leaves its rules to `atDoor`. The type of the group ensures that the payload has one. */
-export const declared = (name: string, payload: PayloadSchema): Schema.Top =>
-  named(name, withoutRefinements(payload as Schema.Top))
+/**
+ * Names a payload's schema and strips its refinements, which `withValidatedValue` checks later. The cast is safe
+ * because `Http.group` only accepts payloads with schemas.
+ */
+export const toEndpointSchema = (name: string, payload: PayloadSchema): Schema.Top =>
+  ensureNamed(name, withoutRefinements(payload as Schema.Top))
 
-/** Returns the payload schemas of all states and exits: the declared one, and one for display. */
-const payloadsOf = Function.memoize(({ name: workflow, places }: Graph) => {
+/** For each state and exit, returns one schema for requests and one for responses. */
+const payloadSchemasByPlace = Function.memoize(({ name: workflow, places }: Graph) => {
   const payloads = places.map(({ name, payload }) => {
-    const given = declared(`${workflow}${name}`, payload)
-    return [name, { given, shown: shownOf(given) }] as const
+    const schema = toEndpointSchema(`${workflow}${name}`, payload)
+    return [name, { given: schema, shown: toResponseSchema(schema) }] as const
   })
   return new Map(payloads)
 })
 
-/** Returns a schema for display. If it hides something, it has another name. */
-const shownOf = (given: Schema.Top): Schema.Top => {
-  const shown = maskRedacted(given)
-  const name = SchemaAST.resolveIdentifier(given.ast)
-  return shown === given || name === undefined ? shown : renamed(`${name}Shown`, shown)
+/** Masks a schema's `Redacted` values. If that changes the schema, it needs its own OpenAPI name. */
+const toResponseSchema = (schema: Schema.Top): Schema.Top => {
+  const masked = maskRedacted(schema)
+  const name = SchemaAST.resolveIdentifier(schema.ast)
+  return masked === schema || name === undefined ? masked : withName(`${name}Shown`, masked)
 }
 
-/** Returns the schemas for display of the stored events and the store of a run. */
+/** Returns the response schemas for a run's stored events and its store. */
 export const dataFields = ({ cells, events, name }: Graph) => {
-  const kept = events.flatMap(({ keep, name, payload }) => (keep ? [[name, payload] as const] : []))
-  const store = Object.entries(cells).map(([key, cell]) => [key, schemaOf(cell)] as const)
-  return { events: valuesOf(`${name}Events`, kept), store: valuesOf(`${name}Store`, store) }
+  const storedEvents = events.flatMap(({ keep, name, payload }) => (keep ? [[name, payload] as const] : []))
+  const store = Object.entries(cells).map(([key, declaration]) => [key, schemaOf(declaration)] as const)
+  return { events: makeOptionalStruct(`${name}Events`, storedEvents), store: makeOptionalStruct(`${name}Store`, store) }
 }
 
-/** Returns a schema for values by name. Each value may be missing. Servers of older releases send no values. */
-const valuesOf = (name: string, schemas: ReadonlyArray<readonly [name: string, schema: PayloadSchema]>) => {
-  // The type of the group ensures that these are schemas.
+/**
+ * Builds a struct whose keys are all optional. It defaults to `{}`, because servers on older releases do not send it.
+ */
+const makeOptionalStruct = (name: string, schemas: ReadonlyArray<readonly [name: string, schema: PayloadSchema]>) => {
+  // The cast is safe because `Http.group` only accepts definitions with schemas.
   const fields = schemas.map(
-    ([name, schema]) => [name, Schema.optionalKey(shownOf(withoutRefinements(schema as Schema.Top)))] as const
+    ([name, schema]) => [name, Schema.optionalKey(toResponseSchema(withoutRefinements(schema as Schema.Top)))] as const
   )
-  return named(name, Schema.Struct(Object.fromEntries(fields))).pipe(Schema.withDecodingDefaultKey(Effect.succeed({})))
+  return ensureNamed(name, Schema.Struct(Object.fromEntries(fields))).pipe(
+    Schema.withDecodingDefaultKey(Effect.succeed({}))
+  )
 }
 
-/** Returns the payload schema of an event, for display. */
-export const shownEventOf = (graph: Graph, { name, payload }: GraphEvent): Schema.Top =>
-  shownOf(declared(`${graph.name}${name}Event`, payload))
+export const eventResponseSchema = (graph: Graph, { name, payload }: GraphEvent): Schema.Top =>
+  toResponseSchema(toEndpointSchema(`${graph.name}${name}Event`, payload))
 
-/** Returns the declared payload schema of a state or exit. */
-export const payloadOf = (graph: Graph, place: string): Schema.Top => payloadsOf(graph).get(place)!.given
+export const requestPayloadSchema = (graph: Graph, place: string): Schema.Top =>
+  payloadSchemasByPlace(graph).get(place)!.given
 
-/** Returns the payload schema of a state or exit, for display. */
-export const shownPayloadOf = (graph: Graph, place: string): Schema.Top => payloadsOf(graph).get(place)!.shown
+export const responsePayloadSchema = (graph: Graph, place: string): Schema.Top =>
+  payloadSchemasByPlace(graph).get(place)!.shown
 
-/** Returns the schemas of the tags by name. Each tag of a run may be missing. */
+/** Returns each tag's schema as an optional field, because a run may lack any tag. */
 export const tagFields = ({ tags }: Graph) =>
   Object.fromEntries(
     tags.map(({ name, schema }) => [name, Schema.optionalKey(withoutRefinements(Schema.make<Schema.Top>(schema.ast)))])

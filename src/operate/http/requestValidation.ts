@@ -1,6 +1,7 @@
 /**
- * The rules of the schemas in a request. The schemas of the endpoints ask none: responses share them, and a repeated request has to find
- * its run after a date has passed.
+ * Checks schema refinements, such as "the date is in the future", on incoming payloads. The endpoints' own schemas skip
+ * refinements, because responses share those schemas, and because a repeated request must still find its run after the
+ * date has passed.
  */
 
 import { Effect, Function, Predicate, Result, Schema, SchemaIssue } from "effect"
@@ -11,38 +12,38 @@ import { hasRefinements } from "../../core/graph/refinements/refinements.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { decodeExactly } from "../../durable/encoding/refinementErrors.ts"
 
-/** A value in the body of a request. */
-interface Received {
+interface RequestValue {
   readonly request: HttpServerRequest.HttpServerRequest
-  /** Property of the body that has the value; absent if the whole body is the value. */
+  /** The body property that holds the value. Absent if the value is the whole body. */
   readonly key?: "input" | "payload"
   readonly schema: PayloadSchema
-  /** The value as the endpoint has decoded it. */
+  /** The value as the endpoint decoded it, without checking refinements. */
   readonly value: unknown
 }
 
 /**
- * Uses a value of a request. If a rule refuses the value, `use` still gets it, and dies unless it repeats an earlier request. The response
- * is then that for an invalid body.
+ * Validates a request's value and passes it to `use`. Even an invalid value is passed on, because the request may
+ * repeat one that was valid earlier. If it does not, `use` dies with a schema error, which becomes a validation error
+ * response.
  */
-export const atDoor = <A, E, R>(
-  { key, request, schema, value }: Received,
+export const withValidatedValue = <A, E, R>(
+  { key, request, schema, value }: RequestValue,
   use: (value: unknown) => Effect.Effect<A, E, R>
 ): Effect.Effect<A, E, R> =>
-  // The endpoint has read this body before. It is no JSON only if it is empty.
+  // The endpoint has already parsed this body, so parsing can only fail here if it is empty.
   Effect.flatMap(Effect.orElseSucceed(request.json, Function.constNull), (body) => {
     const json = key === undefined ? body : Predicate.hasProperty(body, key) ? body[key] : null
     if (!Schema.isSchema(schema) || !hasRefinements(schema)) return use(rememberRawRequest(json, value))
-    const read = decodeExactly(schema, json)
-    // A rule may have chosen another member of a union than the endpoint has.
-    if (Result.isSuccess(read)) return use(rememberRawRequest(json, read.success))
-    const { issue } = read.failure
+    const decoded = decodeExactly(schema, json)
+    // Use our decoded value, because refinements may select a different union member than the endpoint did.
+    if (Result.isSuccess(decoded)) return use(rememberRawRequest(json, decoded.success))
+    const { issue } = decoded.failure
     const cause = new Schema.SchemaError(key === undefined ? issue : new SchemaIssue.Pointer([key], issue))
-    const refusal = new HttpApiError.HttpApiSchemaError({ kind: "Payload", cause })
-    // The server responds to this error, so no endpoint declares it.
-    const refuse = Effect.fail(refusal) as Effect.Effect<never>
+    const validationError = new HttpApiError.HttpApiSchemaError({ kind: "Payload", cause })
+    // The cast is safe because the server handles validation errors itself, so endpoints need not declare them.
+    const reject = Effect.fail(validationError) as Effect.Effect<never>
     return Effect.catchDefect(
       Effect.suspend(() => use(rememberRawRequest(json, value))),
-      (defect) => (Schema.isSchemaError(defect) ? refuse : Effect.die(defect))
+      (defect) => (Schema.isSchemaError(defect) ? reject : Effect.die(defect))
     )
   })

@@ -1,4 +1,6 @@
-/** The stream of a run, as server-sent events. The id of each event is the number of its entry. */
+/**
+ * Serves the events that a run emits as server-sent events. Each event's id is its entry number in the run's stream.
+ */
 import { Effect, Function, Option, Schema, Stream } from "effect"
 import { type Headers, HttpServerResponse } from "effect/http"
 import type { RunNotFound } from "../../core/base/Errors.ts"
@@ -11,66 +13,73 @@ import { withClient } from "../../durable/client/service.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { remoteObjects } from "../../durable/journal/remoteObjects.ts"
-import type { Served } from "./readRuns.ts"
-import { entryOf } from "./responseSchemas.ts"
-import { eventStream, whileUnavailable } from "./sseResponse.ts"
+import type { ServedDefinition } from "./readRuns.ts"
+import { streamEntrySchema } from "./responseSchemas.ts"
+import { sseResponse, whileUnavailable } from "./sseResponse.ts"
 
-/** A browser sends `Last-Event-ID` with the query of its first request, so the header takes precedence. */
-export const streamOf = (
-  definition: Served,
+/** `Last-Event-ID` overrides the query, because a reconnecting browser repeats the query of its first request. */
+export const respondWithStream = (
+  definition: ServedDefinition,
   id: string,
   { unlessBlocked, ...query }: ReadOptions,
-  { accept, "last-event-id": last }: Headers.Headers
+  { accept, "last-event-id": lastEventId }: Headers.Headers
 ): Effect.Effect<HttpServerResponse.HttpServerResponse, RunNotFound, ServiceOf<AnyDefinition>> =>
   withClient(definition, (client) =>
     Effect.gen(function* () {
-      let options = last === undefined ? query : { after: Number.parseInt(last, 10) }
+      let options = lastEventId === undefined ? query : { after: Number.parseInt(lastEventId, 10) }
       let run: LoadedRun | undefined
-      const found = Effect.gen(function* () {
+      const loadRun = Effect.gen(function* () {
         run ??= yield* findRunForStream(client, id, options)
         return run
       })
       const entries = Stream.unwrap(
-        Effect.map(found, (run) => streamEntries(client, run, { ...options, unlessBlocked }))
+        Effect.map(loadRun, (run) => streamEntries(client, run, { ...options, unlessBlocked }))
       )
-      // The typed client sends neither header, and expects a stream.
-      const reconnects = last !== undefined || accept?.includes("text/event-stream")
-      const hasAll = Effect.flatMap(found, ({ status }) =>
-        isEnded(status) && reconnects ? Effect.map(Stream.runHead(entries), Option.isNone) : Effect.succeed(false)
+      // Detects a browser's `EventSource`. The typed client sends neither header, and always expects a stream.
+      const isEventSource = lastEventId !== undefined || accept?.includes("text/event-stream")
+      const hasSeenEverything = Effect.flatMap(loadRun, ({ status }) =>
+        isEnded(status) && isEventSource ? Effect.map(Stream.runHead(entries), Option.isNone) : Effect.succeed(false)
       )
-      // A browser reconnects until a response has no content, or is an error. So the stream waits until the journal is available.
-      if (yield* Effect.catchTag(hasAll, ["JournalUnavailable", "RunNotReady"], () => Effect.succeed(false)))
+      // Browsers keep reconnecting until they get a 204 or an error, so a temporary outage must not produce an error
+      // status.
+      if (yield* Effect.catchTag(hasSeenEverything, ["JournalUnavailable", "RunNotReady"], () => Effect.succeed(false)))
         return HttpServerResponse.empty({ status: 204 })
-      const write = writerOf(definition.graph)
-      const texts = Stream.mapArray(entries, (page) => {
+      const write = makeEntryWriter(definition.graph)
+      const chunks = Stream.mapArray(entries, (page) => {
         options = { after: page.at(-1)!.n }
         return [page.map((entry) => write(entry)).join("")]
       })
-      // A Cloudflare Worker may have used up the calls of its request, so the browser has to send a new one.
-      const retried = remoteObjects.has(client.journal) ? texts : Stream.retry(texts, whileUnavailable)
-      const ended = Stream.catchTag(retried, "RunNotReady", (error) => Stream.succeed(blockedText(error, reconnects)))
-      const all = Stream.concat(reconnects && run ? positionIn(run, options) : Stream.empty, ended)
-      return eventStream(Stream.provideContext(all, yield* Effect.context<never>()))
+      // Do not retry in a Cloudflare Worker, which may have used up its subrequest limit. The browser will reconnect
+      // instead.
+      const retried = remoteObjects.has(client.journal) ? chunks : Stream.retry(chunks, whileUnavailable)
+      const ended = Stream.catchTag(retried, "RunNotReady", (error) =>
+        Stream.succeed(formatBlockedEvent(error, isEventSource))
+      )
+      const body = Stream.concat(isEventSource && run ? initialPosition(run, options) : Stream.empty, ended)
+      return sseResponse(Stream.provideContext(body, yield* Effect.context<never>()))
     })
   )
 
 /**
- * Names the blocked run or child, but not the reason, which may quote private data. The typed client would try to decode an event as an
- * entry, so it gets a comment, which it ignores.
+ * Tells the client which run is blocked, but not why, since the reason may quote private data. The typed client gets an
+ * SSE comment, because it would try to decode an event as a stream entry.
  */
-const blockedText = ({ runId, workflow }: RunNotReady, isBrowser: boolean | undefined): string => {
+const formatBlockedEvent = ({ runId, workflow }: RunNotReady, isBrowser: boolean | undefined): string => {
   const data = JSON.stringify({ workflow, runId })
   return isBrowser ? `event: blocked\ndata: ${data}\n\n` : `: blocked ${data}\n\n`
 }
 
-/** Gives a browser an id without an event, if it has to wait for its first one. It would otherwise apply `from` to the next run of the id. */
-const positionIn = ({ stream, visit }: LoadedRun, { after, from = 0 }: StreamOptions): Stream.Stream<string> =>
+/**
+ * Sends a browser an id without data while it waits for its first event. It then reconnects from that position, rather
+ * than applying `from` to a later run that reuses the run id.
+ */
+const initialPosition = ({ stream, visit }: LoadedRun, { after, from = 0 }: StreamOptions): Stream.Stream<string> =>
   after === undefined && stream !== undefined && stream.next > 0 && stream.seq < from && from <= visit.seq
     ? Stream.succeed(`id: ${stream.next - 1}\n\n`)
     : Stream.empty
 
-/** The readers of a run share its entries, and so their texts. */
-const writerOf = Function.memoize((graph: Graph) => {
-  const encode = Schema.encodeSync(entryOf(graph))
+/** Memoized so that each entry is serialized only once, however many clients read the run. */
+const makeEntryWriter = Function.memoize((graph: Graph) => {
+  const encode = Schema.encodeSync(streamEntrySchema(graph))
   return Function.memoize((entry: AnyEntry): string => `id: ${entry.n}\ndata: ${JSON.stringify(encode(entry))}\n\n`)
 })

@@ -1,4 +1,7 @@
-/** The query parameter `start` of a signal. The body of that request is the payload of the signal, so the input of the run cannot be there. */
+/**
+ * Lets a signal request also start the run. The run's input goes in the `start` query parameter, because the body is
+ * the signal's payload.
+ */
 import { Effect, Result, Schema, SchemaAST } from "effect"
 import { HttpApiError } from "effect/http-api"
 import { priorities } from "../../core/base/status.ts"
@@ -6,41 +9,44 @@ import type { Graph, GraphSignal } from "../../core/graph/Graph.ts"
 import { strictCoercion } from "../../core/graph/standardSchema/strictRequests.ts"
 import { findStartProblem, type SignalStart } from "../../durable/client/signalWithStart.ts"
 import { type Exposure, exposedEndpoints } from "./exposure.ts"
-import { hasLatest, NewRunId } from "./requestSchemas.ts"
+import { hasLatestTag, NewRunId } from "./requestSchemas.ts"
 
-/** Returns why the endpoint of a signal starts no run; `undefined` if it does. */
-export const whyNotOffered = (graph: Graph, signal: GraphSignal, exposure: Exposure): string | undefined =>
-  findStartProblem(signal, hasLatest(graph)) ??
+/** Explains why this signal's endpoint cannot start runs, or returns `undefined` if it can. */
+export const explainStartUnavailable = (graph: Graph, signal: GraphSignal, exposure: Exposure): string | undefined =>
+  findStartProblem(signal, hasLatestTag(graph)) ??
   (exposedEndpoints(graph, exposure).has("startBySignal")
     ? undefined
     : 'these signals start no runs: remove `start`, or add "startBySignal" to `endpoints` on the server')
 
-/** Returns a function that reads the parameter from a URL. A value that is no object belongs to the client, as in the URL of a webhook. */
-export const startReader = (
+/**
+ * Returns a parser for the `start` parameter. Values that are not JSON objects are ignored, because a webhook URL may
+ * use `start` for something else.
+ */
+export const makeStartParser = (
   graph: Graph,
   signal: GraphSignal,
   exposure: Exposure
 ): ((id: string, url: string) => Effect.Effect<SignalStart | undefined>) => {
-  const why = whyNotOffered(graph, signal, exposure)
-  // The Layer has checked that each payload has a schema, and that it needs no services.
+  const unavailableReason = explainStartUnavailable(graph, signal, exposure)
+  // The cast is safe because the Layer has checked that every payload has a schema that needs no services.
   const input = graph.places.find(({ name }) => name === graph.start)!.payload as Schema.Codec<unknown>
   const options = Schema.Struct({
     input: SchemaAST.isVoid(input.ast) ? Schema.optionalKey(input) : input,
     priority: Schema.optionalKey(Schema.Literals(priorities))
   })
-  const text = Schema.String.check(Schema.makeFilter(() => why))
+  const text = Schema.String.check(Schema.makeFilter(() => unavailableReason))
   const start = text.pipe(Schema.decodeTo(Schema.fromJsonString(Schema.toCodecJson(options))))
-  const read = Schema.decodeUnknownResult(Schema.Struct({ id: NewRunId, start }), {
+  const decode = Schema.decodeUnknownResult(Schema.Struct({ id: NewRunId, start }), {
     ...strictCoercion,
     errors: "all",
     onExcessProperty: "error"
   })
   return (id, url) => {
-    const given = new URL(url, "http://localhost").searchParams.get("start")
-    if (!given?.trimStart().startsWith("{")) return Effect.undefined
-    return Result.match(read({ id, start: given }), {
+    const parameter = new URL(url, "http://localhost").searchParams.get("start")
+    if (!parameter?.trimStart().startsWith("{")) return Effect.undefined
+    return Result.match(decode({ id, start: parameter }), {
       onSuccess: ({ start }) => Effect.succeed(start),
-      // The server responds to this error, so no endpoint declares it.
+      // The cast is safe because the server handles validation errors itself, so endpoints need not declare them.
       onFailure: (cause) =>
         Effect.fail(new HttpApiError.HttpApiSchemaError({ kind: "Query", cause })) as Effect.Effect<never>
     })

@@ -1,38 +1,39 @@
-/** Responses with server-sent events. They reach the client at once, even through a proxy with default settings. */
+/** Builds server-sent event responses that proxies with default settings will neither buffer nor time out. */
 import { Effect, Schedule, Stream } from "effect"
 import { HttpServerResponse } from "effect/http"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { StreamsEnd } from "./StreamShutdown.ts"
+import { StreamShutdown } from "./StreamShutdown.ts"
 
 const headers = {
-  // A proxy that compresses a response would collect it first.
+  // `no-transform` stops proxies from compressing the response, which would buffer it.
   "cache-control": "no-store, no-transform",
-  // nginx collects a response, unless the response has this header.
+  // nginx buffers responses unless this header is set.
   "x-accel-buffering": "no",
-  // The page serves its views and their events at the same address.
+  // The dashboard serves a page and its event stream at the same URL.
   vary: "accept"
 }
 
-/** Comments that clients ignore. They keep the connection open, because proxies close a connection that is silent for a minute. */
+/** Empty SSE comments that keep the connection open, because proxies close it after a minute of silence. */
 const heartbeats = Stream.map(Stream.tick("15 seconds"), () => ":\n\n").pipe(
-  Stream.interruptWhen(Effect.flatMap(StreamsEnd, (end) => end?.await ?? Effect.never))
+  Stream.interruptWhen(Effect.flatMap(StreamShutdown, (shutdown) => shutdown?.await ?? Effect.never))
 )
 
-/** A stream may read its closed journal before it notices the end. */
-const quietAtEnd = <E>(texts: Stream.Stream<string, E>): Stream.Stream<string, E> =>
-  Stream.catchCause(texts, (cause) =>
-    Stream.unwrap(Effect.map(StreamsEnd, (end) => (end?.isOpen() ? Stream.empty : Stream.failCause(cause))))
+/** During shutdown, a stream may read from the closed journal before it notices that it should end. */
+const ignoreErrorsOnShutdown = <E>(chunks: Stream.Stream<string, E>): Stream.Stream<string, E> =>
+  Stream.catchCause(chunks, (cause) =>
+    Stream.unwrap(
+      Effect.map(StreamShutdown, (shutdown) => (shutdown?.isOpen() ? Stream.empty : Stream.failCause(cause)))
+    )
   )
 
-/** Schedule for a stream that outlasts an outage of its journal. */
+/** Retries every second for as long as the database is unavailable. */
 export const whileUnavailable = Schedule.spaced("1 second").pipe(
   Schedule.while(({ input }: { readonly input: unknown }) => input instanceof JournalUnavailable)
 )
 
-/** Returns a response with server-sent events, given their texts. */
-export const eventStream = <E>(texts: Stream.Stream<string, E>): HttpServerResponse.HttpServerResponse =>
+export const sseResponse = <E>(chunks: Stream.Stream<string, E>): HttpServerResponse.HttpServerResponse =>
   HttpServerResponse.stream(
-    Stream.encodeText(Stream.merge(quietAtEnd(texts), heartbeats, { haltStrategy: "either" })),
+    Stream.encodeText(Stream.merge(ignoreErrorsOnShutdown(chunks), heartbeats, { haltStrategy: "either" })),
     {
       contentType: "text/event-stream",
       headers

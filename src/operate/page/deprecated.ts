@@ -1,4 +1,4 @@
-/** Older names of `sluice/page`. */
+/** Deprecated exports of `sluice/page`. */
 
 export type {
   /** @deprecated Write `import type { RunsOf } from "sluice/types"`. */

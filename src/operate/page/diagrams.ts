@@ -1,6 +1,4 @@
-/**
- * Pictures of workflows and runs within a page.
- */
+/** Embeds diagrams and timelines in the dashboard as inline SVG. */
 import { DateTime, Effect } from "effect"
 import type { RunEvent } from "../../core/types/Event.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/operatorActions.ts"
@@ -14,42 +12,39 @@ import { makeTimeline } from "../../observe/timeline/makeTimeline.ts"
 import { writeSvg } from "../../observe/timeline/svg.ts"
 import { Html, html } from "./html.ts"
 
-/** Largest width of a diagram, in pixels. A wider one is drawn downwards, so that its texts stay readable. */
-const widest = 900
+/** Diagrams wider than this are laid out top to bottom, so that their labels stay readable. */
+const maxHorizontalWidthPx = 900
 
-/** Largest width of a picture that is still readable if it shrinks to a phone, in pixels. A wider one scrolls. */
-const widestSmall = 480
+/** Images up to this width shrink to fit a phone. Wider ones would become unreadable, so they scroll. */
+const maxShrinkableWidthPx = 480
 
 interface Overlay extends Pick<DiagramOptions, "run" | "now" | "notes"> {
   /** States to highlight because runs are blocked in them. */
   readonly blocked?: ReadonlyArray<string>
 }
 
-/**
- * Draws a workflow for a wide screen and, if necessary, in another form for a narrow one. Without the package that draws diagrams, it
- * returns a message.
- */
+/** Draws a workflow for both wide and narrow screens. Returns a message instead if Graphviz is not installed. */
 export const drawDiagram = (workflow: Drawable, { blocked = [], notes, now, run }: Overlay): Effect.Effect<Html> =>
   Effect.gen(function* () {
     const plain = makeDiagramModel(workflow.graph, [], notes)
     const nodes = plain.nodes.map((node) =>
       blocked.some((state) => state === node.place) ? { ...node, status: "blocked" as const } : node
     )
-    const picture = run === undefined ? { ...plain, nodes } : overlayRun(plain, run, now)
-    const right = yield* dotToSvg(() => writeDot(picture, "LR", "right"))
-    const down = yield* dotToSvg(() => writeDot(picture, "TB", "down"))
-    const name = `Diagram of ${workflow.graph.name}`
-    const isWide = sizeOf(right).width > widest
+    const model = run === undefined ? { ...plain, nodes } : overlayRun(plain, run, now)
+    const horizontal = yield* dotToSvg(() => writeDot(model, "LR", "right"))
+    const vertical = yield* dotToSvg(() => writeDot(model, "TB", "down"))
+    const accessibleName = `Diagram of ${workflow.graph.name}`
+    const isWide = sizeOf(horizontal).width > maxHorizontalWidthPx
     return isWide
-      ? inline(down, name)
-      : html`<div class="wide">${inline(right, name)}</div><div class="narrow">${inline(down, name)}</div>`
+      ? inlineSvg(vertical, accessibleName)
+      : html`<div class="wide">${inlineSvg(horizontal, accessibleName)}</div><div class="narrow">${inlineSvg(vertical, accessibleName)}</div>`
   }).pipe(
     Effect.catchTag("GraphvizUnavailable", ({ message }) =>
       Effect.succeed(html`<p class="soft">There is no diagram: ${message}</p>`)
     )
   )
 
-/** Draws a run over time, with the actions of operators, for a wide screen and for a narrow one. */
+/** Draws a run's timeline, with markers for operator actions, for both wide and narrow screens. */
 export const drawTimeline = (
   run: ReadonlyArray<RunEvent>,
   actions: ReadonlyArray<OperatorAction>,
@@ -57,16 +52,15 @@ export const drawTimeline = (
 ): Html => {
   const marks = actions.map((action) => ({ time: DateTime.toEpochMillis(action.at), label: describeAction(action) }))
   const timeline = makeTimeline(readHistory(run, now), true, marks)
-  const draw = (width: number, id: string) => inline(writeSvg(timeline, width, id), "The run over time")
+  const draw = (width: number, id: string) => inlineSvg(writeSvg(timeline, width, id), "The run over time")
   return html`<div class="wide">${draw(840, "time")}</div><div class="narrow">${draw(324, "narrow-time")}</div>`
 }
 
-/** Embeds a picture in a page, with its size in pixels, and a name for screen readers. */
-const inline = (svg: string, name: string): Html => {
+const inlineSvg = (svg: string, accessibleName: string): Html => {
   const { height, width } = sizeOf(svg)
-  const [, drawn] = /<svg[^>]*>(.*)$/s.exec(svg)!
+  const [, svgContent] = /<svg[^>]*>(.*)$/s.exec(svg)!
   const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`
-  return html`<svg ${new Html(size)}${width <= widestSmall && html` class="small"`} role="img" aria-label="${name}">${new Html(drawn!)}`
+  return html`<svg ${new Html(size)}${width <= maxShrinkableWidthPx && html` class="small"`} role="img" aria-label="${accessibleName}">${new Html(svgContent!)}`
 }
 
 const sizeOf = (svg: string) => {

@@ -1,7 +1,7 @@
-/** HTML in which inserted texts never become markup, and invisible control characters become visible. */
+/** A small HTML template tag that escapes interpolated strings and makes control characters visible. */
 import { escapeEachLine } from "../../core/base/escapeControlChars.ts"
 
-/** Markup from this program, in which inserted texts are escaped. */
+/** Trusted markup, which the `html` tag inserts without escaping. */
 export class Html {
   readonly markup: string
 
@@ -14,32 +14,34 @@ export class Html {
 export type Content = Html | string | number | false | undefined | ReadonlyArray<Content>
 
 export const html = (parts: TemplateStringsArray, ...contents: ReadonlyArray<Content>): Html =>
-  new Html(String.raw({ raw: parts }, ...contents.map(write)))
+  new Html(String.raw({ raw: parts }, ...contents.map(render)))
 
-const write = (content: Content): string => {
+const render = (content: Content): string => {
   if (content instanceof Html) return content.markup
-  if (typeof content === "object") return content.map(write).join("")
+  if (typeof content === "object") return content.map(render).join("")
   return content === undefined || content === false ? "" : escape(escapeEachLine(String(content)))
 }
 
-/** Returns the value of a field exactly as the user has typed it. */
-export const typed = (text: string): Html => new Html(escape(text))
+/** Escapes a form field's value but leaves control characters intact, so that the browser submits it back unchanged. */
+export const verbatim = (text: string): Html => new Html(escape(text))
 
 const escape = (text: string): string => text.replace(/[&<>"']/g, (character) => `&#${character.codePointAt(0)};`)
 
-/** Longest part of a name that a list shows, in characters. */
-const longest = 200
+const maxLabelLength = 200
 
-/** Returns a name, or the beginning of a long one. */
-export const short = (name: string): string => (name.length > longest ? `${name.slice(0, longest)}…` : name)
+export const truncate = (name: string): string =>
+  name.length > maxLabelLength ? `${name.slice(0, maxLabelLength)}…` : name
 
-/** Draws a table. Its roles keep it a table for screen readers, even if a narrow screen shows it as a list. A single cell fills its row. */
+/**
+ * Draws a table. Explicit ARIA roles keep it a table for screen readers when CSS turns it into a list. A row with one
+ * `td` spans all columns.
+ */
 export const table = (
-  kind: string,
+  className: string,
   caption: string,
   titles: ReadonlyArray<string>,
   rows: ReadonlyArray<ReadonlyArray<Content>>
-): Html => html`<table class="${kind}" role="table"><caption>${caption}</caption>
+): Html => html`<table class="${className}" role="table"><caption>${caption}</caption>
 <thead role="rowgroup"><tr role="row">${titles.map((title) => html`<th role="columnheader" scope="col">${title}</th>`)}</tr></thead>
 <tbody role="rowgroup">
 ${rows.map((cells) => html`<tr role="row">${cells.map((cell) => html`<td role="cell"${cells.length === 1 && html` colspan="${titles.length}"`}>${cell}</td>`)}</tr>\n`)}</tbody></table>`

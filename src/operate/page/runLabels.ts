@@ -1,64 +1,69 @@
-/** Texts and signs for runs. */
+/** Small labels that describe a run in the dashboard: its status, delays and tags. */
 import { String } from "effect"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
-import { type Content, type Html, html, short } from "./html.ts"
-import type { Shown } from "./Site.ts"
+import { type Content, type Html, html, truncate } from "./html.ts"
+import type { DashboardWorkflow } from "./Site.ts"
 
-/** Draws a status: a word with a shape and a colour. */
-export const statusOf = (status: RunStatus): Html =>
+export const drawStatusBadge = (status: RunStatus): Html =>
   html`<span class="status ${status}">${String.capitalize(status)}</span>`
 
-/** Returns the state or exit of a run, even if its definition cannot read the payload. */
-export const placeOf = (
+/** Returns the name of the run's state or exit, even if its payload cannot be decoded. */
+export const placeNameOf = (
   run: Pick<Run<AnyDefinition>, "state"> & { readonly stored?: { readonly state: string } }
 ): string => run.state ?? run.stored?.state ?? ""
 
-/** Returns the reason why a run is undone, has failed or is blocked. For a cancelled run, the status is enough. */
-export const reasonOf = ({ reason, status }: Run<AnyDefinition>): string | undefined =>
+/** Returns the error to display for a run. A cancelled run has none, because its status says enough. */
+export const displayedReason = ({ reason, status }: Run<AnyDefinition>): string | undefined =>
   status === "cancelled" ? undefined : reason
 
-/** Returns the signals that a run needs to continue. The run may receive other signals, too. */
-export const awaitedBy = ({ picture }: Shown, run: Run<AnyDefinition>): ReadonlyArray<string> => {
+/** Returns only the signals that the run needs in order to continue, not those that it merely accepts. */
+export const awaitedSignals = (
+  { drawable: picture }: DashboardWorkflow,
+  run: Run<AnyDefinition>
+): ReadonlyArray<string> => {
   const { callee, status, waitsFor } = run
   if (status !== "waiting" || callee !== undefined) return []
-  const work = picture.graph.places.find(({ name }) => name === placeOf(run))?.work
+  const work = picture.graph.places.find(({ name }) => name === placeNameOf(run))?.work
   if (work === undefined) return waitsFor
   const signals = [...(work.signals ?? []), ...Object.values(work.branchSignals ?? {})]
   return waitsFor.filter((signal) => signals.includes(signal))
 }
 
-/** Draws "Waiting for Approval in Approve", or "Done at Shipped". `place` is the drawn name of the state or exit. */
-export const statusAt = (workflow: Shown, run: Run<AnyDefinition>, place: Content): Html => {
-  const awaited = run.callee === undefined ? awaitedBy(workflow, run).join(" or ") : "a child workflow"
+/** Draws a phrase such as "Waiting for Approval in Approve" or "Done at Shipped". */
+export const drawStatusPhrase = (workflow: DashboardWorkflow, run: Run<AnyDefinition>, place: Content): Html => {
+  const awaited = run.callee === undefined ? awaitedSignals(workflow, run).join(" or ") : "a child workflow"
   const isAwaiting = run.status === "waiting" && awaited !== ""
-  return html`${statusOf(run.status)}${isAwaiting && ` for ${awaited}`} ${isEnded(run.status) ? "at" : "in"} ${place}`
+  return html`${drawStatusBadge(run.status)}${isAwaiting && ` for ${awaited}`} ${isEnded(run.status) ? "at" : "in"} ${place}`
 }
 
-/** Says what else delays a run that has no error. */
-export const delayOf = ({ attempt, queuedFor, stalled }: Run<AnyDefinition>): string | undefined => {
-  if (stalled !== undefined) return short(stalled)
+/** Explains why a run without an error is delayed: it is stalled, queued or retrying. */
+export const describeDelay = ({ attempt, queuedFor, stalled }: Run<AnyDefinition>): string | undefined => {
+  if (stalled !== undefined) return truncate(stalled)
   if (queuedFor !== undefined) return `waiting for ${queuedFor}`
   return attempt > 1 ? `attempt ${attempt}` : undefined
 }
 
-/** A browser would hide the spaces that tell `"acme "` from `"acme"`, so such a value is shown in quotes. */
-export const tagText = (value: unknown): string => {
+/**
+ * Quotes values with leading or trailing spaces, because a browser would otherwise show `"acme "` and `"acme"`
+ * identically.
+ */
+export const formatTagValue = (value: unknown): string => {
   const text = `${value}`
-  return short(text === text.trim() ? text : JSON.stringify(text))
+  return truncate(text === text.trim() ? text : JSON.stringify(text))
 }
 
-export const tagsOf = ({ tags }: Run<AnyDefinition>): Html | undefined => {
-  const all = Object.entries(tags)
-  if (all.length === 0) return undefined
-  return html`<span class="tags">${all.map(
-    ([name, value]) => html`<span class="tag"><b>${name}</b> ${tagText(value)}</span>`
+export const drawTags = ({ tags }: Run<AnyDefinition>): Html | undefined => {
+  const entries = Object.entries(tags)
+  if (entries.length === 0) return undefined
+  return html`<span class="tags">${entries.map(
+    ([name, value]) => html`<span class="tag"><b>${name}</b> ${formatTagValue(value)}</span>`
   )}</span>`
 }
 
-const numbers = new Intl.NumberFormat("en")
+const numberFormat = new Intl.NumberFormat("en")
 
-/** Returns a text for a count that stopped at `most`. */
-export const countOf = (count: number, most: number): string =>
-  count < most ? numbers.format(count) : `${numbers.format(most)}+`
+/** Formats a count that was capped at `limit`, such as "1,000+". */
+export const formatCappedCount = (count: number, limit: number): string =>
+  count < limit ? numberFormat.format(count) : `${numberFormat.format(limit)}+`

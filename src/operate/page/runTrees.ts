@@ -1,49 +1,52 @@
-/** Runs of a list, each with the runs that it has called. */
+/** Groups child runs under their top-level run in the dashboard's list. */
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
-import { firstParentIds } from "./runNames.ts"
+import { possibleRootIds } from "./runNames.ts"
 
-/** Run in a list with runs of several workflows. */
-export interface Listed {
+export interface ListEntry {
   readonly workflow: string
   readonly run: Run<AnyDefinition>
   readonly loaded: LoadedRun
-  /** Text with which the ids of all runs begin that the first caller has called, directly or not. */
+  /** The id prefix shared by all descendants of the top-level run, used to group them. */
   readonly origin: string
-  /** Whether the run is shown under its caller. */
+  /** Whether the run is collapsed under its top-level run instead of getting its own row. */
   readonly isFolded: boolean
 }
 
-/** A run and its callees. The run is missing if it is on an older page, or if the page does not have its workflow. */
+/**
+ * A top-level run (`head`) and its descendants. `head` is missing if it is on an older page, or its workflow is not on
+ * the dashboard.
+ */
 export interface Family {
-  readonly head: Listed | undefined
-  readonly callees: ReadonlyArray<Listed>
-  /** Whether the run belongs to an older page, which may have more of its callees. */
+  readonly head: ListEntry | undefined
+  readonly children: ReadonlyArray<ListEntry>
+  /** Whether the top-level run belongs to an older page, which may list more of its children. */
   readonly isContinued?: boolean
 }
 
-export const firstOrigin = ({ caller, id, origin = id }: LoadedRun): string =>
-  caller === undefined ? origin : (firstParentIds(id)[0] ?? id)
+export const rootOrigin = ({ caller, id, origin = id }: LoadedRun): string =>
+  caller === undefined ? origin : (possibleRootIds(id)[0] ?? id)
 
-/** Groups runs, the newest first, until there are `most` families. Returns the families, and the runs in them. */
-export const familiesOf = (
-  runs: ReadonlyArray<Listed>,
-  most: number
-): { readonly families: ReadonlyArray<Family>; readonly taken: ReadonlyArray<Listed> } => {
-  const families: Array<{ head: Listed | undefined; readonly callees: Array<Listed> }> = []
-  const taken: Array<Listed> = []
-  for (const one of runs) {
-    const known = families.find(
-      ({ callees, head }) => (head ?? callees[0])?.origin === one.origin && (one.isFolded || head === undefined)
+/** Groups runs, newest first, into at most `maxFamilies` families. `taken` lists the runs that made it into one. */
+export const groupIntoFamilies = (
+  runs: ReadonlyArray<ListEntry>,
+  maxFamilies: number
+): { readonly families: ReadonlyArray<Family>; readonly taken: ReadonlyArray<ListEntry> } => {
+  const families: Array<{ head: ListEntry | undefined; readonly children: Array<ListEntry> }> = []
+  const taken: Array<ListEntry> = []
+  for (const entry of runs) {
+    const existing = families.find(
+      ({ children: callees, head }) =>
+        (head ?? callees[0])?.origin === entry.origin && (entry.isFolded || head === undefined)
     )
-    if (known === undefined && families.length === most) break
-    const family = known ?? { head: undefined, callees: [] }
-    if (known === undefined) families.push(family)
-    if (one.isFolded) family.callees.push(one)
-    else family.head = one
-    taken.push(one)
+    if (existing === undefined && families.length === maxFamilies) break
+    const family = existing ?? { head: undefined, children: [] }
+    if (existing === undefined) families.push(family)
+    if (entry.isFolded) family.children.push(entry)
+    else family.head = entry
+    taken.push(entry)
   }
-  const positionOf = ({ callees, head }: Family) => taken.indexOf(head ?? callees[0]!)
-  return { families: families.toSorted((one, other) => positionOf(one) - positionOf(other)), taken }
+  const positionOf = ({ children: callees, head }: Family) => taken.indexOf(head ?? callees[0]!)
+  return { families: families.toSorted((a, b) => positionOf(a) - positionOf(b)), taken }
 }

@@ -1,4 +1,9 @@
 /**
+ * The dashboard's optional browser script. When the server reports a change, it reloads the view and replaces the
+ * sections that differ. It is a string so that bundlers have no file to locate.
+ */
+
+/**
  * Script of the page. The page is complete without it. When the server reports a change, the script loads the view again and replaces the
  * parts that differ. It is a text, so that no bundler has to find a file.
  */

@@ -1,4 +1,4 @@
-/** The end of the stream of a run, with the events of each call together. */
+/** Shows the latest events that a run has streamed, grouped by the handler call that emitted them. */
 import { Effect } from "effect"
 import { type Graph, hasStream } from "../../core/graph/Graph.ts"
 import { type AnyEntry, findRunForStream, readPage } from "../../durable/client/readStream.ts"
@@ -6,26 +6,27 @@ import { withClient } from "../../durable/client/service.ts"
 import { eventWriter, maxListedPayloadLength } from "../../durable/encoding/redaction.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { type Html, html } from "./html.ts"
-import type { Asking, Shown } from "./Site.ts"
+import type { DashboardWorkflow, JournalEffect } from "./Site.ts"
 
-/** Numbers of entries and of groups shown, the last ones. */
-const [mostEntries, mostGroups] = [500, 20]
+const [maxShownEntries, maxShownGroups] = [500, 20]
 
-/** Returns a number that changes with each entry. */
-export const streamLength = (workflow: Shown, id: string): Asking<number | undefined> =>
+/** Returns the number of entries in the run's stream, so that an open page can detect new ones. */
+export const streamLength = (workflow: DashboardWorkflow, id: string): JournalEffect<number | undefined> =>
   hasStream(workflow.graph)
     ? withClient(workflow, (client) => Effect.map(findRunForStream(client, id), ({ stream }) => stream?.next))
     : Effect.undefined
 
-export const drawStream = (workflow: Shown, run: LoadedRun): Asking<Html | undefined> => {
+export const drawStream = (workflow: DashboardWorkflow, run: LoadedRun): JournalEffect<Html | undefined> => {
   if (!hasStream(workflow.graph)) return Effect.undefined
-  const drawn = Effect.match(readGroups(workflow, run), {
+  const content = Effect.match(readGroups(workflow, run), {
     onFailure: ({ message }) => html`<p class="soft">${message}</p>`,
     onSuccess: (groups) =>
-      groups.length === 0 ? html`<p class="soft">No events.</p>` : groups.slice(-mostGroups).reverse().map(drawGroup)
+      groups.length === 0
+        ? html`<p class="soft">No events.</p>`
+        : groups.slice(-maxShownGroups).reverse().map(drawGroup)
   })
   return Effect.map(
-    drawn,
+    content,
     (
       content
     ) => html`<section class="card" id="stream" data-live aria-labelledby="stream-title"><h2 id="stream-title">Stream</h2>
@@ -40,18 +41,18 @@ interface ShownGroup {
   text: string
 }
 
-const readGroups = (workflow: Shown, run: LoadedRun): Asking<ReadonlyArray<ShownGroup>> =>
+const readGroups = (workflow: DashboardWorkflow, run: LoadedRun): JournalEffect<ReadonlyArray<ShownGroup>> =>
   withClient(workflow, (client) =>
     Effect.gen(function* () {
       const end = run.stream?.next ?? 0
       const groups = new Map<number, ShownGroup>()
-      for (let first = Math.max(0, end - mostEntries); first < end; ) {
+      for (let first = Math.max(0, end - maxShownEntries); first < end; ) {
         const { entries } = yield* readPage(client, run, { first, from: 0 })
         for (const entry of entries) {
           const { group: id, n } = entry
           const group = groups.get(id) ?? { id, events: new Set(), end: "open", text: id < n ? "…" : "" }
           groups.set(id, group)
-          add(workflow.graph, group, entry)
+          appendEntry(workflow.graph, group, entry)
         }
         first = (entries.at(-1)?.n ?? end) + 1
       }
@@ -59,8 +60,11 @@ const readGroups = (workflow: Shown, run: LoadedRun): Asking<ReadonlyArray<Shown
     })
   )
 
-/** Texts are joined, as tokens are. Any other payload gets a line of JSON, without its `Redacted` values. */
-const add = (graph: Graph, group: ShownGroup, entry: AnyEntry): void => {
+/**
+ * String payloads are concatenated, like tokens from a language model. Any other payload becomes a line of redacted
+ * JSON.
+ */
+const appendEntry = (graph: Graph, group: ShownGroup, entry: AnyEntry): void => {
   if (entry._tag !== "Emitted") group.end = entry._tag === "Kept" ? "kept" : "discarded"
   else if (entry.event === undefined) group.events.add(`${entry.stored.event} (unreadable)`)
   else {

@@ -9,10 +9,12 @@ import { Option, Predicate, Schema } from "effect"
 import { tryOr } from "../../core/base/tryOr.ts"
 import type { Graph, GraphTag } from "../../core/graph/Graph.ts"
 
-// The definition has ensured that its tags can be written as strings.
+// The cast is safe because the definition has checked that its tags can be encoded as strings.
 const codecOf = ({ schema }: GraphTag) => Schema.toCodecStringTree(schema as Schema.Codec<unknown>)
 
-/** Also true of a value that would otherwise be mistaken for a quoted one. */
+/**
+ * A value needs quotes if it has control characters or lone surrogates, or would itself be mistaken for a quoted value.
+ */
 const needsQuotes = (text: string): boolean => /[\p{Cc}\p{Cs}]/u.test(text) || unquote(text) !== text
 
 const unquote = (text: string): string => {
@@ -20,27 +22,30 @@ const unquote = (text: string): string => {
   return Predicate.isString(parsed) && needsQuotes(parsed) ? parsed : text
 }
 
-/** Returns the search that finds a value, or `undefined` if there is none, as for runs that lack the tag. */
+/** Returns the search string for a tag value, or `undefined` if there is none, as for runs that lack the tag. */
 export const writeTagSearch = ({ tags }: Graph, name: string, value: unknown): string | undefined => {
   const tag = tags.find((tag) => tag.name === name)
   const text = tag && Option.getOrUndefined(Schema.encodeUnknownOption(codecOf(tag))(value))
   return Predicate.isString(text) ? `${name}:${needsQuotes(text) ? JSON.stringify(text) : text}` : undefined
 }
 
-/** Returns `undefined` if the search names no tag of the workflow. The `value` is none if the tag cannot have it. */
+/**
+ * Returns `undefined` if the search does not name one of the workflow's tags. `value` is `None` if it is invalid for
+ * that tag.
+ */
 export const readTagSearch = (
   { tags }: Graph,
   search: string
 ): { readonly name: string; readonly value: Option.Option<unknown> } | undefined => {
-  const typed = search.trimStart()
-  // The name of a tag may contain a colon, too.
+  const trimmed = search.trimStart()
+  // Tag names can contain colons too, so prefer the longest match.
   const [tag] = tags
-    .filter(({ name }) => typed.startsWith(`${name}:`))
-    .toSorted((one, other) => other.name.length - one.name.length)
+    .filter(({ name }) => trimmed.startsWith(`${name}:`))
+    .toSorted((a, b) => b.name.length - a.name.length)
   if (tag === undefined) return undefined
-  const text = typed.slice(tag.name.length + 1)
+  const text = trimmed.slice(tag.name.length + 1)
   const decode = Schema.decodeUnknownOption(codecOf(tag))
-  // A stray space after a number is harmless, because no other number is meant by it.
+  // Tolerate trailing spaces after non-string values such as numbers, where they cannot change the meaning.
   const withoutSpace = () => Option.filter(decode(text.trimEnd()), (value) => !Predicate.isString(value))
   return { name: tag.name, value: Option.orElse(decode(unquote(text)), withoutSpace) }
 }

@@ -7,7 +7,7 @@ import { MemoryDatabase, make } from "../../../src/durable/backends/memory/Memor
 import { Client } from "../../../src/durable/client/Client.ts"
 import { fingerprintNoteName } from "../../../src/durable/journal/storedNames.ts"
 import { describeChanges, fingerprint } from "../../../src/durable/versions/fingerprint.ts"
-import { storedGraphs } from "../../../src/operate/cli/storedGraphs.ts"
+import { loadStoredGraphs } from "../../../src/operate/cli/storedGraphs.ts"
 import { storedClient } from "../storedClient.ts"
 
 const order = (payload: Schema.Codec<unknown, unknown>) =>
@@ -91,7 +91,7 @@ describe("the fingerprint of a definition", () => {
         yield* new Client(graph, journal, () => ({})).begin(undefined, {})
         if (version < 3) yield* journal.note(fingerprintNoteName("Stock", version), JSON.stringify(fingerprint(graph)))
       }
-      expect(yield* storedGraphs(journal)).toMatchObject([{ name: "Stock", version: 2 }])
+      expect(yield* loadStoredGraphs(journal)).toMatchObject([{ name: "Stock", version: 2 }])
     })
   )
 

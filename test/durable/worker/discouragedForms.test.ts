@@ -7,8 +7,8 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as Guard from "sluice/guard"
 import { z } from "zod"
 import type { Graph } from "../../../src/core/graph/Graph.ts"
-import { discouragedForms } from "../../../src/operate/cli/discouragedPatterns.ts"
-import { partsOf } from "../../../src/operate/cli/shadowedHandlers.ts"
+import { findDiscouragedPatterns } from "../../../src/operate/cli/discouragedPatterns.ts"
+import { getWorkflowParts } from "../../../src/operate/cli/shadowedHandlers.ts"
 import { passing } from "../../support/processes.ts"
 
 class Line extends Schema.Class<Line>("Line")({ id: Schema.String }) {}
@@ -63,9 +63,9 @@ const warningsOf = (pay: AnyPay, child: AnyChild = reading, durable: ReadonlyArr
   })
 
 const remarksOn = (workflow: { readonly graph: Graph }, ...others: ReadonlyArray<{ readonly graph: Graph }>) => {
-  const parts = Option.getOrUndefined(partsOf(workflow))
+  const parts = Option.getOrUndefined(getWorkflowParts(workflow))
   const { graph } = workflow
-  return discouragedForms(
+  return findDiscouragedPatterns(
     { graph, specs: parts?.specs, shared: parts?.shared.policies },
     others.map(({ graph }) => graph)
   )

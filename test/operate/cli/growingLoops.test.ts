@@ -2,11 +2,12 @@
 import { assert, it } from "@effect/vitest"
 import { Function, Schema } from "effect"
 import { Workflow } from "sluice"
-import { growingLoops } from "../../../src/operate/cli/unboundedUndoLoops.ts"
+import { findUnboundedUndoLoops } from "../../../src/operate/cli/unboundedUndoLoops.ts"
 import { billing, defineBilling, Payment, payment } from "../../support/billing.ts"
 
 it("finds a loop with compensations, unless it passes a final state", () => {
-  const loopsOf = (final: boolean) => growingLoops(billing(Function.constVoid, defineBilling(final)).graph, [])
+  const loopsOf = (final: boolean) =>
+    findUnboundedUndoLoops(billing(Function.constVoid, defineBilling(final)).graph, [])
   assert.deepStrictEqual(loopsOf(false), [["Charge", "Pending", "Active"]])
   assert.deepStrictEqual(loopsOf(true), [])
 })
@@ -15,12 +16,13 @@ it("does not count the compensation of a step that leaves the loop", () => {
   const Poll = Workflow.define("Poll").state("Ask", Schema.Boolean, ["Ask", "Got"]).exit("Got").start("Ask")
   const Ask = Poll.task("Ask", ({ payload, to }) => (payload ? to.Got() : to.Ask(true)))
   assert.deepStrictEqual(
-    growingLoops(Poll.implement({ Ask: Ask.compensate({ Got: Function.constVoid }) }).graph, []),
+    findUnboundedUndoLoops(Poll.implement({ Ask: Ask.compensate({ Got: Function.constVoid }) }).graph, []),
     []
   )
-  assert.deepStrictEqual(growingLoops(Poll.implement({ Ask: Ask.compensate({ Ask: Function.constVoid }) }).graph, []), [
-    ["Ask"]
-  ])
+  assert.deepStrictEqual(
+    findUnboundedUndoLoops(Poll.implement({ Ask: Ask.compensate({ Ask: Function.constVoid }) }).graph, []),
+    [["Ask"]]
+  )
 })
 
 it("counts the steps that a callee passes to its caller", () => {
@@ -36,6 +38,6 @@ it("counts the steps that a callee passes to its caller", () => {
     ...callee,
     places: callee.places.map((place) => (place.kind === "exit" ? { ...place, final: true as const } : place))
   }
-  assert.deepStrictEqual(growingLoops(graph, [callee]), [["Renew"]])
-  assert.deepStrictEqual(growingLoops(graph, [settled]), [])
+  assert.deepStrictEqual(findUnboundedUndoLoops(graph, [callee]), [["Renew"]])
+  assert.deepStrictEqual(findUnboundedUndoLoops(graph, [settled]), [])
 })

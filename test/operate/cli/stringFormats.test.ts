@@ -9,8 +9,8 @@ import { expect, it } from "vitest"
 import * as z from "zod"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
-import { issueOf } from "../../../src/operate/cli/jsonArguments.ts"
-import { storedGraph } from "../../../src/operate/cli/storedGraphs.ts"
+import { formatSchemaError } from "../../../src/operate/cli/jsonArguments.ts"
+import { loadStoredGraph } from "../../../src/operate/cli/storedGraphs.ts"
 
 /** Returns a function that gives the CLI's objection to a value of `schema`, if it has one. */
 const describedInJournal = async (schema: unknown) => {
@@ -23,13 +23,13 @@ const describedInJournal = async (schema: unknown) => {
   const visit = Visit.implement({ Wait: Visit.wait("Wait", { Book: ({ to }) => to.Booked() }) })
   const journal = make(new MemoryDatabase())
   await Effect.runPromise(Durable.work(Layer.provide(Durable.layer(visit), Layer.succeed(Durable.Journal, journal))))
-  const graph = await Effect.runPromise(storedGraph(journal, "Visit", 1))
+  const graph = await Effect.runPromise(loadStoredGraph(journal, "Visit", 1))
   return (value: unknown) => {
     try {
       textCodec(graph!.signals[0]!.payload).decodeStrict(JSON.stringify(value))
       return undefined
     } catch (error) {
-      return issueOf(error)
+      return formatSchemaError(error)
     }
   }
 }

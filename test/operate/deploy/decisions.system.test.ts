@@ -105,7 +105,7 @@ describe.each([
     }).pipe(Effect.scoped, Effect.runPromise)
 
   it("differ nowhere with unchanged code", async () => {
-    const { asked, differences, notAsked, runs } = await comparing((compare) => compare())
+    const { replayed: asked, differences, notReplayable: notAsked, runs } = await comparing((compare) => compare())
     expect({ runs, differences }).toEqual({ runs: 30, differences: [] })
     // Three orders were declined for fraud, and three of the eleven that had to be approved.
     expect(Object.fromEntries(asked)).toEqual({ Check: 30, Sort: 27, Approve: 11, Count: 24 })
@@ -120,24 +120,28 @@ describe.each([
         patient: compare({ patience: DateTime.makeUnsafe(0) })
       })
     )
-    expect(found.differences.map(({ is, runId, state, was }) => `${runId}: ${state} to ${is}, not ${was}`)).toEqual([
+    expect(
+      found.differences.map(
+        ({ newTarget: is, runId, state, oldTarget: was }) => `${runId}: ${state} to ${is}, not ${was}`
+      )
+    ).toEqual([
       "o-28: Check to Declined, not Sort",
       "o-18: Check to Declined, not Sort",
       "o-8: Check to Declined, not Sort"
     ])
-    expect(moved.differences.map(({ is, runId, was }) => `${runId}: ${is}, not ${was}`)).toEqual([
+    expect(moved.differences.map(({ newTarget: is, runId, oldTarget: was }) => `${runId}: ${is}, not ${was}`)).toEqual([
       "o-28: Charge, not Declined",
       "o-27: Charge, not Declined",
       "o-26: Charge, not Declined"
     ])
-    expect(new Set(patient.differences.map(({ is, now }) => `${is}: ${now}`))).toEqual(
+    expect(new Set(patient.differences.map(({ newTarget: is, newPayload: now }) => `${is}: ${now}`))).toEqual(
       new Set(['Declined: "nobody approved it"'])
     )
   })
 
   it("are not compared where they are taken by chance", async () => {
     let n = 0
-    const { differences, random } = await comparing((compare) => compare({ luck: () => n++ % 2 }))
+    const { differences, nondeterministic: random } = await comparing((compare) => compare({ luck: () => n++ % 2 }))
     expect({ differences, random: [...random] }).toEqual({ differences: [], random: ["Check"] })
   })
 })

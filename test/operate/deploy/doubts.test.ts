@@ -9,7 +9,7 @@ import { adExchange } from "../../../examples/ad-exchange/handlers.ts"
 import { Order as DurableOrder } from "../../../examples/durable-orders/order.ts"
 import { Onboarding } from "../../../examples/onboarding/onboarding.ts"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
-import { doubtsOf } from "../../../src/operate/deploy/compareSchemas.ts"
+import { compareSchemas } from "../../../src/operate/deploy/compareSchemas.ts"
 import { isLong } from "../../support/long.ts"
 import { Order } from "../../support/order-saga/order.ts"
 import { Trip } from "../../support/travel-booking/trip.ts"
@@ -104,7 +104,7 @@ describe("the comparison of two schemas", () => {
     const found = { known: 0, broken: 0, open: 0 }
     for (const schema of schemas) {
       for (const now of changesOf(schema.ast)) {
-        const doubts = doubtsOf(schema.ast, now)
+        const doubts = compareSchemas(schema.ast, now)
         const candidates = [...doubts.map(({ narrowed }) => narrowed), schema.ast].flatMap((ast) => texts(schema, ast))
         const broken = candidates.find((text) => !isRead(now)(text))
         if (doubts.length === 0) expect({ schema, now, broken }).toEqual({ schema, now, broken: undefined })

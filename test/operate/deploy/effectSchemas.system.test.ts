@@ -6,8 +6,8 @@ import type { Graph } from "../../../src/core/graph/Graph.ts"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
 import { astOf } from "../../../src/operate/deploy/astOf.ts"
 import { firstFormat } from "../../../src/operate/deploy/PublishedFormat.ts"
-import { publishedOf, writeDefinitions } from "../../../src/operate/deploy/publishedDefinitions.ts"
-import { examplesOf } from "../../../src/operate/deploy/sampleValues.ts"
+import { toPublished, writeDefinitions } from "../../../src/operate/deploy/publishedDefinitions.ts"
+import { generateSamples } from "../../../src/operate/deploy/sampleValues.ts"
 import { moduleWith, schemas } from "./effectSchemas.ts"
 import { makeShop, removeShops, type Shop } from "./shop.ts"
 
@@ -38,7 +38,7 @@ it("each of them is published, holds, and reads what its runs have stored, also 
   const unread = schemas.filter((_, n) => {
     const { payload } = now!.places[n]!
     const { decode } = textCodec(before!.places[n]!.payload)
-    return examplesOf(payload, [astOf(payload)]).some((text) => Result.isFailure(Result.try(() => decode(text))))
+    return generateSamples(payload, [astOf(payload)]).some((text) => Result.isFailure(Result.try(() => decode(text))))
   })
   expect(unread).toEqual([])
 
@@ -51,7 +51,7 @@ it("each of them is published, holds, and reads what its runs have stored, also 
 it("each of them holds against a file of the first format", async () => {
   const shop = makeShop(moduleWith(schemas))
   const { Order } = await import(shop.file)
-  writeFileSync(fileOf(shop), writeDefinitions([{ ...publishedOf(Order.graph), format: firstFormat }], true))
+  writeFileSync(fileOf(shop), writeDefinitions([{ ...toPublished(Order.graph), format: firstFormat }], true))
   shop.commit()
   expect(await check(shop)).toMatchObject({ code: 0 })
 })

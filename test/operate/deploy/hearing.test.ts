@@ -62,8 +62,8 @@ it("is compared, unless it needs an Effect", () =>
     }
     const same = yield* compare()
     expect(same.differences).toEqual([])
-    expect(Object.fromEntries(same.asked)).toEqual({ Ask: 3, Take: 2 })
-    expect(Object.fromEntries(same.notAsked)).toEqual({ Ask: 1 })
+    expect(Object.fromEntries(same.replayed)).toEqual({ Ask: 3, Take: 2 })
+    expect(Object.fromEntries(same.notReplayable)).toEqual({ Ask: 1 })
     const { differences } = yield* compare({ mayCancel: false })
     expect(differences).toMatchObject([{ runId: "cancelled", state: "Ask", was: "Cancelled", is: "Late" }])
   }).pipe(Effect.scoped, Effect.runPromise))

@@ -11,9 +11,9 @@ import { MemoryDatabase, make } from "../../../src/durable/backends/memory/Memor
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
 import { checkRuns } from "../../../src/durable/versions/checkRuns.ts"
 import * as platform from "../../../src/operate/cli/platform.ts"
-import { definitionsOf } from "../../../src/operate/cli/publishedFile.ts"
-import { compareWith } from "../../../src/operate/deploy/compareDefinition.ts"
-import { publishedOf, writeDefinitions } from "../../../src/operate/deploy/publishedDefinitions.ts"
+import { loadPublishedCode } from "../../../src/operate/cli/publishedFile.ts"
+import { compareDefinition } from "../../../src/operate/deploy/compareDefinition.ts"
+import { toPublished, writeDefinitions } from "../../../src/operate/deploy/publishedDefinitions.ts"
 import { isLong } from "../../support/long.ts"
 import { define, untyped } from "../../support/loose.ts"
 import { makeShop, removeShops } from "./shop.ts"
@@ -200,8 +200,8 @@ it.effect.each(seeds)(
     Effect.gen(function* () {
       const old = yield* randomModel
       const { definition, served } = programOf(old, true)
-      const text = writeDefinitions([publishedOf(served.graph, served.specs)], true)
-      const [published] = yield* definitionsOf(text, { file: makeShop("").file, timeout: Duration.infinity })
+      const text = writeDefinitions([toPublished(served.graph, served.specs)], true)
+      const [published] = yield* loadPublishedCode(text, { file: makeShop("").file, timeout: Duration.infinity })
       const answers = new Set<boolean>()
       for (const n of Array.range(1, 16)) {
         const once = yield* changed(old)
@@ -220,7 +220,7 @@ it.effect.each(seeds)(
                   states
                 })
               ]
-        const { leftOut, problems } = compareWith(published!, { ...now.served, migrations })
+        const { unchecked: leftOut, problems } = compareDefinition(published!, { ...now.served, migrations })
         const holds = problems.length + leftOut.length === 0
         const { stranded, wrong } = yield* deploy(old, next, migrations)
         answers.add(holds)

@@ -3,8 +3,8 @@ import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { expect, it } from "vitest"
 import { z } from "zod"
-import { compareWith } from "../../../src/operate/deploy/compareDefinition.ts"
-import { publishedOf } from "../../../src/operate/deploy/publishedDefinitions.ts"
+import { compareDefinition } from "../../../src/operate/deploy/compareDefinition.ts"
+import { toPublished } from "../../../src/operate/deploy/publishedDefinitions.ts"
 import { untyped } from "../../support/loose.ts"
 
 const define = (schema: object, version = 1) => {
@@ -26,7 +26,7 @@ it.each([
   ["Effect Schema", Schema.Struct({ id }), Schema.Struct({ id, note: Schema.optionalKey(id) }), "note"],
   ["a list", z.object({ items: z.array(Item) }), z.object({ items: z.array(Noted) }), "items.note"]
 ])("check warns of a new optional field in %s, and passes", (_, before, now, path) => {
-  const { problems, warnings } = compareWith(publishedOf(define(before)), {
+  const { problems, warnings } = compareDefinition(toPublished(define(before)), {
     graph: define(now),
     migrations: [],
     specs: undefined
@@ -43,6 +43,6 @@ it.each([
 ])("check does not warn of a field if %s", (_, before, version) => {
   const [from, graph] = [define(before), define(Noted, version)]
   const migrations = version === 1 ? [] : [untyped<never>({ from, to: graph, cases: {} })]
-  const { warnings } = compareWith(publishedOf(from), { graph, migrations, specs: undefined })
+  const { warnings } = compareDefinition(toPublished(from), { graph, migrations, specs: undefined })
   expect(warnings.filter(({ problem }) => problem.includes("new field"))).toEqual([])
 })

@@ -5,7 +5,7 @@ import { HttpApi, HttpApiBuilder, HttpApiClient } from "effect/http-api"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
-import { runOf } from "../../../src/operate/http/responseSchemas.ts"
+import { runSchema } from "../../../src/operate/http/responseSchemas.ts"
 import { Import, importing } from "../../durable/importing.ts"
 import { send, served } from "./shop.ts"
 
@@ -35,7 +35,7 @@ it.live("a run is told with its events and its store, without secrets", () =>
     // A server of an older release tells none of them.
     const { events: _, store: __, ...older } = body
     const read = yield* Schema.decodeUnknownEffect(
-      Schema.toCodecJson(runOf(Import.graph) as Schema.Codec<unknown, unknown>)
+      Schema.toCodecJson(runSchema(Import.graph) as Schema.Codec<unknown, unknown>)
     )(older)
     assert.deepInclude(read, { events: {}, store: {} })
   }).pipe(Effect.provide(served(routes)))

@@ -1,16 +1,16 @@
 /** The comparison of `sluice check --against`, without its files. */
 import { Option } from "effect"
 import type { AnyMigration } from "../../../src/durable/versions/Migration.ts"
-import { partsOf } from "../../../src/operate/cli/shadowedHandlers.ts"
+import { getWorkflowParts } from "../../../src/operate/cli/shadowedHandlers.ts"
 import { unsafeChanges } from "../../../src/operate/deploy/changedHandlers.ts"
-import { compareWith, type Deployed } from "../../../src/operate/deploy/compareDefinition.ts"
-import { type Published, publishedOf } from "../../../src/operate/deploy/publishedDefinitions.ts"
+import { compareDefinition, type Deployed } from "../../../src/operate/deploy/compareDefinition.ts"
+import { type Published, toPublished } from "../../../src/operate/deploy/publishedDefinitions.ts"
 import type { Application } from "./application.ts"
 
 /** The order comes first. The casts restore the types that untyped.ts has removed. */
 const deployedOf = ({ migrations, workflows }: Application): ReadonlyArray<Deployed> =>
   workflows.map((workflow, index) => {
-    const { shared, specs } = Option.getOrThrow(partsOf(workflow))
+    const { shared, specs } = Option.getOrThrow(getWorkflowParts(workflow))
     const { graph } = workflow as Pick<Deployed, "graph">
     return {
       graph,
@@ -29,11 +29,11 @@ export const objectionsTo = (before: Application, now: Application): ReadonlyArr
   const served = deployedOf(now)
   return deployedOf(before).flatMap(({ graph, specs }, index) => {
     const deployed = served.find((one) => one.graph.name === graph.name)!
-    const published = publishedOf(graph, specs)
+    const published = toPublished(graph, specs)
     // To make up runs takes as long as a whole life, and finds nothing if they have the same parts.
-    if (storedParts(published) === storedParts(publishedOf(deployed.graph, deployed.specs)))
+    if (storedParts(published) === storedParts(toPublished(deployed.graph, deployed.specs)))
       return unsafeChanges(published.handlers, deployed.graph).map(({ problem }) => problem)
-    const { leftOut, problems, unsafe } = compareWith(published, deployed, index > 0)
+    const { unchecked: leftOut, problems, unsafe } = compareDefinition(published, deployed, index > 0)
     return [...problems, ...unsafe, ...leftOut].map(({ problem }) => problem)
   })
 }
