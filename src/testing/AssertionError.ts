@@ -1,4 +1,4 @@
-/** Error of the assertions of the test kit. Test runners show `actual` and `expected` side by side. */
+/** Thrown when a test kit assertion fails. Test runners show `actual` and `expected` side by side. */
 export class AssertionError extends Error {
   override readonly name = "AssertionError"
   readonly actual: unknown

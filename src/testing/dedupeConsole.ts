@@ -1,16 +1,17 @@
-/** The console of a crash test, which plays one scenario dozens of times. */
+/**
+ * A crash test runs the same scenario dozens of times. This file keeps it from printing the same log lines each time.
+ */
 import { Cause, Effect, Formatter, Logger, LogLevel } from "effect"
 
-/** Wraps one play of a scenario. */
-type Quiet = <A>(play: Effect.Effect<A>, isRepeat: boolean) => Effect.Effect<A>
+type DedupeLogs = <A>(simulation: Effect.Effect<A>, isRepeat: boolean) => Effect.Effect<A>
 
 /**
- * Lets the first play print its whole log, and a repeat only new warnings and errors. Only the default logger is filtered, because a
- * logger of the test may be the ledger that `effects` compares.
+ * The first run prints its whole log, and repeats print only new warnings and errors. Only the default logger is
+ * filtered, because the test may use its own logger to record the side effects that it compares.
  */
-export const quietRepeats = (): Quiet => {
+export const dedupeConsole = (): DedupeLogs => {
   const printed = new Set<string>()
-  return (play, isRepeat) => {
+  return (simulation, isRepeat) => {
     const filtered = Logger.make((entry) => {
       if (isRepeat && LogLevel.isLessThan(entry.logLevel, "Warn")) return
       const line = Formatter.format([entry.logLevel, entry.message, Cause.prettyErrors(entry.cause).map(String)])
@@ -19,7 +20,7 @@ export const quietRepeats = (): Quiet => {
       Logger.defaultLogger.log(entry)
     })
     return Effect.updateService(
-      play,
+      simulation,
       Logger.CurrentLoggers,
       (loggers) => new Set([...loggers].map((logger) => (logger === Logger.defaultLogger ? filtered : logger)))
     )

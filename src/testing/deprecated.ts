@@ -1,6 +1,4 @@
-/**
- * Older names of `sluice/testing`.
- */
+/** Deprecated exports of `sluice/testing`, kept so that existing imports still work. */
 import type { Effect } from "effect"
 import type { Workflow } from "../core/builder/Implementation.ts"
 import type { OnePlace } from "../core/types/OneName.ts"
@@ -20,7 +18,7 @@ import type * as RecordStepsTypes from "./recordSteps.ts"
 import type * as RunTypes from "./run.ts"
 import { type TestRunOptions, typed } from "./run.ts"
 import type * as StubLayerTypes from "./stubLayer.ts"
-import { reportOf } from "./TestRun.ts"
+import { runAndReport } from "./TestRun.ts"
 
 /**
  * Runs a workflow as `run` does, but from an entry with its payload.
@@ -41,7 +39,7 @@ export const runFrom = <
   input: Input<D>,
   options?: TestRunOptions<D, E, S, T>
 ): Effect.Effect<Report<D, E | RunTimeoutOf<T>>, never, R | StubServices<S>> =>
-  typed(reportOf(workflow, input, { ...options, from: { [entry]: payload } }))
+  typed(runAndReport(workflow, input, { ...options, from: { [entry]: payload } }))
 
 /** @deprecated Write `import type { AnyStub } from "sluice/types"`. */
 export type AnyStub = StubsTypes.AnyStub

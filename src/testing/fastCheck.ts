@@ -1,4 +1,7 @@
-/** Arbitraries of fast-check that generate scenarios, for property-based tests of workflows. Only this module depends on fast-check. */
+/**
+ * Generates random scenarios for property-based tests of workflows. This is the only entry point that depends on
+ * fast-check.
+ */
 
 export type { Scenario } from "./Scenario.ts"
 export { failing, type ScenarioOptions, scenarios } from "./scenarios.ts"

@@ -1,4 +1,4 @@
-/** Stub for a whole workflow, provided as a service for its callers. */
+/** Replaces a whole child workflow with a stub. */
 import type { Effect, Layer } from "effect"
 import { assemble } from "../core/builder/Implementation.ts"
 import { ServiceKey, workflowLayer } from "../core/builder/service.ts"
@@ -10,7 +10,7 @@ import type { AnyDefinition, ExitName, Input, ServiceOf } from "../core/types/Ta
 import type { OnlyTo } from "../core/types/Transition.ts"
 import { asFunction } from "./stubs.ts"
 
-/** Context of the function that replaces a workflow. */
+/** The context that `Testing.layer` passes to the function that stands in for a child workflow. */
 export interface CalleeContext<D extends AnyDefinition> {
   /** The input of the run. */
   readonly input: Input<D>
@@ -21,9 +21,9 @@ export interface CalleeContext<D extends AnyDefinition> {
 }
 
 /**
- * Provides a stub for a workflow, without handlers, for its parents. The stub is a function of the input. It makes a transition to an
- * exit, or fails with an error that the definition declares by `.failure`. It can also be an Effect that never succeeds. In events, the
- * name of the workflow ends with `(stand-in)`.
+ * Provides a stub in place of a child workflow, so that its parent can be tested without the child's handlers. The stub
+ * is a function that receives the input and either goes to an exit or fails with an error declared by `.failure`. It
+ * can also be an Effect that never succeeds. In events, the workflow's name ends with `(stand-in)`.
  *
  * ```ts
  * import { Effect, Schema } from "effect"
@@ -62,13 +62,13 @@ export const layer = <
     specs: new Map(entries.map((entry) => [entry, spec])),
     shared: { policies: [], except: [], rollback: () => true }
   })
-  // Every object with a graph was made by the builder, so it has a service.
-  const { [ServiceKey]: service } = definition as unknown as Provided
-  // Only the type of the stub contains its services.
+  // Only the definition builder creates objects with a `graph`, and it always adds the service key.
+  const { [ServiceKey]: service } = definition as unknown as HasServiceKey
+  // The services that the stub needs exist only in its type, and this function's signature declares them.
   return workflowLayer(service, workflow) as Layer.Layer<ServiceOf<D>>
 }
 
-interface Provided {
+interface HasServiceKey {
   readonly [ServiceKey]: Parameters<typeof workflowLayer>[0]
 }
 
@@ -76,5 +76,4 @@ const stubMark = " (stand-in)"
 
 const stubName = (name: string): string => name + stubMark
 
-/** Returns whether a name belongs to a stub for a workflow. */
 export const isStubName = (name: string): boolean => name.endsWith(stubMark)

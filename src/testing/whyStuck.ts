@@ -1,4 +1,7 @@
-/** Position of a run that has not ended, and the reason why it waits, both from its history. */
+/**
+ * Works out from a run's history where the run is stuck and what it is waiting for, so that a test report can explain a
+ * hang.
+ */
 import { match } from "ts-pattern"
 import {
   type BranchName,
@@ -11,24 +14,23 @@ import {
 import { isStubName } from "./stubLayer.ts"
 import type { Replaced } from "./stubs.ts"
 
-export interface Whereabouts {
+export interface RunPosition {
   readonly state: string
   readonly attempt: number
-  /** Branches that have not ended. Items have their index. */
+  /** The branches that are still running. Items of a forEach are identified by index. */
   readonly branches: ReadonlyArray<readonly [BranchName, RecordedBranch]>
-  /** Present work of the state, if no branch runs. */
+  /** What the state is doing if no branch is running, worded for use in the message. */
   readonly doing: "its work" | "its join" | "the handling of its failure"
   readonly waiting: RecordedWait | undefined
-  /** State whose compensation runs. */
   readonly compensating: string | undefined
-  /** Called run that has not ended. */
-  readonly called: RecordedRun | undefined
+  /** The child workflow run that is still in progress, if any. */
+  readonly child: RecordedRun | undefined
 }
 
 const isOpen = ({ end }: { readonly end?: number | undefined }): boolean => end === undefined
 
-/** Returns the position of a run. A run without events has not entered a state. */
-export const whereaboutsOf = (run: RecordedRun | undefined): Whereabouts => {
+/** Finds where a run is now. If it has no history yet, `state` is the empty string. */
+export const findPosition = (run: RecordedRun | undefined): RunPosition => {
   const visit = run && visitsOf(run).at(-1)
   const attempt = visit?.attempts.at(-1)
   const hasFailed = attempt?.ending === "failed" || attempt?.ending === "interrupted"
@@ -39,30 +41,28 @@ export const whereaboutsOf = (run: RecordedRun | undefined): Whereabouts => {
     doing: hasFailed ? "the handling of its failure" : attempt?.joined === undefined ? "its work" : "its join",
     waiting: visit?.waits.findLast(isOpen),
     compensating: run?.steps.find((step) => step.kind === "undoing" && isOpen(step))?.state,
-    called: run && childRunsOf(run).find(isOpen)
+    child: run && childRunsOf(run).find(isOpen)
   }
 }
 
-/** Describes the position of a run, and what it waits for. */
-export const describeWhereabouts = (at: Whereabouts, replaced: ReadonlyMap<string, Replaced>): string => {
-  const { attempt, branches, called, compensating, state, waiting } = at
+export const describePosition = (position: RunPosition, replaced: ReadonlyMap<string, Replaced>): string => {
+  const { attempt, branches, child, compensating, state, waiting } = position
   if (compensating !== undefined) return `the compensation of state '${compensating}' has not ended`
   const where = `in state '${state}'${attempt > 1 ? `, attempt ${attempt}` : ""},`
-  if (called !== undefined) {
-    return `${where} the workflow '${called.workflow}' has not ended: ${describeWhereabouts(whereaboutsOf(called), nothingReplaced)}`
+  if (child !== undefined) {
+    return `${where} the workflow '${child.workflow}' has not ended: ${describePosition(findPosition(child), nothingReplaced)}`
   }
   if (branches.length > 0) return `${where} ${describeBranches(branches)} not ended`
   if (waiting !== undefined) return `${where} it waits for ${describeWaiting(waiting)}`
-  return `${where} ${isReplaced(at, replaced) ? "its stub" : at.doing} has not ended`
+  return `${where} ${isInStub(position, replaced) ? "its stub" : position.doing} has not ended`
 }
 
 const nothingReplaced: ReadonlyMap<string, Replaced> = new Map()
 
-/** Returns whether a stub replaces the present work of a state. */
-const isReplaced = ({ doing, state }: Whereabouts, replaced: ReadonlyMap<string, Replaced>): boolean =>
+const isInStub = ({ doing, state }: RunPosition, replaced: ReadonlyMap<string, Replaced>): boolean =>
   replaced.get(state) === "work" && doing !== "the handling of its failure"
 
-const describeBranches = (branches: Whereabouts["branches"]): string => {
+const describeBranches = (branches: RunPosition["branches"]): string => {
   const what = typeof branches[0]?.[0] === "number" ? ["item", "items"] : ["branch", "branches"]
   const names = branches.map(([, { name }]) => (typeof name === "number" ? name : `'${name}'`)).join(", ")
   return branches.length === 1 ? `its ${what[0]} ${names} has` : `its ${what[1]} ${names} have`
@@ -83,12 +83,12 @@ const describeWaiting = (waiting: RecordedWait): string =>
     .with({ for: "queued" }, () => "its turn")
     .exhaustive()
 
-/** Returns whether a run waits only for signals and stubs, so that no real work can continue it. */
-export const waitsForStubs = (at: Whereabouts, replaced: ReadonlyMap<string, Replaced>): boolean => {
-  const { branches, called, compensating, state, waiting } = at
+/** Returns whether the run is waiting only for signals or stubs, in which case no real I/O can wake it. */
+export const waitsForStubs = (position: RunPosition, replaced: ReadonlyMap<string, Replaced>): boolean => {
+  const { branches, child, compensating, state, waiting } = position
   if (compensating !== undefined) return false
-  if (called !== undefined) return isStubName(called.workflow)
-  if (waiting?.for === "signal" || isReplaced(at, replaced)) return true
+  if (child !== undefined) return isStubName(child.workflow)
+  if (waiting?.for === "signal" || isInStub(position, replaced)) return true
   const stub = replaced.get(state)
   if (branches.length === 0 || stub === undefined || stub === "work") return false
   return stub === "items" || branches.every(([, { name }]) => stub.has(String(name)))

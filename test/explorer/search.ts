@@ -1,6 +1,6 @@
 /** Explores random workflows, and tells those in which something is wrong. */
 import * as fc from "fast-check"
-import { type Bounds, explore } from "../../src/testing/search/Search.ts"
+import { type Bounds, searchSync } from "../../src/testing/search/Search.ts"
 import { dealing, type Shape, type StateShape, shapes } from "./workflows.ts"
 
 export interface Options extends Bounds {
@@ -11,7 +11,7 @@ export interface Options extends Bounds {
 /** Stories of the workflows of a seed in which something is wrong, as texts. */
 export const search = function* (seed: number, { shapes: count, ...bounds }: Options): Generator<string> {
   for (const shape of fc.sample(shapes, { seed, numRuns: count })) {
-    const { found } = explore(dealing(shape, 1), bounds)
+    const { found } = searchSync(dealing(shape, 1), bounds)
     if (found !== undefined) yield [found.problem, describe(shape), ...found.story, `seed ${seed}`].join("\n  ")
   }
 }

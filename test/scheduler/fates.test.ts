@@ -9,7 +9,7 @@ import * as Scheduler from "sluice/scheduler"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { deleteRuns } from "../../src/durable/backends/memory/retention.ts"
 import type { JobOptions, TimeOptions } from "../../src/scheduler/Job.ts"
-import { MortalProcess } from "../../src/testing/SimulatedProcess.ts"
+import { SimulatedProcess } from "../../src/testing/SimulatedProcess.ts"
 import { patientClock } from "../support/processes.ts"
 
 class Bill extends Workflow.define("Bill")
@@ -263,7 +263,7 @@ describe("a triggered run", () => {
     Effect.gen(function* () {
       const { billed, deploy, memory, warnings } = business("2 minutes", () => event === "trip")
       const { Jobs, on, upUntil } = deploy({ overlap: "queue", trip: 1 })
-      const process = new MortalProcess(make(memory), yield* Effect.context(), { diesAt: () => false })
+      const process = new SimulatedProcess(make(memory), yield* Effect.context(), { diesAt: () => false })
       const context = yield* (yield* process.run(Layer.buildWithScope(on(process.journal), yield* Scope.make())))!
       const trigger = (input: number) => Effect.provide(Jobs.trigger("bill", { input }), context)
       const { id } = yield* Effect.andThen(trigger(-1), trigger(-2))
@@ -301,7 +301,7 @@ it("gives each tick one fate, whichever processes begin, stop, crash or only wor
     Effect.gen(function* () {
       const { billed, deploy, memory } = business(takes * minute, (tick) => failing.includes(tick))
       const { Jobs, on, up, work } = deploy({ missed, overlap, backoff: Schedule.spaced("12 minutes") })
-      const processes = new Map<number, readonly [MortalProcess, Scope.Closeable]>()
+      const processes = new Map<number, readonly [SimulatedProcess, Scope.Closeable]>()
       yield* work
       for (const { does, minutes, process, writes } of steps) {
         const [one, scope] = processes.get(process) ?? []
@@ -313,7 +313,7 @@ it("gives each tick one fate, whichever processes begin, stop, crash or only wor
         else one?.die()
         if (does === "begin") {
           let left = writes
-          const next = new MortalProcess(make(memory), yield* Effect.context(), { diesAt: () => left-- === 0 })
+          const next = new SimulatedProcess(make(memory), yield* Effect.context(), { diesAt: () => left-- === 0 })
           const scope = yield* Scope.make()
           processes.set(process, [next, scope])
           yield* next.run(Layer.buildWithScope(on(next.journal), scope))

@@ -3,8 +3,8 @@ import { Effect, type Layer, type Scope } from "effect"
 import { TestClock } from "effect/testing"
 import type { MemoryDatabase } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../src/durable/journal/Journal.ts"
-import { keepUp as keepProcessUp } from "../../src/testing/processes.ts"
-import type { Boundary } from "../../src/testing/SimulatedProcess.ts"
+import { superviseProcess as keepProcessUp } from "../../src/testing/processes.ts"
+import type { WriteBoundary } from "../../src/testing/SimulatedProcess.ts"
 
 /** What runs have done: all that a process had done since it last wrote something is forgotten with it, for it is done again. */
 export class Deeds implements Witness {
@@ -44,7 +44,7 @@ export interface Witness {
 }
 
 /** Says at each boundary whether the process dies there. */
-export type DiesAt = (boundary: Boundary) => boolean
+export type DiesAt = (boundary: WriteBoundary) => boolean
 
 /** So often processes die at most: where every attempt of many has something written, none would ever be the last. */
 const mostDeaths = 50

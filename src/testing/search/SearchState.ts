@@ -1,20 +1,24 @@
-/** States of a search between two processes: plain data, which can be copied and compared. */
+/**
+ * Snapshots of the journal and the fake services between two simulated processes. They are plain data, so the search
+ * can copy them to backtrack, and compare them to avoid repeating work.
+ */
 import { isError } from "../../core/base/formatErrorLine.ts"
 import { isArrayBuffer, isMap, isRegExp, isSet } from "../../core/base/realms.ts"
 import { MemoryDatabase } from "../../durable/backends/memory/MemoryJournal.ts"
 import { StoredParts } from "../../durable/backends/memory/StoredParts.ts"
 import { StoreHistory } from "../../durable/backends/memory/StoreHistory.ts"
 
-/** State between two processes. */
-export interface Situation<W> {
+export interface SearchState<W> {
   readonly memory: MemoryDatabase
   readonly now: number
   readonly world: W
   readonly release: number
-  /** Events that have not happened yet, by their positions in the list. */
+  /** The indexes of the external events, such as signals, that have not been sent yet. */
   readonly events: ReadonlyArray<number>
+  /** How many more times the process may crash. */
   readonly deaths: number
-  readonly before: Situation<W> | undefined
+  readonly before: SearchState<W> | undefined
+  /** The events that led from `before` to this state, as one line of a counterexample. */
   readonly story: string
 }
 
@@ -25,22 +29,22 @@ export interface EndedRun {
   readonly place: string
   readonly payload: unknown
   readonly reason: string | undefined
-  /** Values in the store, in their written form; `null` for a value that was removed. */
+  /** The run's store, with each value serialized. A removed key has `null`. */
   readonly store: Readonly<Record<string, string | null>>
 }
 
-export const storyOf = <W>(situation: Situation<W>): ReadonlyArray<string> => {
+export const storyOf = <W>(state: SearchState<W>): ReadonlyArray<string> => {
   const story: Array<string> = []
-  for (let at: Situation<W> | undefined = situation; at !== undefined; at = at.before) story.unshift(at.story)
+  for (let at: SearchState<W> | undefined = state; at !== undefined; at = at.before) story.unshift(at.story)
   return story.filter((text) => text !== "")
 }
 
-type Kept = MemoryDatabase["runs"] extends Map<number, infer K> ? K : never
+type StoredRun = MemoryDatabase["runs"] extends Map<number, infer K> ? K : never
 
-/** Copies a memory, without the owners of runs. */
-export const copyOf = (memory: MemoryDatabase): MemoryDatabase => {
+/** Copies an in-memory journal's data, but not the record of which process is executing its runs. */
+export const copyDatabase = (memory: MemoryDatabase): MemoryDatabase => {
   const copy = new MemoryDatabase()
-  // The copy continues the count, so that numbers are never reused.
+  // Copy the private counter too, so that the copy never reuses a number that the original has issued.
   Object.assign(copy, { count: (memory as unknown as { readonly count: number }).count })
   for (const [key, run] of memory.runs) copy.runs.set(key, copyRun(run))
   for (const [name, value] of Object.entries(memory))
@@ -48,8 +52,8 @@ export const copyOf = (memory: MemoryDatabase): MemoryDatabase => {
   return copy
 }
 
-/** Copies a run. Its lists and maps may grow later, but their elements never change. */
-const copyRun = (run: Kept): Kept => ({
+/** Copying a run's lists and maps is enough, because their elements are never mutated. */
+const copyRun = (run: StoredRun): StoredRun => ({
   ...run,
   visits: [...run.visits],
   known: new Map(run.known),
@@ -58,7 +62,7 @@ const copyRun = (run: Kept): Kept => ({
   ...(run.named && { named: [...run.named] })
 })
 
-export const endedRun = ({ record, standing, visits, writes }: Kept): EndedRun => {
+export const toEndedRun = ({ record, standing, visits, writes }: StoredRun): EndedRun => {
   const { payload, place } = visits.at(-1)!
   const { id, workflow } = record
   const store = Object.fromEntries(writes.toJSON().map(({ name, value }) => [name, value]))
@@ -66,10 +70,10 @@ export const endedRun = ({ record, standing, visits, writes }: Kept): EndedRun =
 }
 
 /**
- * Returns a key that is equal for situations with the same possible futures. Times are relative to the present, and random parts of ids
- * are removed.
+ * Returns a key that is equal for states with the same possible futures. To that end, timestamps are made relative to
+ * `now`, and the random parts of ids are removed.
  */
-export const keyOf = <W>({ deaths, events, memory, now, release, world }: Situation<W>): string => {
+export const stateKey = <W>({ deaths, events, memory, now, release, world }: SearchState<W>): string => {
   const runs = [...memory.runs.values()].map(
     ({ began, holder, inbox, isFirst, parts, record, recoveries, standing, visits, writes }) => [
       ...[
@@ -94,13 +98,15 @@ export const keyOf = <W>({ deaths, events, memory, now, release, world }: Situat
       parts
     ]
   )
-  return JSON.stringify([runs, world, release, events, deaths], asJson)
+  return JSON.stringify([runs, world, release, events, deaths], losslessReplacer)
     .replace(/\b17\d{11}\b/g, (at) => String(Number(at) - now))
     .replace(/(?<=test\/)[0-9a-z]{8}(?=[/"\\])/g, "")
 }
 
-/** Replaces what JSON would lose or refuse, so that different worlds have different keys. */
-const asJson = (_: string, value: unknown): unknown => {
+/**
+ * A `JSON.stringify` replacer for values that JSON would lose or reject, so that different states get different keys.
+ */
+const losslessReplacer = (_: string, value: unknown): unknown => {
   if (isMap(value) || isSet(value)) return { [value.constructor.name]: [...value] }
   if (isArrayBuffer(value)) return [...new Uint8Array(value)]
   const isLost = typeof value === "number" ? !Number.isFinite(value) : typeof value === "bigint"

@@ -8,7 +8,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change, Journal } from "../../../src/durable/journal/Journal.ts"
 import { inheritFeatureMarkers } from "../../../src/durable/journal/optionalFeatures.ts"
-import { keepUp } from "../../../src/testing/processes.ts"
+import { superviseProcess } from "../../../src/testing/processes.ts"
 import { keptOf, textsOf } from "../../support/streams.ts"
 import { newFile } from "../files.ts"
 
@@ -167,7 +167,7 @@ describe("after a crash before or after any write, the kept events are those of 
         const died = () => {
           hasDied = true
         }
-        const processes = keepUp({
+        const processes = superviseProcess({
           memory,
           layer: worker,
           died,
@@ -243,7 +243,7 @@ it.effect("a run that is terminated without being executed discards what a crash
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
-    const kill = yield* keepUp({ memory, layer, died: () => {}, diesAt: () => false })
+    const kill = yield* superviseProcess({ memory, layer, died: () => {}, diesAt: () => false })
     const meanwhile = Effect.gen(function* () {
       yield* later(1500, Effect.sync(kill))
       expect((yield* later(5000, Durable.get(Chat, "c"))).status).toBe("blocked")
