@@ -24,7 +24,7 @@ export const compare = Command.make(
   "compare",
   {
     ...moduleArguments,
-    place: journalFlags,
+    location: journalFlags,
     last: Flag.Int("last").pipe(
       Flag.withDescription("Number of ended runs to compare for each workflow, the newest first. Default: 1000"),
       Flag.filter(
@@ -38,13 +38,13 @@ export const compare = Command.make(
       Flag.withDefault(false)
     )
   },
-  Effect.fnUntraced(function* ({ last, place, showsPayloads, ...source }) {
+  Effect.fnUntraced(function* ({ last, location, showsPayloads, ...source }) {
     const deployedWorkflows = yield* findDeployedWorkflows(yield* loadExports(source))
     const implementedWorkflows = deployedWorkflows.flatMap(({ specs, ...deployed }) =>
       specs === undefined ? [] : [{ ...deployed, specs }]
     )
     if (implementedWorkflows.length === 0) return yield* cliErrors.noImplementedWorkflow(source.file)
-    const journal = yield* place.open
+    const journal = yield* location.open
     const unchecked: Array<string> = []
     for (const deployed of implementedWorkflows) {
       const { name } = deployed.graph
@@ -60,8 +60,8 @@ export const compare = Command.make(
   Command.withExamples([{ command: "sluice runs compare src/orders.ts --db orders.db --last 1000" }])
 )
 
-const hasComparedAny = ({ replayed: asked, differences, nondeterministic: random }: DecisionComparison): boolean =>
-  differences.length > 0 || [...asked.keys()].some((state) => !random.has(state))
+const hasComparedAny = ({ replayed, differences, nondeterministic }: DecisionComparison): boolean =>
+  differences.length > 0 || [...replayed.keys()].some((state) => !nondeterministic.has(state))
 
 const explainNothingCompared = ({ runs }: DecisionComparison): string =>
   runs === 0
@@ -69,20 +69,13 @@ const explainNothingCompared = ({ runs }: DecisionComparison): string =>
     : "none could be compared. Keep a decision apart from the work, in a state that only chooses or in a join"
 
 export const formatComparison = (workflow: string, decisions: DecisionComparison, showsPayloads: boolean): string => {
-  const {
-    replayed: asked,
-    differences,
-    notReplayable: notAsked,
-    skippedAsUnsafe: notCalled,
-    nondeterministic: random,
-    runs
-  } = decisions
+  const { replayed, differences, notReplayable, skippedAsUnsafe, nondeterministic, runs } = decisions
   const changedRunCount = new Set(differences.map(({ runId }) => runId)).size
-  const total = [...asked.values()].reduce((total, number) => total + number, 0)
-  const notComparable = [...notAsked].map(([state, number]) =>
-    asked.has(state) ? `${state} (${number} of ${number + asked.get(state)!} decisions)` : state
+  const total = [...replayed.values()].reduce((total, number) => total + number, 0)
+  const notComparable = [...notReplayable].map(([state, number]) =>
+    replayed.has(state) ? `${state} (${number} of ${number + replayed.get(state)!} decisions)` : state
   )
-  const caveat = notCalled.size === 0 ? "" : `, but ${count(notCalled.size, "state")} not looked at`
+  const caveat = skippedAsUnsafe.size === 0 ? "" : `, but ${count(skippedAsUnsafe.size, "state")} not looked at`
   const verdict = hasComparedAny(decisions)
     ? `${changedRunCount} would now take a different transition${caveat}`
     : "not looked at"
@@ -94,19 +87,19 @@ export const formatComparison = (workflow: string, decisions: DecisionComparison
       ...(showsPayloads ? group.slice(0, 3).map(formatPayloads) : [])
     ]),
     `  ${count(total, "decision")} repeated`,
-    ...formatSkippedStates(notCalled).map((line) => `  ${line}`),
-    ...(random.size === 0
+    ...formatSkippedStates(skippedAsUnsafe).map((line) => `  ${line}`),
+    ...(nondeterministic.size === 0
       ? []
-      : [`  not comparable, since the result is random: ${[...random].map(escapeControlChars).join(", ")}`]),
+      : [`  not comparable, since the result is random: ${[...nondeterministic].map(escapeControlChars).join(", ")}`]),
     ...(notComparable.length === 0
       ? []
       : [`  not comparable, since they need an Effect or fail: ${notComparable.map(escapeControlChars).join(", ")}`])
   ].join("\n")
 }
 
-const formatPayloads = ({ oldPayload: before, newPayload: now, payload }: Difference): string =>
+const formatPayloads = ({ oldPayload, newPayload, payload }: Difference): string =>
   [
     `    with ${escapeControlChars(payload)}`,
-    `      was ${escapeControlChars(before)}`,
-    `      is  ${escapeControlChars(now)}`
+    `      was ${escapeControlChars(oldPayload)}`,
+    `      is  ${escapeControlChars(newPayload)}`
   ].join("\n")

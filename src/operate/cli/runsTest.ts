@@ -19,17 +19,17 @@ export const testRun = Command.make(
   {
     ...moduleArguments,
     id: Argument.String("id").pipe(Argument.withDescription("Id of a failed run")),
-    place: journalFlags,
+    location: journalFlags,
     workflow: workflowFlag,
     withTexts: Flag.Boolean("with-texts").pipe(
       Flag.withDescription("Writes texts of the run that the failure needs. They may be personal data"),
       Flag.withDefault(false)
     )
   },
-  Effect.fnUntraced(function* ({ id, place, withTexts, workflow, ...source }) {
+  Effect.fnUntraced(function* ({ id, location, withTexts, workflow, ...source }) {
     const moduleExports = yield* loadExports(source)
-    const journal = yield* place.open
-    const { run } = yield* locateRun(journal, place, id, workflow)
+    const journal = yield* location.open
+    const { run } = yield* locateRun(journal, location, id, workflow)
     const deployed = (yield* findDeployedWorkflows(moduleExports)).find(({ graph }) => graph.name === run.workflow)
     if (deployed?.specs === undefined) return yield* cliErrors.workflowMissing(moduleExports.file, run.workflow)
     const { graph } = deployed
@@ -41,10 +41,12 @@ export const testRun = Command.make(
         id,
         run.visit.place
       )
-    const { input, mayLeakRunData: mayQuote, payload, state, realStringPaths: texts } = result.success
-    if (texts.length > 0 && !withTexts) return yield* cliErrors.needsPersonalData(id, texts)
+    const { input, mayLeakRunData, payload, state, realStringPaths } = result.success
+    if (realStringPaths.length > 0 && !withTexts) return yield* cliErrors.needsPersonalData(id, realStringPaths)
     const error =
-      mayQuote && !withTexts ? (/^\w*Error\b/.exec(result.success.error)?.[0] ?? "an error") : result.success.error
+      mayLeakRunData && !withTexts
+        ? (/^\w*Error\b/.exec(result.success.error)?.[0] ?? "an error")
+        : result.success.error
     const name = moduleExports.found.find((exported) => exported.graph === graph)!.name
     const options = Option.match(input, {
       onNone: () => "",
@@ -53,9 +55,9 @@ export const testRun = Command.make(
     yield* Console.log(
       [
         `// Run ${escapeControlChars(id)} failed in state ${escapeControlChars(state)}: ${escapeControlChars(error)}`,
-        texts.length === 0
+        realStringPaths.length === 0
           ? "// Its payload has only what the failure needs."
-          : `// It has texts of the run, which may be personal data: ${escapeControlChars(texts.join(", "))}`,
+          : `// It has texts of the run, which may be personal data: ${escapeControlChars(realStringPaths.join(", "))}`,
         `it.effect(${JSON.stringify(`${state}, as in ${id}`)}, () =>`,
         `  ${name}.step(${JSON.stringify(state)}, ${JSON.stringify(payload)}${options}))`
       ].join("\n")

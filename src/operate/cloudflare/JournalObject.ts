@@ -4,7 +4,6 @@
  * declaration file.
  */
 
-/** Types of an object. They are those of Cloudflare where a program has these. Only a doc comment reaches the declaration file. */
 // biome-ignore-all lint/suspicious/noTsIgnore: there is no error where the types of Cloudflare are installed.
 
 /** @ts-ignore */

@@ -21,8 +21,8 @@ export interface PossibleIncompatibility {
 }
 
 /**
- * Returns the places where the new schema might reject a value of the old one. An empty result means that it can read
- * them all.
+ * Returns the parts of the old schema whose values the new schema might reject. If there are none, every stored value
+ * is readable.
  */
 export const compareSchemas = (before: AST, now: AST): ReadonlyArray<PossibleIncompatibility> =>
   new Comparison().compare(before, now, 0)
@@ -115,13 +115,13 @@ class Comparison {
     types: ReadonlyArray<AST>,
     depth: number
   ): ReadonlyArray<PossibleIncompatibility> {
-    const results = types.map((type) => ({ type, doubts: this.compare(before, type, depth) }))
-    if (results.some(({ doubts: incompatibilities }) => incompatibilities.length === 0)) return []
+    const results = types.map((type) => ({ type, incompatibilities: this.compare(before, type, depth) }))
+    if (results.some(({ incompatibilities }) => incompatibilities.length === 0)) return []
     const sameKind = results.filter(({ type }) => type._tag === before._tag && !SchemaAST.isLiteral(type))
     const shallowest = (incompatibilities: ReadonlyArray<PossibleIncompatibility>) =>
       Math.min(...incompatibilities.map(({ depth }) => depth))
-    const [closest] = sameKind.toSorted((a, b) => shallowest(b.doubts) - shallowest(a.doubts))
-    return closest?.doubts ?? [{ depth, narrowed: before }]
+    const [closest] = sameKind.toSorted((a, b) => shallowest(b.incompatibilities) - shallowest(a.incompatibilities))
+    return closest?.incompatibilities ?? [{ depth, narrowed: before }]
   }
 
   /** Compares the contents of two schemas of the same kind, such as the properties of two structs. */

@@ -7,8 +7,8 @@ import { Array, SchemaAST } from "effect"
 type AST = SchemaAST.AST
 
 /**
- * Returns the paths of the fields that only the old schema has, with `*` standing for the arbitrary keys of a record.
- * Both schemas must have been converted by `storedForm`.
+ * Returns the paths of the fields that only the old schema has, where `*` means any key of a record. Both schemas must
+ * have been converted by `storedForm`.
  */
 export const droppedFields = (before: AST, now: AST): ReadonlyArray<string> =>
   Array.dedupe(findDroppedPaths(before, [now], [])).map((path) => path.replace(/^\./, ""))

@@ -199,14 +199,14 @@ class SchemaWriter {
   }
 
   /** Writes a refinement. Custom ones cannot be written as code, so they become the placeholder `own`. */
-  private writeCheck(writeCheck: SchemaRepresentation.Check): string | ReadonlyArray<string> {
-    const name = writeCheck.representation?.id.split("/").at(-1) ?? ""
-    const { payload, schemas = [] } = writeCheck.representation ?? {}
+  private writeCheck(check: SchemaRepresentation.Check): string | ReadonlyArray<string> {
+    const name = check.representation?.id.split("/").at(-1) ?? ""
+    const { payload, schemas = [] } = check.representation ?? {}
     if (schemas.length > 0 && name in Schema)
       return `Schema.${name}(${schemas.map((child) => this.write(child)).join(", ")})`
     const args = writeArguments(name, payload) ?? (this.isExact ? writeBoundArguments(name, payload) : undefined)
     if (args !== undefined && name in Schema) return `Schema.${name}(${args})`
-    if (writeCheck._tag === "FilterGroup") return writeCheck.checks.flatMap((child) => this.writeCheck(child))
+    if (check._tag === "FilterGroup") return check.checks.flatMap((child) => this.writeCheck(child))
     this.hasCustomCheck = true
     return "own"
   }

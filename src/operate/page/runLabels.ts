@@ -19,13 +19,10 @@ export const displayedReason = ({ reason, status }: Run<AnyDefinition>): string 
   status === "cancelled" ? undefined : reason
 
 /** Returns only the signals that the run needs in order to continue, not those that it merely accepts. */
-export const awaitedSignals = (
-  { drawable: picture }: DashboardWorkflow,
-  run: Run<AnyDefinition>
-): ReadonlyArray<string> => {
+export const awaitedSignals = ({ drawable }: DashboardWorkflow, run: Run<AnyDefinition>): ReadonlyArray<string> => {
   const { callee, status, waitsFor } = run
   if (status !== "waiting" || callee !== undefined) return []
-  const work = picture.graph.places.find(({ name }) => name === placeNameOf(run))?.work
+  const work = drawable.graph.places.find(({ name }) => name === placeNameOf(run))?.work
   if (work === undefined) return waitsFor
   const signals = [...(work.signals ?? []), ...Object.values(work.branchSignals ?? {})]
   return waitsFor.filter((signal) => signals.includes(signal))

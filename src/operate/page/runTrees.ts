@@ -37,8 +37,7 @@ export const groupIntoFamilies = (
   const taken: Array<ListEntry> = []
   for (const entry of runs) {
     const existing = families.find(
-      ({ children: callees, head }) =>
-        (head ?? callees[0])?.origin === entry.origin && (entry.isFolded || head === undefined)
+      ({ children, head }) => (head ?? children[0])?.origin === entry.origin && (entry.isFolded || head === undefined)
     )
     if (existing === undefined && families.length === maxFamilies) break
     const family = existing ?? { head: undefined, children: [] }
@@ -47,6 +46,6 @@ export const groupIntoFamilies = (
     else family.head = entry
     taken.push(entry)
   }
-  const positionOf = ({ children: callees, head }: Family) => taken.indexOf(head ?? callees[0]!)
+  const positionOf = ({ children, head }: Family) => taken.indexOf(head ?? children[0]!)
   return { families: families.toSorted((a, b) => positionOf(a) - positionOf(b)), taken }
 }

@@ -3,10 +3,6 @@
  * sections that differ. It is a string so that bundlers have no file to locate.
  */
 
-/**
- * Script of the page. The page is complete without it. When the server reports a change, the script loads the view again and replaces the
- * parts that differ. It is a text, so that no bundler has to find a file.
- */
 export const script = `const state = document.getElementById("state")
 
 /** Last version from the server of each part that can change. */

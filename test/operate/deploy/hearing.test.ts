@@ -65,5 +65,5 @@ it("is compared, unless it needs an Effect", () =>
     expect(Object.fromEntries(same.replayed)).toEqual({ Ask: 3, Take: 2 })
     expect(Object.fromEntries(same.notReplayable)).toEqual({ Ask: 1 })
     const { differences } = yield* compare({ mayCancel: false })
-    expect(differences).toMatchObject([{ runId: "cancelled", state: "Ask", was: "Cancelled", is: "Late" }])
+    expect(differences).toMatchObject([{ runId: "cancelled", state: "Ask", oldTarget: "Cancelled", newTarget: "Late" }])
   }).pipe(Effect.scoped, Effect.runPromise))
