@@ -1,7 +1,7 @@
 /**
- * Provides a Node that runs TypeScript and has SQLite. If the machine's Node is older than 24, this installs one where npm's scripts find
- * it first: from conda-forge if possible, otherwise from npm. With the argument `fetch`, it only downloads conda-forge's, which needs no
- * npm packages.
+ * Makes sure that npm's scripts get a Node that runs TypeScript and has SQLite. If the machine's Node is older than 24,
+ * this installs a newer one into `node_modules/.bin`, from conda-forge if possible and otherwise from npm. With the
+ * argument `fetch`, it only downloads from conda-forge, which works before the npm packages are installed.
  *
  * The examples run this on users' machines, so it must work without a POSIX shell and on Node 20.
  */
@@ -18,7 +18,8 @@ const condaNode = resolve(prefix, "bin/node")
 const canStart = (program) => spawnSync(program, ["--version"]).status === 0
 
 const fetchFromConda = () => {
-  // Windows needs a special privilege to create the link, while npm installs a wrapper script.
+  // On Windows, symlinking conda's Node needs a special privilege, so use the npm package, which installs a wrapper
+  // script instead.
   if (process.platform === "win32") return false
   if (canStart(condaNode)) return true
   const conda = ["micromamba", "mamba", "conda"].find(canStart)

@@ -1,7 +1,7 @@
 /**
- * Installs the package from a Git URL, and packs the installed files: `node .ci/pack.ts FOLDER` writes the archive to that folder. So one
- * build serves both ways to install. A temporary repository has the present files. It links to the installed tools, because another
- * download takes long.
+ * `node .ci/pack.ts FOLDER` installs the package from a Git URL, and packs the installed files into an archive in that
+ * folder. That way, one build tests both ways of installing. The Git URL points to a temporary repository of the
+ * working tree, which links to the build tools already installed here to avoid downloading them again.
  */
 import {
   cpSync,
@@ -19,12 +19,12 @@ import { basename, join, relative, resolve } from "node:path"
 import { executeSync } from "../test/support/children.ts"
 
 const root = join(import.meta.dirname, "..")
-const others = [".git", ".programs", "coverage", "dist", "node_modules", "package-lock.json", "test"]
+const excluded = [".git", ".programs", "coverage", "dist", "node_modules", "package-lock.json", "test"]
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "sluice-pack-")))
 try {
   const repository = join(folder, "sluice")
-  cpSync(root, repository, { recursive: true, filter: (path) => path === root || !others.includes(basename(path)) })
+  cpSync(root, repository, { recursive: true, filter: (path) => path === root || !excluded.includes(basename(path)) })
   const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
   const tools = ["@types/node", "rolldown", "typescript", ...Object.keys(manifest.peerDependencies)]
   const links = tools.map((name) => [name, `file:${realpathSync(join(root, "node_modules", name))}`])
@@ -39,7 +39,8 @@ try {
   const project = join(folder, "project")
   mkdirSync(project)
   writeFileSync(join(project, "package.json"), "{}")
-  // `test/install` installs the peers. npm 12 rejects Git URLs by default.
+  // Skip the peer dependencies, which `test/install` installs itself. `--allow-git` is needed because npm 12 rejects
+  // Git URLs by default.
   const options = [
     "--allow-git=root",
     "--legacy-peer-deps",
@@ -49,13 +50,13 @@ try {
     "--loglevel=error"
   ]
   executeSync("npm", ["install", `git+file://${repository}`, ...options], { cwd: project, stdio: "inherit" })
-  // `npm pack` would build again: older versions ignore `--ignore-scripts` for `prepare`.
+  // Use `tar`, because `npm pack` would build again: older npm versions run `prepare` even with `--ignore-scripts`.
   renameSync(join(project, "node_modules/sluice"), join(folder, "package"))
   const files = readdirSync(join(folder, "package"), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ name, parentPath }) => relative(folder, join(parentPath, name)))
   const archive = resolve(process.argv[2] ?? ".", `${manifest.name}-${manifest.version}.tgz`)
-  // Without this variable, the tar of macOS adds files of its own.
+  // `COPYFILE_DISABLE` stops macOS's tar from adding its own metadata files.
   executeSync("tar", ["czf", archive, ...files], { cwd: folder, env: { ...process.env, COPYFILE_DISABLE: "1" } })
 } finally {
   rmSync(folder, { recursive: true })

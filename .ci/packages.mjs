@@ -1,9 +1,10 @@
 /**
- * Installs the packages of the lock file; with `--if-missing`, only if there is no compiler. `prepare` executes this on the machines of
- * users, so it needs no POSIX shell and no Node that runs TypeScript.
+ * Installs the packages in the lock file. With `--if-missing`, it does nothing if `tsc` is already installed. `prepare`
+ * runs this on users' machines, so it must work without a POSIX shell or a Node that runs TypeScript.
  *
- * The lock file names no registry, so npm would ask the configured one for the URL of each package. That takes longer than the installation.
- * Nearly all registries use the same paths, so a temporary lock file, which npm prefers, has the URLs.
+ * The lock file has no registry URLs, and having npm look up each one takes longer than the installation itself. Nearly
+ * all registries use the same paths, so we compute the URLs and put them in a temporary `npm-shrinkwrap.json`, which
+ * npm prefers.
  */
 import { execSync, spawnSync } from "node:child_process"
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
@@ -11,10 +12,12 @@ import { fileURLToPath } from "node:url"
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)))
 
-// Not `npm ci`: it needs the binaries of every platform in the lock file, and a registry may have only those of this platform.
+// `npm ci` would need the binaries for every platform in the lock file, and a registry mirror may only have this
+// platform's.
 const command = "npm install --include=dev --no-save --no-audit --no-fund --ignore-scripts --loglevel=error"
 
-// On Windows, only a shell starts npm. The output goes to stderr, as that of `npm pack` is the name of the archive.
+// On Windows, only a shell can start npm. Output goes to stderr, because during `npm pack`, stdout must contain only
+// the archive's name.
 const install = () => {
   const { signal, status } = spawnSync(command, { shell: true, stdio: ["ignore", 2, 2] })
   if (signal !== null) process.exit(1)
@@ -28,15 +31,17 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exi
 const installWithUrls = () => {
   const registry = execSync("npm config get registry", { encoding: "utf8" }).trim().replace(/\/?$/, "/")
   const lock = JSON.parse(readFileSync("package-lock.json", "utf8"))
-  for (const [path, one] of Object.entries(lock.packages).slice(1)) {
-    const name = one.name ?? path.split("node_modules/").at(-1)
-    one.resolved ??= `${registry}${name}/-/${name.split("/").at(-1)}-${one.version}.tgz`
+  for (const [path, entry] of Object.entries(lock.packages).slice(1)) {
+    const name = entry.name ?? path.split("node_modules/").at(-1)
+    entry.resolved ??= `${registry}${name}/-/${name.split("/").at(-1)}-${entry.version}.tgz`
   }
   writeFileSync("npm-shrinkwrap.json", JSON.stringify(lock))
   return install()
 }
 
-/** Returns whether the installation with URLs has worked. The lock file may be missing. */
+/**
+ * Returns `false` on any failure, such as a missing lock file, so that the caller can fall back to a normal install.
+ */
 const tryWithUrls = () => {
   try {
     return installWithUrls()

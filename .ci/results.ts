@@ -1,6 +1,6 @@
 /**
- * `node .ci/results.ts FOLDER CODE` reads the report of Vitest, which has ended with that code. It writes the first failures and the slowest
- * files to the folder, and prints the numbers of passes and failures.
+ * `node .ci/results.ts FOLDER CODE` summarises Vitest's JSON report, given Vitest's exit code. It writes the first
+ * failures and the slowest files to the folder, and prints the numbers of passes and failures.
  */
 import { appendFileSync, readFileSync } from "node:fs"
 import { join, relative } from "node:path"
@@ -24,7 +24,7 @@ const failures = files.flatMap(({ assertionResults, name }) =>
 )
 appendFileSync(join(folder, "summary"), failures.slice(0, 10).join(""))
 
-const slowest = files.toSorted((one, other) => other.seconds - one.seconds).slice(0, 10)
+const slowest = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, 10)
 const lines = slowest.map(({ name, seconds }) => `${seconds.toFixed().padStart(5)} s  ${name}\n`)
 appendFileSync(join(folder, "slowest"), `The slowest files:\n${lines.join("")}\n`)
 

@@ -1,4 +1,7 @@
-/** Screenshots of the dashboard, for a shop with a few orders: the list, a waiting run with branches, and a failed rollback. */
+/**
+ * Takes the dashboard screenshots for the docs, using a sample shop: the list of runs, a waiting run with branches, and
+ * a failed rollback.
+ */
 import { once } from "node:events"
 import type { AddressInfo } from "node:net"
 import { join } from "node:path"
@@ -71,13 +74,13 @@ export const takeScreenshots = async (folder: string): Promise<void> => {
     await orders.wait(id, { until: "Approve" })
     if (approved === undefined) continue
     await orders.signal(id, { signal: "Decision", payload: { approved, by: "Ada" } })
-    // The refund of the piano fails.
+    // Ignore the rejection, because the piano's refund fails on purpose.
     await Promise.allSettled([orders.wait(id)])
   }
 
   const server = serve({ fetch: orders.handler({ page: "/runs" }), hostname: "127.0.0.1", port: 0 })
   await once(server, "listening")
-  // A server on a TCP port has such an address.
+  // `address()` returns an `AddressInfo` for any server that is listening on a TCP port.
   const { port } = server.address() as AddressInfo
   const browser = await chromium.launch({ executablePath: findProgram("chromium") })
   try {

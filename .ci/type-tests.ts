@@ -1,4 +1,7 @@
-/** Type tests of `test-d`, as `tsd` runs them. `tsd` also checks the declaration files of every package, which takes most of its time. */
+/**
+ * Runs the `tsd` tests in `test-d` with `skipLibCheck`. The `tsd` command would spend most of its time checking every
+ * dependency's declaration files.
+ */
 import { globSync } from "node:fs"
 import { join } from "node:path"
 import { formatter } from "tsd"

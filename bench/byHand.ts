@@ -1,17 +1,16 @@
 /**
- * Hand-written code for a program that needs only rows: a table of runs and a table of their steps, on Node's own SQLite. All writes of one
- * turn of the event loop are one transaction.
+ * The baseline for the SQLite benchmarks: hand-written code that only inserts a row per run and per step, with no
+ * engine. All writes in one turn of the event loop share a transaction.
  */
 import { DatabaseSync } from "node:sqlite"
 
-/** Load of a measurement: the number of concurrent runs, the number of states of each run, and their payload. */
+/** A benchmark workload: how many runs execute concurrently, how many states each passes through, and their payload. */
 export interface Load {
   readonly runs: number
   readonly states: number
   readonly payload: string
 }
 
-/** Opens a file, and returns functions that write a run or a whole load into it. */
 export const openByHand = (filename: string) => {
   const db = new DatabaseSync(filename)
   db.exec(`pragma journal_mode = wal; pragma synchronous = full;
@@ -24,7 +23,10 @@ export const openByHand = (filename: string) => {
   const insertStep = db.prepare("insert into step (run, seq, place, payload, at) values (?, ?, ?, ?, ?)")
   let started = 0
 
-  /** Pending writes. Each write returns a function that wakes its caller after the commit. */
+  /**
+   * The writes waiting for the next transaction. Each returns a callback that resolves its caller's Promise after the
+   * commit.
+   */
   let queue: Array<() => () => void> = []
 
   const write = <A>(job: () => A): Promise<A> =>
@@ -43,10 +45,10 @@ export const openByHand = (filename: string) => {
     db.exec("begin immediate")
     const written = batch.map((job) => job())
     db.exec("commit")
-    for (const tell of written) tell()
+    for (const resolveCaller of written) resolveCaller()
   }
 
-  /** Writes the row of a run, and returns its key. */
+  /** Inserts a run's row and returns its primary key. */
   const start = (id: string, payload: string): Promise<number> =>
     write(() => Number(insertRun.run(id, payload).lastInsertRowid))
 

@@ -1,9 +1,10 @@
 /**
- * Cost of durable runs in PostgreSQL with 1, 2 and 4 processes, beside the same rows written by hand and beside other engines. It also
- * measures the time until runs continue, after their process has ended, an outage of the server, or a failover; and the cost of a pooler.
+ * Benchmarks durable runs on PostgreSQL with 1, 2 and 4 processes, against hand-written inserts and against other
+ * engines. It also measures the overhead of a connection pooler, and how soon runs resume after a crash, a database
+ * outage or a failover.
  *
- * `npm run bench:cluster` prints a table for each measurement. Words after the command choose the tables. The server and the processes
- * share one machine. Figures are medians, with the worst figure in brackets.
+ * `npm run bench:cluster` prints one table per measurement, and arguments filter the tables by name. The database and
+ * the workers share one machine. Figures are medians, with the worst value in brackets.
  */
 import { fork } from "node:child_process"
 import { once } from "node:events"
@@ -18,8 +19,8 @@ import { startAddress } from "../test/durable/address.ts"
 import { startPooler } from "../test/durable/pooler.ts"
 import { startServer } from "../test/durable/server.ts"
 import type { Load } from "./byHand.ts"
-import { now, type Said, type Settings, type Task } from "./clusterProcess.ts"
-import { spread } from "./cost.ts"
+import { now, type Settings, type Task, type WorkerMessage } from "./clusterProcess.ts"
+import { formatSpread } from "./cost.ts"
 import type { peers } from "./peers.ts"
 import { withAsyncFunctions } from "./promises/table.ts"
 import { Walk } from "./workflows.ts"
@@ -28,45 +29,43 @@ const rounds = Number(process.env.BENCH_ROUNDS ?? 3)
 
 const postgres = await startServer({ safe: true })
 
-type SaidOf<Tag extends Said["_tag"]> = Extract<Said, { readonly _tag: Tag }>
+type MessageWithTag<Tag extends WorkerMessage["_tag"]> = Extract<WorkerMessage, { readonly _tag: Tag }>
 
-/** A process that executes runs. */
+/** Controls a child process that executes runs. */
 class Worker {
-  private readonly said: Array<Said> = []
+  private readonly inbox: Array<WorkerMessage> = []
   private readonly child
   private readonly ended: Promise<unknown>
 
   constructor(settings: Settings) {
     this.child = fork(join(import.meta.dirname, "clusterProcess.ts"), [JSON.stringify(settings)], {
-      // The client of DBOS causes deprecation warnings.
+      // The DBOS client triggers deprecation warnings.
       execArgv: ["--expose-gc", "--no-deprecation"]
     })
     this.ended = once(this.child, "exit")
-    this.child.on("message", (said: Said) => this.said.push(said))
+    this.child.on("message", (message: WorkerMessage) => this.inbox.push(message))
   }
 
-  /** Removes and returns the oldest message of the process with this tag. Waits until there is one. */
-  async hear<Tag extends Said["_tag"]>(tag: Tag): Promise<SaidOf<Tag>> {
+  /** Removes and returns the child process's oldest message with this tag, waiting for one if necessary. */
+  async receive<Tag extends WorkerMessage["_tag"]>(tag: Tag): Promise<MessageWithTag<Tag>> {
     while (true) {
-      const at = this.said.findIndex(({ _tag }) => _tag === tag)
+      const at = this.inbox.findIndex(({ _tag }) => _tag === tag)
       // The cast is sound: the message was found by its tag.
-      if (at >= 0) return this.said.splice(at, 1)[0] as SaidOf<Tag>
+      if (at >= 0) return this.inbox.splice(at, 1)[0] as MessageWithTag<Tag>
       await once(this.child, "message")
     }
   }
 
-  /** Returns the messages with this tag that `hear` has not removed. */
-  all<Tag extends Said["_tag"]>(tag: Tag): ReadonlyArray<SaidOf<Tag>> {
-    return this.said.filter((one): one is SaidOf<Tag> => one._tag === tag)
+  unreadMessages<Tag extends WorkerMessage["_tag"]>(tag: Tag): ReadonlyArray<MessageWithTag<Tag>> {
+    return this.inbox.filter((message): message is MessageWithTag<Tag> => message._tag === tag)
   }
 
-  async perform(task: Task): Promise<SaidOf<"done">> {
+  async perform(task: Task): Promise<MessageWithTag<"done">> {
     this.child.send(task)
-    return this.hear("done")
+    return this.receive("done")
   }
 
-  /** Sends a signal to the process, and returns the time of sending. */
-  strike(signal: NodeJS.Signals): number {
+  sendSignal(signal: NodeJS.Signals): number {
     const at = now()
     this.child.kill(signal)
     return at
@@ -80,7 +79,7 @@ class Worker {
 
 let schemas = 0
 
-/** Calls `use` with `count` processes that share a new schema. Ends the processes afterwards. */
+/** Starts `count` worker processes on a new database schema, calls `use`, and then kills them. */
 const withWorkers = async <A>(
   { count, lease = 10_000, url = postgres.url }: { readonly count: number } & Partial<Pick<Settings, "lease" | "url">>,
   use: (workers: ReadonlyArray<Worker>, schema: string) => Promise<A>
@@ -91,7 +90,7 @@ const withWorkers = async <A>(
     for (let n = 0; n < count; n++) {
       const worker = new Worker({ url, schema, lease, name: `${schema}-${n}` })
       workers.push(worker)
-      await worker.hear("ready")
+      await worker.receive("ready")
     }
     // Each process needs time to discover the others.
     await sleep(500)
@@ -103,7 +102,6 @@ const withWorkers = async <A>(
 
 type Table = ReadonlyArray<Readonly<Record<string, string | number>>>
 
-/** Executes a statement in the server. */
 const query = (statement: string, url = postgres.url) =>
   Effect.runPromise(
     PgClient.PgClient.use((client) => client.unsafe<{ readonly pid: number }>(statement)).pipe(
@@ -111,40 +109,39 @@ const query = (statement: string, url = postgres.url) =>
     )
   )
 
-/** Returns the processor time that the processes of the server have used, in milliseconds. */
+/** Returns the CPU time that PostgreSQL's processes have used so far, in milliseconds. */
 const serverTime = async (): Promise<number> => {
   const ticks = (await query("select pid from pg_stat_activity")).map(({ pid }) => {
     try {
       const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ")
       return Number(fields[11]) + Number(fields[12])
     } catch {
-      // The process that answered the query has ended.
+      // The backend process that answered our query has already exited.
       return 0
     }
   })
-  return ticks.reduce((sum, some) => sum + some, 0) * 10
+  return ticks.reduce((sum, count) => sum + count, 0) * 10
 }
 
-/** Cost of the operations that all processes have done together. */
-interface Work {
+interface Measurement {
   readonly perSecond: number
-  /** Processor time of one operation, in microseconds: `here` in the workers, `there` in the server. */
-  readonly here: number
-  readonly there: number
+  /** CPU time per operation, in the worker processes and in PostgreSQL. */
+  readonly workerMicros: number
+  readonly serverMicros: number
 }
 
-const measure = async (workers: ReadonlyArray<Worker>, task: Task, operations: number): Promise<Work> => {
+const measure = async (workers: ReadonlyArray<Worker>, task: Task, operations: number): Promise<Measurement> => {
   const before = await serverTime()
   const done = await Promise.all(workers.map((worker) => worker.perform(task)))
   const all = operations * workers.length
   return {
     perSecond: (all * 1000) / Math.max(...done.map(({ cost }) => cost.wall)),
-    here: (done.reduce((sum, { cost }) => sum + cost.processor, 0) * 1000) / all,
-    there: (((await serverTime()) - before) * 1000) / all
+    workerMicros: (done.reduce((sum, { cost }) => sum + cost.processor, 0) * 1000) / all,
+    serverMicros: (((await serverTime()) - before) * 1000) / all
   }
 }
 
-/** Engines to compare, each with a function that makes its task for a load. */
+/** The engines to compare, by name. Each function turns a workload into a task for a worker process. */
 type Subjects = Readonly<Record<string, (load: Load) => Task>>
 
 const ours: Subjects = {
@@ -152,13 +149,16 @@ const ours: Subjects = {
   "by hand": (load) => ({ do: "count by hand", load })
 }
 
-/** Measures runs that go from state to state, for each subject in turn. */
+/**
+ * Measures each engine's throughput in turn: completed runs per second if `perRun` is set, and otherwise transitions
+ * per second.
+ */
 const compare = async (load: Load, perRun: boolean, subjects = ours, counts = [1, 2, 4]): Promise<Table> => {
   const rows: Array<Table[number]> = []
   for (const count of counts)
     await withWorkers({ count }, async (workers) => {
       const operations = perRun ? load.runs : load.runs * load.states
-      const works = new Map<string, Array<Work>>(Object.keys(subjects).map((name) => [name, []]))
+      const works = new Map<string, Array<Measurement>>(Object.keys(subjects).map((name) => [name, []]))
       for (let round = -1; round < rounds; round++)
         for (const [name, all] of works) {
           const work = await measure(workers, subjects[name]!(load), operations)
@@ -169,12 +169,12 @@ const compare = async (load: Load, perRun: boolean, subjects = ours, counts = [1
           processes: count,
           "runs at once in each": load.runs,
           by: name,
-          "a second": spread(
+          "a second": formatSpread(
             all.map(({ perSecond }) => perSecond),
             "lowest"
           ),
-          "µs of processor": spread(all.map(({ here }) => here)),
-          "of the server": spread(all.map(({ there }) => there))
+          "µs of processor": formatSpread(all.map(({ workerMicros }) => workerMicros)),
+          "of the server": formatSpread(all.map(({ serverMicros }) => serverMicros))
         })
     })
   return rows
@@ -187,8 +187,7 @@ const transitions = async (): Promise<Table> => [
 
 const fiveStates = () => compare({ runs: 500, states: 5, payload: "x" }, true)
 
-/** Measures the same runs beside other engines, in one process. */
-const besidePeers = async (): Promise<Table> => {
+const againstOtherEngines = async (): Promise<Table> => {
   const byPeer = (peer: keyof typeof peers) => (load: Load) => ({ do: "count by a peer", load, peer }) as const
   const all = { ...ours, "Effect's workflows": byPeer("Effect's workflows"), DBOS: byPeer("DBOS") }
   return [
@@ -198,16 +197,16 @@ const besidePeers = async (): Promise<Table> => {
   ]
 }
 
-/** Sends signals from the first process to waiting runs. Returns the delays until the runs continue, in any process. */
+/** Has the first worker send 200 signals, and reports how long the waiting runs take to handle them, on any worker. */
 const signalDelays = async (workers: ReadonlyArray<Worker>, from: number): Promise<string> => {
   const { sent } = await workers[0]!.perform({ do: "signal", from, to: from + 200 })
   const delays = workers
-    .flatMap((worker) => worker.all("taken"))
+    .flatMap((worker) => worker.unreadMessages("taken"))
     .flatMap(({ at, signal }) => (signal < from ? [] : [at - sent[signal - from]!]))
-  return `${spread(delays, "highest", 1)} of ${delays.length}`
+  return `${formatSpread(delays, "highest", 1)} of ${delays.length}`
 }
 
-/** Measures runs that wait for a signal. */
+/** Measures the time, memory and idle CPU that many parked runs cost. */
 const parked = async (): Promise<Table> => {
   const rows: Array<Table[number]> = []
   for (const [count, runs] of [
@@ -234,12 +233,12 @@ const parked = async (): Promise<Table> => {
   return rows
 }
 
-/** Measures the cost of runs beside many waiting runs. */
+/** Measures whether active runs slow down as the number of parked runs grows to a million. */
 const growth = (): Promise<Table> =>
   withWorkers({ count: 1 }, async (workers, schema) => {
     const rows: Array<Table[number]> = []
     await workers[0]!.perform({ do: "park", from: 0, to: 1 })
-    // After this pause the run waits, and can be copied.
+    // Give the run time to park, so that its row can be copied.
     await workers[0]!.perform({ do: "idle" })
     let waiting = 1
     for (const size of [10_000, 100_000, 1_000_000]) {
@@ -250,22 +249,22 @@ const growth = (): Promise<Table> =>
         where id = 'w-0' returning *
       ) insert into ${schema}.sluice_step select n, 0, place, input, started_at, version from copy`)
       await query("vacuum analyze")
-      // Otherwise the disk is still busy with the copies.
+      // Flush the copied rows now, so that their disk writes do not distort the measurement.
       await query("checkpoint")
       const load = { runs: 100, states: 100, payload: "x" }
-      const works: Array<Work> = []
+      const works: Array<Measurement> = []
       for (let round = -1; round < rounds; round++) {
         const work = await measure(workers, { do: "count", load }, load.runs * load.states)
         if (round >= 0) works.push(work)
       }
       rows.push({
         "runs that wait": size,
-        "transitions a second": spread(
+        "transitions a second": formatSpread(
           works.map(({ perSecond }) => perSecond),
           "lowest"
         ),
-        "µs of processor": spread(works.map(({ here }) => here)),
-        "of the server": spread(works.map(({ there }) => there)),
+        "µs of processor": formatSpread(works.map(({ workerMicros }) => workerMicros)),
+        "of the server": formatSpread(works.map(({ serverMicros }) => serverMicros)),
         "ms from a signal to its state": await signalDelays(workers, waiting)
       })
       waiting = size
@@ -289,25 +288,25 @@ const takeover = async (): Promise<Table> => {
         // Warms up the second process: in production, a process that takes over has already run for some time.
         await second!.perform({ do: "count", load: { runs: 100, states: 20, payload: "x" } })
         await first!.perform({ do: "stay" })
-        await first!.hear("arrived")
-        const struck = first!.strike(signal)
-        delays.push((await second!.hear("arrived")).at - struck)
+        await first!.receive("arrived")
+        const signalledAt = first!.sendSignal(signal)
+        delays.push((await second!.receive("arrived")).at - signalledAt)
         if (signal !== "SIGSTOP") return
-        const woken = first!.strike("SIGCONT")
-        interruptions.push((await first!.hear("interrupted")).at - woken)
+        const woken = first!.sendSignal("SIGCONT")
+        interruptions.push((await first!.receive("interrupted")).at - woken)
       })
     rows.push({
       signal,
       "lease in s": lease / 1000,
-      "ms until another one continues": spread(delays),
-      "ms from SIGCONT until it stops": interruptions.length === 0 ? "" : spread(interruptions)
+      "ms until another one continues": formatSpread(delays),
+      "ms from SIGCONT until it stops": interruptions.length === 0 ? "" : formatSpread(interruptions)
     })
   }
   return rows
 }
 
-/** Measures the effect of an outage of the server on runs that go from state to state. */
-const away = async (): Promise<Table> => {
+/** Stops PostgreSQL for a while, and measures how soon runs resume and how many steps are repeated. */
+const outage = async (): Promise<Table> => {
   const rows: Array<Table[number]> = []
   for (const seconds of [1, 10, 60])
     await withWorkers({ count: 2 }, async (workers) => {
@@ -318,7 +317,7 @@ const away = async (): Promise<Table> => {
       await postgres.start()
       const back = now()
       await sleep(3000)
-      const steps = workers.map((worker) => worker.all("stepped"))
+      const steps = workers.map((worker) => worker.unreadMessages("stepped"))
       const first = steps.map((all) => all.find(({ at }) => at > back)?.at ?? Number.POSITIVE_INFINITY)
       const keys = steps.flat().map(({ key }) => key)
       rows.push({
@@ -330,7 +329,7 @@ const away = async (): Promise<Table> => {
   return rows
 }
 
-/** Measures the time from a start by a process without handlers until a worker has executed the first step. */
+/** Measures the time from a client starting a run until a worker begins its first step. */
 const startDelays = (url: string): Promise<Array<number>> =>
   withWorkers({ count: 1, url }, async ([worker], schema) => {
     const client = Durable.client(Walk).pipe(
@@ -341,17 +340,17 @@ const startDelays = (url: string): Promise<Array<number>> =>
       yield* Effect.sleep(100 + 200 * Math.random())
       const began = now()
       yield* Durable.start(Walk, 0)
-      return (yield* Effect.promise(() => worker!.hear("stepped"))).at - began
+      return (yield* Effect.promise(() => worker!.receive("stepped"))).at - began
     })
     return Effect.runPromise(Effect.provide(Effect.replicateEffect(delay, 10 * rounds), client))
   })
 
-/** Holds processes behind PgBouncer in transaction mode against their bars. */
+/** Measures workers behind PgBouncer in transaction mode, and shows each result next to its target. */
 const pooled = async (): Promise<Table> => {
   const { end, url } = await startPooler(postgres.url, { default_pool_size: 10 })
   const row = (what: string, figures: ReadonlyArray<number>, bar: number, digits = 0) => ({
     what,
-    measured: spread(figures, "highest", digits),
+    measured: formatSpread(figures, "highest", digits),
     "bar, at most": bar
   })
   const rows = [row("ms until a start is taken up", await startDelays(url), 500)]
@@ -362,9 +361,9 @@ const pooled = async (): Promise<Table> => {
     for (let round = 0; round < rounds; round++)
       await withWorkers({ count: 2, lease, url }, async ([first, second]) => {
         await first!.perform({ do: "stay" })
-        await first!.hear("arrived")
-        const struck = first!.strike(signal)
-        delays.push((await second!.hear("arrived")).at - struck)
+        await first!.receive("arrived")
+        const signalledAt = first!.sendSignal(signal)
+        delays.push((await second!.receive("arrived")).at - signalledAt)
       })
     rows.push(row(`ms until another one continues after ${signal}, with a lease of ${lease}`, delays, lease + 1000))
   }
@@ -374,11 +373,11 @@ const pooled = async (): Promise<Table> => {
   await withWorkers({ count: 1 }, (direct) =>
     withWorkers({ count: 1, url }, async (behind) => {
       for (let round = -1; round < 3 * rounds; round++) {
-        const [one, other] = [
+        const [directResult, pooledResult] = [
           await measure(direct, { do: "count", load }, 1),
           await measure(behind, { do: "count", load }, 1)
         ]
-        if (round >= 0) ratios.push(one.perSecond / other.perSecond)
+        if (round >= 0) ratios.push(directResult.perSecond / pooledResult.perSecond)
       }
     })
   )
@@ -386,12 +385,12 @@ const pooled = async (): Promise<Table> => {
   return [...rows, row("time of a transition among 100 runs, as a multiple of the direct one", ratios, 1.2, 2)]
 }
 
-/** Measures the time until all runs continue on a promoted replica that lacks their last steps. */
+/** Measures how soon all runs resume after a failover to a replica that is missing their latest steps. */
 const failover = async (): Promise<Table> => {
   const rows: Array<Table[number]> = []
   const lease = 2000
   for (const isPooled of [false, true])
-    for (const fate of ["is dead", "is silent", "still writes"] as const) {
+    for (const primaryCondition of ["is dead", "is silent", "still writes"] as const) {
       const primary = await startServer()
       const replica = await startServer({ follows: primary.url })
       const poolers = isPooled ? [await startPooler(primary.url), await startPooler(replica.url)] : []
@@ -406,15 +405,15 @@ const failover = async (): Promise<Table> => {
           replica.url
         )
         await sleep(500)
-        if (fate === "is dead") await primary.crash()
-        if (fate === "is silent") address.silence()
+        if (primaryCondition === "is dead") await primary.crash()
+        if (primaryCondition === "is silent") address.silence()
         address.pointTo(after.url)
         const moved = now()
-        const still = `select * from promoted except select run, seq from ${schema}.sluice_step`
-        while ((await query(still, replica.url)).length > 0 && now() - moved < 60_000) await sleep(50)
+        const stalledRunsQuery = `select * from promoted except select run, seq from ${schema}.sluice_step`
+        while ((await query(stalledRunsQuery, replica.url)).length > 0 && now() - moved < 60_000) await sleep(50)
         rows.push({
           route: isPooled ? "pooler" : "direct",
-          "the old primary": fate,
+          "the old primary": primaryCondition,
           "ms until all runs continue": (now() - moved).toFixed(0),
           "bar, at most": 2 * lease
         })
@@ -427,12 +426,12 @@ const failover = async (): Promise<Table> => {
 const tables = {
   transitions,
   "five states": fiveStates,
-  peers: besidePeers,
+  peers: againstOtherEngines,
   "async functions": () => withAsyncFunctions(postgres.url, rounds),
   parked,
   growth,
   takeover,
-  away,
+  away: outage,
   pooled,
   failover
 }

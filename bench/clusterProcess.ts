@@ -1,23 +1,26 @@
-/** A process that `bench/cluster.ts` measures. It executes durable runs in PostgreSQL, and performs the tasks that it receives. */
+/**
+ * The worker process for `bench/cluster.ts`. It executes durable runs on PostgreSQL, and performs the benchmark tasks
+ * that it is sent.
+ */
 import { PgClient } from "@effect/sql-pg"
 import { Array, Effect, Layer, ManagedRuntime, Redacted, References } from "effect"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import type { Load } from "./byHand.ts"
-import { all, type Cost, costOf } from "./cost.ts"
+import { type Cost, costOf, runConcurrently } from "./cost.ts"
 import { peers } from "./peers.ts"
-import { Count, count, Stay, stay, told, Wait, Walk, wait, walk } from "./workflows.ts"
+import { Count, count, progress, Stay, stay, Wait, Walk, wait, walk } from "./workflows.ts"
 
-/** Settings of a process: its server, its schema, and its lease in milliseconds. */
+/** `url` and `schema` locate the journal, and `lease` is in milliseconds. */
 export interface Settings {
   readonly url: string
   readonly schema: string
   readonly lease: number
-  /** Prefix of the ids of its runs. */
+  /** The prefix for the ids of the runs that this process starts. */
   readonly name: string
 }
 
-/** A task for the process, which replies when the task is done. */
+/** A command from the benchmark to the worker process, which replies with `done` when it has finished. */
 export type Task =
   | { readonly do: "count"; readonly load: Load }
   | { readonly do: "count by hand"; readonly load: Load }
@@ -27,8 +30,8 @@ export type Task =
   | { readonly do: "idle" }
   | { readonly do: "walk"; readonly steps: number }
 
-/** A message from the process: the cost of a task, the times of sent signals, or the progress of a run. Times are those of `now`. */
-export type Said =
+/** A message from the worker process to the benchmark. Its timestamps come from `now()`. */
+export type WorkerMessage =
   | { readonly _tag: "ready" }
   | { readonly _tag: "done"; readonly cost: Cost; readonly sent: ReadonlyArray<number>; readonly mebibytes: number }
   | { readonly _tag: "taken"; readonly at: number; readonly signal: number }
@@ -39,13 +42,13 @@ export type Said =
 /** Returns the time in milliseconds, on a clock that all processes of a machine share. */
 export const now = (): number => Number(process.hrtime.bigint()) / 1e6
 
-const say = (said: Said) => process.send!(said)
+const report = (message: WorkerMessage) => process.send!(message)
 
 const work = ({ lease, name, schema, url }: Settings) => {
-  told.taken = (signal) => say({ _tag: "taken", at: now(), signal })
-  told.arrived = () => say({ _tag: "arrived", at: now() })
-  told.interrupted = () => say({ _tag: "interrupted", at: now() })
-  told.stepped = (key) => say({ _tag: "stepped", at: now(), key })
+  progress.taken = (signal) => report({ _tag: "taken", at: now(), signal })
+  progress.arrived = () => report({ _tag: "arrived", at: now() })
+  progress.interrupted = () => report({ _tag: "interrupted", at: now() })
+  progress.stepped = (key) => report({ _tag: "stepped", at: now(), key })
 
   const live = Layer.mergeAll(
     Durable.layer(count, { concurrency: 10_000 }),
@@ -59,7 +62,7 @@ const work = ({ lease, name, schema, url }: Settings) => {
   )
   const runtime = ManagedRuntime.make(live)
 
-  /** Writes rows by hand. All rows of one turn of the event loop are one statement. */
+  /** The baseline without an engine. It inserts all the rows from one turn of the event loop in a single statement. */
   const byHand = ({ payload, runs, states }: Load) =>
     Effect.gen(function* () {
       const sql = yield* PgClient.PgClient
@@ -84,14 +87,14 @@ const work = ({ lease, name, schema, url }: Settings) => {
           isBusy = true
         })
       const run = async (id: string) => {
-        // The first row is that of the run.
+        // One extra row stands for the run itself.
         for (let seq = 0; seq <= states; seq++) await write(id, seq)
       }
       yield* Effect.promise(() => Promise.all(Array.makeBy(runs, () => run(`${name}-${started++}`))))
     })
   let started = 0
 
-  /** Other engines, each started at its first use. */
+  /** The competing engines, each started on first use. */
   const running = new Map<keyof typeof peers, ReturnType<(typeof peers)["DBOS"]>>()
   const byPeer = async (peer: keyof typeof peers, load: Load) => {
     const run = running.get(peer) ?? peers[peer](url)
@@ -106,7 +109,7 @@ const work = ({ lease, name, schema, url }: Settings) => {
     else if (task.do === "walk") yield* Durable.start(Walk, task.steps)
     else if (task.do === "count") {
       const { payload, runs, states } = task.load
-      yield* all(runs, () => Count.run({ left: states, text: payload }))
+      yield* runConcurrently(runs, () => Count.run({ left: states, text: payload }))
     } else if (task.do === "count by hand") yield* byHand(task.load)
     else if (task.do === "count by a peer") yield* Effect.promise(() => byPeer(task.peer, task.load))
     else if (task.do === "park") {
@@ -116,7 +119,7 @@ const work = ({ lease, name, schema, url }: Settings) => {
       for (let n = task.from; n < task.to; n++) {
         sent.push(now())
         yield* Wait.signal(`w-${n}`, "Go", n)
-        // One signal at a time: the pause lets the run take it.
+        // Pause so that the run handles this signal before the next one is sent.
         yield* Effect.sleep(20)
       }
   })
@@ -125,7 +128,7 @@ const work = ({ lease, name, schema, url }: Settings) => {
     const sent: Array<number> = []
     const cost = await runtime.runPromise(costOf(perform(task, sent)))
     globalThis.gc?.()
-    say({ _tag: "done", cost, sent, mebibytes: process.memoryUsage().rss / 2 ** 20 })
+    report({ _tag: "done", cost, sent, mebibytes: process.memoryUsage().rss / 2 ** 20 })
   })
   process.on("SIGTERM", () => runtime.dispose().then(() => process.exit()))
   return runtime.runPromise(Effect.void)
@@ -133,5 +136,5 @@ const work = ({ lease, name, schema, url }: Settings) => {
 
 if (process.send !== undefined) {
   await work(JSON.parse(process.argv[2]!))
-  say({ _tag: "ready" })
+  report({ _tag: "ready" })
 }

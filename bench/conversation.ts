@@ -1,4 +1,7 @@
-/** A conversation of 1,000 turns of 2 kB. Each turn is a request, whose handler appends to a list. The run parks between the turns. */
+/**
+ * Checks that a long conversation does not slow down. Each of its 1,000 turns is a signal that appends 2 kB to a list
+ * in the store, and the run parks between turns.
+ */
 import assert from "node:assert/strict"
 import { randomBytes } from "node:crypto"
 import { Effect, Layer, Schedule, Stream } from "effect"
@@ -29,7 +32,10 @@ const kilobyte = () => randomBytes(750).toString("base64")
 
 type Journal = Layer.Layer<Durable.Journal, unknown>
 
-/** Starts a run with a follower and a waiter. The cost of a turn includes these, and its sender. */
+/**
+ * Starts a conversation with one client following it and one waiting for it. A turn's cost includes both clients and
+ * the sender.
+ */
 const begin = (journal: Journal) =>
   Effect.gen(function* () {
     const provided = Effect.provide(yield* Layer.build(Layer.fresh(Layer.provide(Durable.layer(chat), journal))))
@@ -44,7 +50,10 @@ const begin = (journal: Journal) =>
     return { turn: provided(Effect.tap(turn, Effect.delay(parked, 5))), run: provided(Durable.get(Chat, id)) }
   })
 
-/** Returns the costs of the first 100 turns of a conversation in `short`, and of the last 100 of one in `long`. They take turns. */
+/**
+ * Times the first 100 turns of a conversation in `short` and the last 100 of one in `long`, alternating between the
+ * two.
+ */
 export const converse = (short: Journal, long: Journal): Effect.Effect<ReadonlyArray<readonly [Cost, Cost]>, unknown> =>
   Effect.gen(function* () {
     const [early, late] = [yield* begin(short), yield* begin(long)]

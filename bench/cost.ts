@@ -1,4 +1,4 @@
-/** Cost of durable runs: time, and processor time. */
+/** Helpers that measure and format elapsed time and CPU time. */
 import { Array, Effect } from "effect"
 import { median } from "./harness.ts"
 
@@ -18,17 +18,21 @@ export const costOf = <A, E, R>(work: Effect.Effect<A, E, R>): Effect.Effect<Cos
     })
   })
 
-/** Runs `one` concurrently, `times` times. */
-export const all = <A, E, R>(times: number, one: (n: number) => Effect.Effect<A, E, R>) =>
+/** Runs `times` copies of `task` concurrently. */
+export const runConcurrently = <A, E, R>(times: number, task: (n: number) => Effect.Effect<A, E, R>) =>
   Effect.forEach(
     Array.makeBy(times, (n) => n),
-    one,
+    task,
     { concurrency: "unbounded", discard: true }
   )
 
-/** Formats the median of figures, with the worst figure in brackets: the highest, or the lowest where more is better. */
-export const spread = (figures: ReadonlyArray<number>, worst: "highest" | "lowest" = "highest", digits = 0): string => {
-  const bad = worst === "highest" ? Math.max(...figures) : Math.min(...figures)
+/** Formats measurements as "median (worst)". Pass `"lowest"` if higher values are better. */
+export const formatSpread = (
+  figures: ReadonlyArray<number>,
+  worst: "highest" | "lowest" = "highest",
+  digits = 0
+): string => {
+  const worstFigure = worst === "highest" ? Math.max(...figures) : Math.min(...figures)
   const format = (figure: number) => figure.toLocaleString("en", { maximumFractionDigits: digits })
-  return `${format(median(figures))} (${format(bad)})`
+  return `${format(median(figures))} (${format(worstFigure)})`
 }

@@ -1,6 +1,7 @@
 /**
- * One request through the shape of the ad exchange: four splits, three timeouts, two bidders that lose, and real timers. It is written with
- * Sluice, with Effect by hand, with Promises by hand, and with XState. Each stops its losers.
+ * A simplified ad exchange request, with four parallel stages, three timeouts and two bidders that never answer, on
+ * real timers. It is implemented four ways: with Sluice, plain Effect, plain Promises and XState. All four cancel the
+ * late bidders.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Effect, Schema } from "effect"
@@ -8,15 +9,15 @@ import { Join, Workflow } from "sluice"
 import { assign, createActor, createMachine, fromPromise, toPromise } from "xstate"
 import { median, type Subject } from "./harness.ts"
 
-/** Times that the bidders take, in milliseconds. Each bids its time. */
+/** Each bidder's response time in milliseconds, which it also uses as its bid. */
 const bidders = [5, 8, 12, 3_600_000, 3_600_000]
 const within = 100
 const limit = 60_000
 
-/** Highest score if all three quick bids count. */
+/** The correct result if all three fast bids arrive in time: the highest bid, 12, is doubled by scoring. */
 const price = 24
 
-/** Called when a request asks for bids, and when it continues with them. */
+/** Callbacks that mark when a request starts and stops waiting for bids. */
 interface Watch {
   asked(): void
   continued(): void
@@ -86,7 +87,7 @@ const byEffect = Effect.fnUntraced(function* (watch: Watch | undefined) {
   return Math.max(0, ...scores)
 })
 
-const limited = async <A>(millis: number, body: (signal: AbortSignal) => Promise<A>): Promise<A> => {
+const withTimeout = async <A>(millis: number, body: (signal: AbortSignal) => Promise<A>): Promise<A> => {
   const controller = new AbortController()
   const timer = setTimeout(() => controller.abort(), millis)
   try {
@@ -103,15 +104,15 @@ const score = (bids: ReadonlyArray<number>, signal: AbortSignal) =>
   Promise.all(bids.map((bid) => sleep(1, bid * 2, { signal })))
 
 const byPromises = async (watch: Watch | undefined): Promise<number> => {
-  await limited(limit, (signal) => sleepAll([5, 3, 2], signal))
+  await withTimeout(limit, (signal) => sleepAll([5, 3, 2], signal))
   watch?.asked()
-  const settled = await limited(within, (signal) =>
+  const settled = await withTimeout(within, (signal) =>
     Promise.allSettled(bidders.map((millis) => sleep(millis, millis, { signal })))
   )
   watch?.continued()
-  const bids = settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []))
-  const scores = await limited(limit, (signal) => score(bids, signal))
-  await limited(limit, (signal) => sleepAll([3, 2, 4, 3], signal))
+  const bids = settled.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []))
+  const scores = await withTimeout(limit, (signal) => score(bids, signal))
+  await withTimeout(limit, (signal) => sleepAll([3, 2, 4, 3], signal))
   return Math.max(0, ...scores)
 }
 
@@ -121,7 +122,10 @@ interface Request {
   readonly price: number
 }
 
-/** Where all branches are needed, one actor has them all, which is the cheapest way. Each bidder is an actor, so that its bid counts. */
+/**
+ * A stage that needs all of its branches uses a single actor, which is cheapest. Each bidder needs its own, so that
+ * early bids survive the timeout.
+ */
 const machine = createMachine({
   types: {} as { context: Request; input: Watch | undefined; output: number },
   context: ({ input }) => ({ watch: input, bids: [], price: 0 }),
@@ -158,7 +162,7 @@ const machine = createMachine({
   }
 })
 
-/** Functions that execute one request, and return its price. */
+/** For each implementation, a function that executes one request and returns the winning price. */
 export const engines = {
   Sluice: (watch) => Effect.runPromise(exchange.run(watch)).then(({ payload }) => payload),
   Effect: (watch) => Effect.runPromise(byEffect(watch)),
@@ -168,25 +172,31 @@ export const engines = {
 
 export type Engine = keyof typeof engines
 
-const atOnce = 1000
+const batchSize = 1000
 
-/** A thousand requests at once. A busy machine may lose some bids, but an engine that loses all of them does other work. */
+/**
+ * Runs a batch of concurrent requests. A busy machine may miss some bids, but if no request gets the right price, the
+ * comparison is invalid.
+ */
 export const batchOf = (engine: Engine): Subject => ({
-  operations: atOnce,
+  operations: batchSize,
   run: async () => {
-    const prices = await Promise.all(Array.from({ length: atOnce }, () => engines[engine](undefined)))
+    const prices = await Promise.all(Array.from({ length: batchSize }, () => engines[engine](undefined)))
     if (!prices.includes(price)) throw new Error(`No request of ${engine} has the price ${price}`)
   }
 })
 
-/** Delay past the deadline of the bids, in milliseconds, and the share of the requests that have the highest bid. */
+/**
+ * How late requests continue after the bid deadline, in milliseconds. `bids` is the fraction of requests that got the
+ * highest bid.
+ */
 export interface Delay {
   readonly p50: number
   readonly p99: number
   readonly bids: number
 }
 
-/** Starts requests at once, in several rounds. Returns the medians of the rounds after the first two. */
+/** Runs `count` concurrent requests in each of seven rounds, and returns the medians of the last five. */
 export const delayOf = async (engine: Engine, count: number): Promise<Delay> => {
   const rounds: Array<Delay> = []
   for (let round = 0; round < 7; round++) {
@@ -203,8 +213,8 @@ export const delayOf = async (engine: Engine, count: number): Promise<Delay> => 
     const prices = await Promise.all(Array.from({ length: count }, request))
     const at = (share: number) => delays.toSorted((a, b) => a - b)[Math.floor(count * share)]!
     if (round >= 2)
-      rounds.push({ p50: at(0.5), p99: at(0.99), bids: prices.filter((one) => one === price).length / count })
+      rounds.push({ p50: at(0.5), p99: at(0.99), bids: prices.filter((result) => result === price).length / count })
   }
-  const of = (key: keyof Delay) => median(rounds.map((round) => round[key]))
-  return { p50: of("p50"), p99: of("p99"), bids: of("bids") }
+  const medianOf = (key: keyof Delay) => median(rounds.map((round) => round[key]))
+  return { p50: medianOf("p50"), p99: medianOf("p99"), bids: medianOf("bids") }
 }

@@ -1,11 +1,13 @@
 /**
- * Cost of a full journal. The same work runs in turn in two journals: with and without a million ended runs. Each of these runs has taken
- * one signal.
+ * Checks that Sluice does not slow down as data accumulates. `npm run bench:growth` measures three things:
  *
- * `npm run bench:growth` prints both processor times and their ratio, each the median of the rounds. `--rows 100000` uses fewer runs.
- * `--postgres` measures in PostgreSQL. It prints the times that have passed, because the server does most of the work.
- * It begins with the size and the turns of a long conversation. `--conversation` measures only that.
- * Then it times a unit of each kind of work in a run of 300 and of 3,000 units. `--units` measures only that, and `--size` replaces the 300.
+ * 1. The size and speed of a long conversation. `--conversation` measures only this.
+ * 2. The cost per unit of each kind of work, in runs of 300 and 3,000 units. `--units` measures only this, and `--size`
+ *    replaces the 300.
+ * 3. The same work with and without a million ended runs, each of which has handled a signal. `--rows 100000` uses
+ *    fewer.
+ *
+ * Figures are median CPU times. With `--postgres` they are elapsed times, because the server does most of the work.
  */
 import assert from "node:assert/strict"
 import { mkdtempSync, rmSync, statSync } from "node:fs"
@@ -23,7 +25,7 @@ import { startServer } from "../test/durable/server.ts"
 import { copyRows } from "../test/support/copies.ts"
 import { growingWork } from "../test/support/growingWork.ts"
 import { converse, turns } from "./conversation.ts"
-import { all, type Cost, costOf } from "./cost.ts"
+import { type Cost, costOf, runConcurrently } from "./cost.ts"
 import { median } from "./harness.ts"
 import { Wait, wait } from "./workflows.ts"
 
@@ -39,7 +41,6 @@ const { values } = parseArgs({
 })
 const rows = Number(values.rows)
 
-/** A workflow whose runs have their customer as a tag. */
 class Order extends Workflow.define("Order", { version: 2 })
   .tag("customer", Schema.String)
   .state("Pay", Schema.String, ["Paid"])
@@ -48,7 +49,7 @@ class Order extends Workflow.define("Order", { version: 2 })
 
 const order = Order.implement({ Pay: ({ payload, to }) => to.Paid(payload) })
 
-/** Its first version had a signal, for which each process that starts has to look. */
+/** The old version of `Order` had a signal, so each process must check at startup whether any are still pending. */
 class FirstOrder extends Workflow.define("Order")
   .tag("customer", Schema.String)
   .signal("Confirm")
@@ -61,11 +62,11 @@ const orders = Durable.layer(order, {
   migrations: [Durable.migrate(FirstOrder, Order)]
 })
 
-/** A journal, and the way to fill it with copies of its first run. Half of the copies belong to one customer. */
+/** A journal under test. `copy` fills it with copies of its first run, half of which belong to one customer. */
 interface Storage {
   readonly journal: Layer.Layer<Durable.Journal, unknown>
   readonly copy: (rows: number) => Effect.Effect<unknown, unknown>
-  /** Size of all tables and indexes of the closed journal. */
+  /** The size of all tables and indexes. Read it after closing the journal. */
   readonly bytes: Effect.Effect<number, unknown>
 }
 
@@ -82,9 +83,9 @@ const park = (runs: number) =>
     return ids
   })
 
-const startRuns = all(500, () => Order.run("new"))
+const startRuns = runConcurrently(500, () => Order.run("new"))
 
-/** Counts the runs for the metrics, once. */
+/** Starts the metrics Layer and waits until it has counted the runs once. */
 const measure = Effect.gen(function* () {
   const registry = new Map()
   yield* Layer.build(Durable.metrics(Order)).pipe(Effect.provideService(Metric.MetricRegistry, registry))
@@ -92,7 +93,7 @@ const measure = Effect.gen(function* () {
 }).pipe(Effect.scoped)
 
 const listed = (status?: "failed") =>
-  all(50, () =>
+  runConcurrently(50, () =>
     Effect.map(Durable.list(Order, { tags: { customer: "large" }, limit: 20, ...(status && { status }) }), (runs) =>
       assert.equal(runs.length, 20)
     )
@@ -114,7 +115,7 @@ const work = (storage: Storage) =>
         "start of a process with an old migration": start,
         "500 runs, from start to end": yield* costOf(startRuns),
         "500 signals": yield* costOf(
-          all(ids.length, (n) => Effect.andThen(Wait.signal(ids[n]!, "Go", n), Durable.wait(Wait, ids[n]!)))
+          runConcurrently(ids.length, (n) => Effect.andThen(Wait.signal(ids[n]!, "Go", n), Durable.wait(Wait, ids[n]!)))
         ),
         "50 lists by the tag of a large customer": yield* costOf(listed()),
         "50 lists by tag and status": yield* costOf(listed("failed")),
@@ -128,10 +129,10 @@ const work = (storage: Storage) =>
     }).pipe(Effect.provide(services!))
   }).pipe(Effect.scoped)
 
-/** Number of failed runs, which are the oldest runs. */
+/** How many of the copied runs are marked as failed. They are the oldest ones. */
 const failed = 40
 
-// The value of a tag is JSON.
+// Tag values are stored as JSON, hence the inner quotes.
 const customer = `case when i % 2 = 0 then '"large"' else '"c-' || (i % 10000) || '"' end`
 const status = `case when i <= ${failed} then 'failed' else 'done' end`
 
@@ -191,7 +192,10 @@ const time = (cost: Cost) => (server ? cost.wall : cost.processor)
 const conversation = Effect.gen(function* () {
   const { bytes, journal } = storage("long")
   const pairs = yield* converse(storage("short").journal, journal)
-  const [early, late] = [median(pairs.map(([one]) => time(one))), median(pairs.map(([, other]) => time(other)))]
+  const [early, late] = [
+    median(pairs.map(([baseline]) => time(baseline))),
+    median(pairs.map(([, loaded]) => time(loaded)))
+  ]
   console.table([
     {
       name: `${turns.toLocaleString("en")} turns of 2 kB`,
@@ -210,7 +214,8 @@ const units = Effect.gen(function* () {
   for (const [name, { layer, run }] of Object.entries(growingWork)) {
     const micros = (size: number) => Effect.map(costOf(run(size)), (cost) => (1000 * time(cost)) / size)
     const few = Effect.replicateEffect(micros(size), 3)
-    // The first runs warm up the optimiser. Small runs on both sides of the large one even out a drift of the machine.
+    // The first runs warm up the JIT compiler. Small runs are timed before and after the large one, to cancel out drift
+    // in the machine's speed.
     const [, before, large, after] = yield* Effect.all([few, few, micros(10 * size), few]).pipe(
       Effect.provide(Layer.provide(layer, storage(`units_${table.length}`).journal)),
       Effect.provideService(References.MinimumLogLevel, "Error")
@@ -235,7 +240,7 @@ try {
     if (values.conversation || values.units) return
     const [full, empty] = [storage("full"), storage("empty")]
     yield* fill(full, rows)
-    // So a list has the same number of runs in both journals.
+    // Give the "empty" journal a few runs too, so that list queries return the same number of results in both.
     yield* fill(empty, failed)
     const done: Array<{
       full: Effect.Success<ReturnType<typeof work>>
@@ -243,15 +248,15 @@ try {
     }> = []
     for (let round = -1; round < rounds; round++) {
       const costs = { empty: yield* work(empty), full: yield* work(full) }
-      // The first round warms up the optimiser.
+      // The first round only warms up the JIT compiler.
       if (round >= 0) done.push(costs)
     }
-    const row = (name: string, most: number, pairs: ReadonlyArray<readonly [Cost, Cost]>) => ({
+    const row = (name: string, maxRatio: number, pairs: ReadonlyArray<readonly [Cost, Cost]>) => ({
       name,
-      "ms without": median(pairs.map(([one]) => time(one))).toFixed(1),
-      "ms with": median(pairs.map(([, other]) => time(other))).toFixed(1),
-      ratio: median(pairs.map(([one, other]) => time(other) / time(one))).toFixed(2),
-      "at most": most
+      "ms without": median(pairs.map(([baseline]) => time(baseline))).toFixed(1),
+      "ms with": median(pairs.map(([, loaded]) => time(loaded))).toFixed(1),
+      ratio: median(pairs.map(([baseline, loaded]) => time(loaded) / time(baseline))).toFixed(2),
+      "at most": maxRatio
     })
     const names = Object.keys(done[0]!.full.costs) as ReadonlyArray<keyof (typeof done)[0]["full"]["costs"]>
     console.log(`With and without ${rows.toLocaleString("en")} ended runs`)

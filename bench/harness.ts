@@ -1,6 +1,6 @@
 /**
- * Measures two implementations in turn, so that a change in the machine's speed affects both equally. It measures the processor time of the
- * thread, which excludes all other work of the machine.
+ * Compares two implementations by alternating between them, so that changes in the machine's speed affect both equally.
+ * It measures the thread's CPU time, which excludes other work on the machine.
  */
 
 /** Code to measure. One call of `run` does `operations` operations, and may return a Promise. */
@@ -24,7 +24,8 @@ const roundNanos = 60e6
 
 /** Returns the processor time that the thread has used, in nanoseconds. */
 const now = (): number => {
-  // Linux counts a thread's time only up to its last tick, milliseconds ago. Reading the time of the process updates the count.
+  // Linux only updates a thread's CPU time at each scheduler tick, milliseconds apart. Reading the process's CPU time
+  // forces an update.
   process.cpuUsage()
   const { system, user } = process.threadCpuUsage()
   return (system + user) * 1000
@@ -39,9 +40,7 @@ const time = async ({ operations, run }: Subject, repeat: number): Promise<numbe
   return (now() - start) / (operations * repeat)
 }
 
-/**
- * Runs a subject until the optimiser has finished with it. Returns the number of repetitions that makes a round long enough to be timed.
- */
+/** Runs the code until the JIT compiler has settled. Returns how many repetitions make a round long enough to time. */
 const warmUp = async (subject: Subject): Promise<number> => {
   let repeat = 1
   for (let rounds = 0; rounds < 5; ) {
@@ -57,11 +56,11 @@ export const median = (values: ReadonlyArray<number>): number => {
   return sorted[Math.floor(sorted.length / 2)]!
 }
 
-/** Compares our subject with theirs. The ratio should be at most the budget. */
+/** Times Sluice (`ours`) against an alternative (`theirs`). `budget` is the highest acceptable ratio between them. */
 export const compare = async (name: string, budget: number, ours: Subject, theirs: Subject): Promise<Comparison> => {
   const [ourRepeat, theirRepeat] = [await warmUp(ours), await warmUp(theirs)]
   const pairs: Array<readonly [number, number]> = []
-  // The order alternates, because one subject may pay for the garbage of the subject before it.
+  // Alternate the order, because whichever runs second may pay for collecting the other's garbage.
   for (let i = 0; i < rounds; i++) {
     if (i % 2 === 0) {
       const our = await time(ours, ourRepeat)

@@ -1,8 +1,9 @@
 /**
- * Cost of starting runs over HTTP, beside the same server that writes a row by hand. Also the cost of showing the page for a million runs.
+ * Benchmarks starting runs over HTTP, against the same server inserting a row by hand. It also times the dashboard with
+ * a million runs.
  *
- * `npm run bench:http` prints a table for each measurement. Each server has its own process, and the servers receive requests in turn.
- * Processor time says more than elapsed time, which includes the disk and all other work of the machine.
+ * `npm run bench:http` prints one table per measurement. Each server has its own process, and they are loaded
+ * alternately. CPU time is more reliable than elapsed time, which includes the disk and everything else on the machine.
  */
 import { type ChildProcess, fork } from "node:child_process"
 import { once } from "node:events"
@@ -75,11 +76,10 @@ const servers = {
 
 type Kind = keyof typeof servers
 
-/** Runs a program, and logs only its warnings and errors. */
 const run = <A, E>(program: Effect.Effect<A, E>): Promise<A> =>
   Effect.runPromise(Effect.provideService(program, References.MinimumLogLevel, "Warn"))
 
-/** Runs a server until the process is killed. The process replies to each message with its processor time. */
+/** Serves until the process is killed, and answers each IPC message with the process's CPU usage. */
 const serve = (kind: Kind, folder: string): Promise<never> => {
   const app = HttpRouter.serve(servers[kind](folder), { disableLogger: true, disableListenLog: true }).pipe(
     Layer.provideMerge(NodeHttpServer.layer(createServer, { port: 0 }))
@@ -104,8 +104,7 @@ const start = async (kind: Kind, folder: string): Promise<Server> => {
   return { child, port }
 }
 
-/** Returns the processor time that a server has used, in milliseconds. */
-const used = async ({ child }: Server): Promise<number> => {
+const cpuMillis = async ({ child }: Server): Promise<number> => {
   child.send("")
   const [{ system, user }] = await once(child, "message")
   return (system + user) / 1000
@@ -114,37 +113,40 @@ const used = async ({ child }: Server): Promise<number> => {
 const agent = new Agent({ keepAlive: true, maxSockets: connections })
 
 /** Sends a request, and returns the time until the end of the response, in milliseconds. */
-const ask = ({ port }: Server, path: string, body?: object): Promise<number> =>
+const timeRequest = ({ port }: Server, path: string, body?: object): Promise<number> =>
   new Promise((resolve, reject) => {
     const sent = performance.now()
     const headers = { "content-type": "application/json" }
-    const asked = request({ port, agent, path, method: body === undefined ? "GET" : "POST", headers }, (response) => {
-      if (response.statusCode! >= 300) reject(new Error(`${path}: ${response.statusCode}`))
-      response.resume().on("end", () => resolve(performance.now() - sent))
-    })
-    asked.on("error", reject).end(body && JSON.stringify(body))
+    const outgoing = request(
+      { port, agent, path, method: body === undefined ? "GET" : "POST", headers },
+      (response) => {
+        if (response.statusCode! >= 300) reject(new Error(`${path}: ${response.statusCode}`))
+        response.resume().on("end", () => resolve(performance.now() - sent))
+      }
+    )
+    outgoing.on("error", reject).end(body && JSON.stringify(body))
   })
 
 let started = 0
 
-/** Starts the runs of one round, over all connections. */
+/** Measures one round of start requests, spread over all connections. */
 const startMany = async (server: Server) => {
   const times: Array<number> = []
-  const before = await used(server)
+  const before = await cpuMillis(server)
   const began = performance.now()
   let left = requests
   const connection = async () => {
     while (left-- > 0) {
-      times.push(await ask(server, "/orders", { id: `o-${started++}`, input: { item: "lamp", cents: 1500 } }))
+      times.push(await timeRequest(server, "/orders", { id: `o-${started++}`, input: { item: "lamp", cents: 1500 } }))
     }
   }
   await Promise.all(Array.from({ length: connections }, connection))
   const seconds = (performance.now() - began) / 1000
-  times.sort((one, other) => one - other)
+  times.sort((a, b) => a - b)
   return {
     "starts a second": requests / seconds,
     "ms at p99": times[Math.floor(times.length * 0.99)]!,
-    "µs of the processor": (((await used(server)) - before) * 1000) / requests
+    "µs of the processor": (((await cpuMillis(server)) - before) * 1000) / requests
   }
 }
 
@@ -189,12 +191,12 @@ const pages = async (folder: string) => {
   const server = await start("page", folder)
   const rows: Record<string, Record<string, string>> = {}
   for (const [name, path] of Object.entries(views)) {
-    for (let warm = 0; warm < 20; warm++) await ask(server, path)
-    const before = await used(server)
+    for (let warm = 0; warm < 20; warm++) await timeRequest(server, path)
+    const before = await cpuMillis(server)
     const times: Array<number> = []
-    for (let n = 0; n < 50; n++) times.push(await ask(server, path))
+    for (let n = 0; n < 50; n++) times.push(await timeRequest(server, path))
     rows[name] = {
-      "ms of the processor": (((await used(server)) - before) / 50).toFixed(1),
+      "ms of the processor": (((await cpuMillis(server)) - before) / 50).toFixed(1),
       "ms until it is there": `${median(times).toFixed(1)} (${Math.max(...times).toFixed(1)})`
     }
   }

@@ -1,8 +1,8 @@
 /**
- * Sources of workflows of any size, for measuring their cost for the compiler.
+ * Generates the source code of workflows of any size, to measure how much they cost the TypeScript compiler.
  *
- * Like a real workflow, each is a chain of states with transitions back and to a failure, over ten payload types. Every state leads to the
- * next one, every third state may go back, and every second state may fail.
+ * To resemble a real workflow, each is a chain of states over ten payload types. Every state leads to the next, every
+ * third state may go back, and every second state may fail.
  */
 
 /**
@@ -35,7 +35,10 @@ const targetsOf = (i: number, states: number): ReadonlyArray<string> => [
   ...(i % 2 === 0 ? ["Failed"] : [])
 ]
 
-/** Returns the source of a payload. States use the ten types in turn; "Failed" has a text, and "Done" has no payload. */
+/**
+ * Returns the code for a target's payload. States cycle through the ten types, "Failed" takes a string, and "Done"
+ * takes nothing.
+ */
 const payloadOf = (target: string, next: string): string =>
   target === "Failed"
     ? '"no"'
@@ -71,10 +74,10 @@ const effectsHandler = (i: number, states: number): string => {
 }
 
 /**
- * Returns the calls that declare the states, in parts of two hundred. TypeScript 5.9 and 6.0 overflow their stack on any single chain of
- * several hundred calls. A definition under construction is a value, so a long chain can be cut.
+ * Splits the chain of `.state` calls into statements of 200, because TypeScript 5.9 and 6.0 overflow their stack on a
+ * chain of several hundred calls.
  */
-const parts = (name: string, options: string, calls: ReadonlyArray<string>): string => {
+const chunkedChain = (name: string, options: string, calls: ReadonlyArray<string>): string => {
   const chunks = Array.from({ length: Math.ceil(calls.length / 200) }, (_, i) => calls.slice(i * 200, (i + 1) * 200))
   return chunks
     .map((chunk, i) => {
@@ -91,7 +94,7 @@ const table = (
   states: number,
   nameOf: (state: string) => string,
   rules = ""
-): string => `${parts(
+): string => `${chunkedChain(
   name,
   options,
   Array.from({ length: states }, (_, i) => {
@@ -104,7 +107,10 @@ const table = (
   .start("S0") {}
 `
 
-/** Returns one rule of each form, for at least ten states. They all hold, and each makes the compiler walk most of the chain. */
+/**
+ * Returns five `.never` rules, one of each form, for a workflow of at least ten states. Each holds, and makes the
+ * compiler walk most of the chain.
+ */
 const fiveRules = (states: number): string => {
   const [beforeLast, last] = [`S${states - 2}`, `S${states - 1}`]
   return `
@@ -115,7 +121,7 @@ const fiveRules = (states: number): string => {
   .never({ reach: "Done", after: "S1", without: "${beforeLast}" })`
 }
 
-/** Returns a definition whose states and exits are a record. */
+/** Returns the code of a definition that declares its states and exits with `.places`. */
 const record = (states: number): string => `export class Machine extends Workflow.define("Machine")
   .places({
 ${Array.from({ length: states }, (_, i) => {

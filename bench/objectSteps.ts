@@ -1,4 +1,7 @@
-/** A Worker for `objects.ts`. `/10/200` executes 10 runs of 200 empty steps at once. With `?hasty`, its object never gives way. */
+/**
+ * The Cloudflare Worker that `objects.ts` measures. `/10/200` executes 10 concurrent runs of 200 empty steps. With
+ * `?hasty`, the Durable Object never yields to the runtime.
+ */
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"

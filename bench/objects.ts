@@ -1,4 +1,7 @@
-/** What an order, an open dashboard and a step cost in a Durable Object. Counts do not depend on the machine. */
+/**
+ * Measures what an order, an open dashboard and a step cost in a Durable Object. The counts of rows and calls do not
+ * depend on the machine.
+ */
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { startShop } from "../test/durable/backends/cloudflare/withShop.ts"
@@ -7,13 +10,13 @@ import { startWorkerd } from "../test/support/workerd.ts"
 await using shop = await startShop()
 const { call } = shop
 
-/** Returns the counts as soon as the object has nothing left to do. */
+/** Waits for the Durable Object to go idle, and returns its usage counters. */
 const settled = async (): Promise<Record<string, number>> => {
   await setTimeout(1500)
   return call("used")
 }
 
-/** A start, a charge, a signal to the parked run, and a wait for its end. */
+/** Runs one order from start to end, including the signal that wakes it, and returns the usage counters. */
 const order = async (): Promise<Record<string, number>> => {
   const id = await call("Order/start", { item: "lamp" })
   await settled()
@@ -22,7 +25,7 @@ const order = async (): Promise<Record<string, number>> => {
   return settled()
 }
 
-// The first order makes the tables.
+// The first order also creates the tables, so only the second is counted.
 const before = await order()
 const after = await order()
 const used = (name: string): number => after[name]! - before[name]!

@@ -1,4 +1,4 @@
-/** Other durable engines. Their runs have one step for each state of a run of Sluice. */
+/** Runs the benchmark workloads on competing durable engines, with one step for each state of the Sluice workflow. */
 import { DBOS } from "@dbos-inc/dbos-sdk"
 import * as NodeCrypto from "@effect/platform-node/NodeCrypto"
 import { PgClient } from "@effect/sql-pg"
@@ -9,7 +9,7 @@ import { OpenWorkflow } from "openworkflow"
 import { BackendSqlite } from "openworkflow/sqlite"
 import type { Load } from "./byHand.ts"
 
-/** A function that executes the steps of a load in a run with this id. */
+/** Executes one run of a workload under the given id. */
 type Run = (id: string, load: Load) => Promise<unknown>
 
 const Steps = Workflow.make("Steps", {
@@ -18,7 +18,7 @@ const Steps = Workflow.make("Steps", {
   idempotencyKey: ({ id }) => id
 })
 
-/** Each step is an activity. */
+/** In Effect's workflow engine, each step is an `Activity`. */
 const steps = Steps.toLayer(({ payload, states }) =>
   Effect.as(
     Effect.forEach(
@@ -59,7 +59,10 @@ const startDbos = async (url: string): Promise<Run> => {
 /** Functions that start each engine in this process, over PostgreSQL. */
 export const peers = { "Effect's workflows": startEffect, DBOS: startDbos }
 
-/** Starts OpenWorkflow over a file. Its client polls for a result once a second, so here the workflow itself reports its end. */
+/**
+ * Starts OpenWorkflow on SQLite. Its client polls for results only once a second, so the workflow reports its own end
+ * to keep the timing fair.
+ */
 export const startOpenWorkflow = async (filename: string) => {
   const backend = BackendSqlite.connect(filename)
   const engine = new OpenWorkflow({ backend })

@@ -1,6 +1,7 @@
 /**
- * Schedules that are all due in one minute, each a run as in the recipe "A schedule for each customer". `npm run bench:schedules` prints
- * the cost of setting 100,000 of them in a file, and of their tick. `--runs 1000` uses fewer.
+ * Benchmarks many schedules that are all due in the same minute. Each is a run, as in the recipe "A schedule for each
+ * customer". `npm run bench:schedules` prints the cost of creating 100,000 of them in SQLite, and of firing them.
+ * `--runs 1000` uses fewer.
  */
 import assert from "node:assert/strict"
 import { mkdtempSync, rmSync, statSync } from "node:fs"
@@ -22,7 +23,7 @@ class Digest extends Workflow.define("Digest")
   .start("Wait") {}
 
 const sent: Array<string> = []
-/** Runs that have computed their next tick. */
+/** The ids of the runs that have computed when they are next due. */
 const planned = new Set<string>()
 
 const digest = Digest.implement({
@@ -44,7 +45,7 @@ const folder = mkdtempSync(join(tmpdir(), "sluice-schedules-"))
 const filename = join(folder, "digests.db")
 const live = Durable.layer(digest, { keep: { visits: 100 } }).pipe(Layer.provide(SqliteJournal.layer({ filename })))
 
-/** The real clock, set to another time. */
+/** Returns a clock that runs at normal speed but starts at `time`. */
 const clockFrom = (time: string): Clock.Clock => {
   const real = Effect.runSync(Clock.clockWith(Effect.succeed))
   const offset = Date.parse(time) - Date.now()
@@ -52,7 +53,10 @@ const clockFrom = (time: string): Clock.Clock => {
   return Object.assign(Object.create(real), { currentTimeMillisUnsafe: now, currentTimeMillis: Effect.sync(now) })
 }
 
-/** Does work in a process that starts at a time, until each run has its next tick. */
+/**
+ * Starts the engine with its clock set to `time`, runs `work`, and measures until every run has scheduled its next
+ * tick.
+ */
 const measure = async (
   name: string,
   time: string,

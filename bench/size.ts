@@ -1,4 +1,4 @@
-/** Size that the library adds to a bundle: minified and gzipped, without Effect. `npm run bench:size` prints it. */
+/** `npm run bench:size` prints how much the library adds to a bundle, minified and gzipped, not counting Effect. */
 import { gzipSync } from "node:zlib"
 import { rolldown } from "rolldown"
 

@@ -1,4 +1,4 @@
-/** The smallest workflow in memory, whose bundle `size.ts` measures. */
+/** The smallest possible in-memory workflow. `size.ts` measures its bundle. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 

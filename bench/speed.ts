@@ -1,8 +1,8 @@
 /**
- * Cost of Sluice at run time, against the same steps written by hand with Effect, and against XState.
+ * Benchmarks in-memory runs against the same steps written by hand with Effect, and against XState.
  *
- * Each row is measured in its own process, so that no row inherits the optimised code of another. The two subjects of a row run in turn.
- * `npm run bench` prints the table. Words after the command choose the rows that contain them.
+ * Each row is measured in its own process, so that it does not inherit JIT-optimised code from another row.
+ * `npm run bench` prints the table, and arguments filter the rows by name.
  */
 import { spawnSync } from "node:child_process"
 import { Data, Effect, Fiber, Schema, type Scope } from "effect"
@@ -162,7 +162,6 @@ const transitions: Rows = {
   ...row("transition, plain function, against XState", 1, () => [sync(steps, ringOf.plain.run(0)), xstateRing])
 }
 
-/** Number of steps of a run in the measurements of compensation. */
 const sagaSteps = 100
 
 const sagaTasks = {
@@ -240,7 +239,7 @@ const losers = (count: number, join: "any" | "atLeast") => {
 
 const counts = [3, 10, 100, 1000]
 
-/** With few branches, the start of the run is a large part of the cost. */
+/** The budget is looser for few branches, because starting the run is then a large part of the cost. */
 const yieldBudgets: Readonly<Record<number, number>> = { 3: 1.3, 10: 1.1 }
 
 const splits: Rows = Object.assign(
@@ -280,17 +279,17 @@ const fiveByHand = (n: number) =>
     return n
   })
 
-const manyOf = (one: (n: number) => Effect.Effect<unknown>): Subject =>
+const manyOf = (makeRun: (n: number) => Effect.Effect<unknown>): Subject =>
   promise(
     concurrentRuns,
     Effect.forEach(
       Array.from({ length: concurrentRuns }, (_, i) => i),
-      one,
+      makeRun,
       { concurrency: "unbounded", discard: true }
     )
   )
 
-const one = Fan.implement({ Split: ({ payload, to }) => to.Done(payload) })
+const singleState = Fan.implement({ Split: ({ payload, to }) => to.Done(payload) })
 
 /** Starts and finishes runs one after another. */
 const repeat = (run: () => unknown): Subject => ({
@@ -302,19 +301,23 @@ const repeat = (run: () => unknown): Subject => ({
 
 const runs: Rows = {
   ...row("one-state run through Effect.runFork", 2, () => [
-    repeat(() => Effect.runFork(one.run(1))),
+    repeat(() => Effect.runFork(singleState.run(1))),
     repeat(() => Effect.runFork(Effect.succeed(1)))
   ]),
-  ...row("one-state run through Effect.runPromise", 2, () => [promise(1, one.run(1)), promise(1, Effect.succeed(1))]),
-  // Effect.runSync returns the result of a finished Effect without a fiber. A suspended Effect shows the cost of a start.
+  ...row("one-state run through Effect.runPromise", 2, () => [
+    promise(1, singleState.run(1)),
+    promise(1, Effect.succeed(1))
+  ]),
+  // `Effect.runSync` skips creating a fiber for an already completed Effect, so the baseline is suspended to make it
+  // pay for one too.
   ...row("one-state run through Effect.runSync, suspended", 2, () => [
-    repeat(() => Effect.runSync(one.run(1))),
+    repeat(() => Effect.runSync(singleState.run(1))),
     repeat(() => Effect.runSync(Effect.suspend(() => Effect.succeed(1))))
   ]),
   ...row("10,000 concurrent runs of five states, a run", 1.2, () => [manyOf((n) => five.run(n)), manyOf(fiveByHand)])
 }
 
-/** Measures the heap that one parked fiber uses, in bytes, as the mean of `count` fibers. */
+/** Returns the heap that one waiting fiber uses, in bytes, averaged over `count` fibers. */
 const parkedBytes = async (count: number, parked: Effect.Effect<unknown, unknown>): Promise<number> => {
   const collect = globalThis.gc ?? (() => {})
   collect()
@@ -364,7 +367,7 @@ const memory: Rows = {
   ...parked("memory of a run parked in Effect.never, bytes", parkedRun(Effect.never), Effect.never),
   ...parked("memory of a run parked in a sleep, bytes", parkedRun(hour), hour),
   ...parked("the same, against the loop by hand, bytes", parkedRun(hour), parkedByHand(hour), 1.6),
-  // The run keeps its events, and its handle stays in memory.
+  // A forked run costs more, because it keeps its events and its handle stays in memory.
   ...parked(
     "memory of a parked run with a handle, bytes",
     parkedScope(parking(Effect.never).fork(0)),
@@ -385,13 +388,13 @@ const watchable: Rows = Object.assign(
 
 const rows: Rows = { ...requests, ...transitions, ...watchable, ...sagas, ...splits, ...runs, ...memory }
 
-const columns = (name: string, ...cells: ReadonlyArray<string>) =>
-  console.log(name.padEnd(72) + cells.map((cell) => cell.padStart(9)).join(""))
+const columns = (name: string, ...values: ReadonlyArray<string>) =>
+  console.log(name.padEnd(72) + values.map((cell) => cell.padStart(9)).join(""))
 
 const print = ({ budget, name, ours, ratio, theirs }: Comparison) =>
   columns(name, ours.toFixed(0), theirs.toFixed(0), ratio.toFixed(2), budget.toFixed(2), ratio <= budget ? "" : "over")
 
-const measureApart = <A>(...args: ReadonlyArray<string>): A => {
+const measureInChildProcess = <A>(...args: ReadonlyArray<string>): A => {
   const { stderr, stdout } = spawnSync(process.execPath, ["--expose-gc", import.meta.filename, ...args], {
     encoding: "utf8"
   })
@@ -403,7 +406,7 @@ const printDelays = () => {
   columns("\ndelay past the deadline of the bids, in milliseconds".padEnd(73), "p50", "p99", "bids")
   for (const count of ["1000", "10000"])
     for (const engine of Object.keys(engines)) {
-      const { bids, p50, p99 } = measureApart<Delay>("--delay", engine, count)
+      const { bids, p50, p99 } = measureInChildProcess<Delay>("--delay", engine, count)
       columns(`${count} requests at once, ${engine}`, p50.toFixed(1), p99.toFixed(1), `${(bids * 100).toFixed(0)} %`)
     }
 }
@@ -412,13 +415,13 @@ const [first, ...rest] = process.argv.slice(2)
 if (first === "--row") {
   console.log(JSON.stringify(await rows[rest[0]!]!()))
 } else if (first === "--delay") {
-  // The command gets the name from `engines`.
+  // The cast is safe because `printDelays` passes a key of `engines`.
   console.log(JSON.stringify(await delayOf(rest[0] as Engine, Number(rest[1]))))
 } else {
   columns("nanoseconds an operation", "Sluice", "other", "ratio", "budget")
   const words = first === undefined ? [""] : [first, ...rest]
   for (const name of Object.keys(rows)) {
-    if (words.some((word) => name.includes(word))) print(measureApart("--row", name))
+    if (words.some((word) => name.includes(word))) print(measureInChildProcess("--row", name))
   }
   if (words.some((word) => "delay of a request".includes(word))) printDelays()
 }

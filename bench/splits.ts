@@ -1,19 +1,20 @@
 /**
- * What a split costs in a durable run, including the summary of its branches.
+ * Measures the cost of a split in a durable run, including storing the summary of its branches. Times are CPU time,
+ * which for PostgreSQL includes the server.
  *
- * `BENCH_BESIDE` names a folder with another build of Sluice, such as the last release. Both builds then take turns in this process, and
- * the table has their ratio. Times are processor time, which for PostgreSQL includes the server.
+ * To compare with another build of Sluice, such as the last release, set `BENCH_BESIDE` to its folder. The builds then
+ * alternate in this process, and the table shows their ratio.
  */
 import { readFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import pg from "pg"
 import { startServer } from "../test/durable/server.ts"
-import { spread } from "./cost.ts"
+import { formatSpread } from "./cost.ts"
 
 const rounds = Number(process.env.BENCH_ROUNDS ?? 7)
 
-/** Each run repeats one step this many times. */
+/** For each kind of step, the number of concurrent runs and how many times each run repeats the step. */
 const loads = {
   "a task": { runs: 100, steps: 100 },
   "three successes": { runs: 100, steps: 40 },
@@ -61,7 +62,7 @@ const loadBuild = async (root: string) => {
     open(workflows[load], { journal: "url" in place ? Postgres.layer(place) : Sqlite.layer(place) })
 }
 
-/** Returns the processor time of each process of a server, in microseconds. It needs Linux. */
+/** Returns the CPU time of each PostgreSQL process by pid, in microseconds. It works only on Linux. */
 const serverMicros = async (client: pg.Client): Promise<ReadonlyMap<number, number>> => {
   const { rows } = await client.query<{ pid: number }>(
     "select pid from pg_stat_activity where backend_type <> 'autovacuum worker'"
@@ -91,7 +92,8 @@ export const measureSplits = async (folder: string): Promise<ReadonlyArray<Recor
         micros: [] as Array<number>
       }))
     )
-    // The first rounds warm up the optimiser. The order alternates, because a build may pay for the garbage of the one before it.
+    // The first two rounds warm up the JIT compiler. The order alternates, because a build may pay for collecting the
+    // previous one's garbage.
     for (let round = -2; round < rounds; round++)
       for (const { loops, micros } of round % 2 === 0 ? subjects : subjects.toReversed()) {
         const serverBefore = await serverMicros(client)
@@ -103,19 +105,19 @@ export const measureSplits = async (folder: string): Promise<ReadonlyArray<Recor
         if (round >= 0) micros.push(total / (runs * steps))
       }
     for (const { loops } of subjects) await loops.close()
-    const [here, beside] = subjects.map(({ micros }) => micros)
-    const ratios = beside?.map((micros, round) => here![round]! / micros)
+    const [current, otherBuild] = subjects.map(({ micros }) => micros)
+    const ratios = otherBuild?.map((micros, round) => current![round]! / micros)
     return {
       journal,
       step: load,
-      "µs of processor": spread(here!),
-      ...(beside && { "the other build": spread(beside), ratio: spread(ratios!, "highest", 2) })
+      "µs of processor": formatSpread(current!),
+      ...(otherBuild && { "the other build": formatSpread(otherBuild), ratio: formatSpread(ratios!, "highest", 2) })
     }
   }
 
   try {
     const table: Array<Record<string, string>> = []
-    // The keys of `loads` are its names.
+    // The cast is safe because `Load` is defined as the keys of `loads`.
     for (const journal of ["SQLite", "PostgreSQL"] as const)
       for (const load of Object.keys(loads) as ReadonlyArray<Load>)
         table.push(await measure(journal, load, table.length))

@@ -1,4 +1,7 @@
-/** From the start of a process to the result of its first durable run, also bundled and beside DBOS. `npm run bench:start` prints it. */
+/**
+ * `npm run bench:start` measures cold starts: the time from launching a process to its first durable run's result,
+ * bundled and unbundled, against DBOS.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { isAbsolute, join } from "node:path"
 import { build } from "rolldown"
@@ -31,14 +34,14 @@ const report = `
   console.log((system + user) / 1e3, process.memoryUsage.rss() / 1e6, performance.now())
   process.exit()`
 
-// Within the package, programs find `sluice` and its dependencies.
+// The generated programs must be inside the package to resolve `sluice` and its dependencies.
 const cache = join(import.meta.dirname, "../.cache")
 mkdirSync(cache, { recursive: true })
 const folder = mkdtempSync(join(cache, "start-"))
 
 const cases: Array<{ readonly name: string; readonly file: string; readonly rows: Array<Array<number>> }> = []
 
-/** Compiles a program to JavaScript. Its packages stay outside, unless it `isBundled`. */
+/** Compiles a program and adds it to the cases. Its dependencies are included only if `isBundled` is set. */
 const add = async (name: string, program: string, isBundled = false): Promise<void> => {
   const [input, file] = [join(folder, "input.js"), join(folder, `${cases.length}.js`)]
   writeFileSync(input, program + report)

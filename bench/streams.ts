@@ -1,4 +1,7 @@
-/** `npm run bench:streams`: the time from `emit` to a reader in another process, for answers of 50 tokens a second. */
+/**
+ * `npm run bench:streams` measures the latency from `emit` to a reader in another process, with runs that emit 50
+ * tokens a second.
+ */
 import { fork } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, rmSync } from "node:fs"
@@ -36,7 +39,7 @@ const chat = Chat.implement({
 const journalAt = (address: string) =>
   address.startsWith("postgres") ? PostgresJournal.layer({ url: address }) : SqliteJournal.layer({ filename: address })
 
-/** Numbers of runs, and of the readers of each. */
+/** Each pair is a number of runs and the number of readers per run. */
 const loads = [
   [1, 1],
   [1, 1000],

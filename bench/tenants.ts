@@ -1,6 +1,6 @@
 /**
- * `Guard.sharedRate` with two processes on PostgreSQL. `npm run bench:tenants` fails if a figure misses its target. A word after the command,
- * `backlog` or `429`, selects one scenario.
+ * Checks that `Guard.sharedRate` enforces a rate limit fairly across two processes on PostgreSQL.
+ * `npm run bench:tenants` fails if a figure misses its target. Pass `backlog` or `429` to run only that scenario.
  */
 import { type ChildProcess, fork } from "node:child_process"
 import { once } from "node:events"
@@ -32,13 +32,16 @@ const startMany = async (count: number, start: () => Promise<string>): Promise<R
   return ids
 }
 
-/** One tenant has 2,000 documents. Each process is killed once, and small tenants start a document before, between and after the kills. */
+/**
+ * One tenant queues 2,000 documents, which must not starve the others. Small tenants each submit one before, between
+ * and after the two processes are killed.
+ */
 const backlog = async (): Promise<ReadonlyArray<Row>> => {
   await using documents = await open.client(Document, { journal: journal() })
   const calls: Array<Call> = []
   const startReader = () => startProcess().on("message", (call: Call) => calls.push(call))
 
-  /** Starts a document, and returns the number of calls before its first one. */
+  /** Submits a document, and returns how many other model calls were made before its first one. */
   const callsBefore = async (tenant: string): Promise<number> => {
     const since = Date.now()
     await documents.wait(await documents.start(tenant))
@@ -67,36 +70,38 @@ const backlog = async (): Promise<ReadonlyArray<Row>> => {
   ]
 }
 
-/** The processes send 800 mails. Three times, the service answers 429 to every call for five seconds, in which they could make 190. */
+/**
+ * Two processes send 800 emails. Three times, the service answers 429 for five seconds, during which they could make
+ * 190 calls if they did not back off.
+ */
 const tooManyRequests = async (): Promise<ReadonlyArray<Row>> => {
-  const closings: Array<{ readonly until: number; rejected: number; resumedAfter?: number }> = []
+  const outages: Array<{ readonly until: number; rejected: number; resumedAfter?: number }> = []
   const senders = new Set<string | undefined>()
   let accepted = 0
   const service = createServer((request, response) => {
     const now = Date.now()
-    if (closings.length < 3 && accepted === 200 * (closings.length + 1))
-      closings.push({ until: now + 5000, rejected: 0 })
-    const closing = closings.at(-1)
-    if (closing !== undefined && now < closing.until) {
-      closing.rejected++
-      response.writeHead(429, { "retry-after": `${Math.ceil((closing.until - now) / 1000)}` }).end()
+    if (outages.length < 3 && accepted === 200 * (outages.length + 1)) outages.push({ until: now + 5000, rejected: 0 })
+    const outage = outages.at(-1)
+    if (outage !== undefined && now < outage.until) {
+      outage.rejected++
+      response.writeHead(429, { "retry-after": `${Math.ceil((outage.until - now) / 1000)}` }).end()
       return
     }
-    if (closing !== undefined) closing.resumedAfter ??= now - closing.until
+    if (outage !== undefined) outage.resumedAfter ??= now - outage.until
     accepted++
     senders.add(request.url)
     response.end()
   })
   await once(service.listen(0, "127.0.0.1"), "listening")
-  // A server on a TCP port has such an address.
+  // `address()` returns an `AddressInfo` for any server that is listening on a TCP port.
   const { port } = service.address() as AddressInfo
   await Promise.all(["one", "two"].map((name) => once(startProcess(`http://127.0.0.1:${port}/${name}`), "message")))
 
   await using mails = await open.client(Mail, { journal: journal() })
   for (const id of await startMany(800, () => mails.start(undefined))) await mails.wait(id)
   service.close()
-  const rejected = closings.map(({ rejected }) => rejected)
-  const delays = closings.map(({ resumedAfter }) => resumedAfter!)
+  const rejected = outages.map(({ rejected }) => rejected)
+  const delays = outages.map(({ resumedAfter }) => resumedAfter!)
   return [
     ["processes that sent mails", senders.size, "2", senders.size === 2],
     ["calls rejected in five seconds of 429", rejected.join(", "), "at most 12", Math.max(...rejected) <= 12],

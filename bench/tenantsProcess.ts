@@ -1,4 +1,7 @@
-/** A process of `tenants.ts`. It reads documents and reports each call of the model, or, given the URL of a service, sends mails. */
+/**
+ * The worker process for `tenants.ts`. It processes documents and reports each simulated model call, or sends emails if
+ * it is given a service URL.
+ */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Join, Rejected, Workflow } from "sluice"
 import * as PostgresJournal from "sluice/durable/postgres"
@@ -12,7 +15,7 @@ export interface Call {
   readonly at: number
 }
 
-/** Calls of the model in a second. */
+/** The rate limit, in calls per second. */
 export const limit = 40
 
 export class Document extends Workflow.define("Document")

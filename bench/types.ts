@@ -1,9 +1,9 @@
 /**
- * Cost of a definition with all its handlers for the compiler, from 10 to 800 states, on every supported TypeScript.
+ * Measures how much work a workflow of 10 to 800 states is for each supported TypeScript compiler.
  *
- * `npm run bench:types` prints a table, and writes the counts to `type-cost.json` beside this file. The counts are repeatable, so a
- * diff shows the cost of a change of the types. Seconds depend on the machine, and are only printed. The command fails if rules cost
- * more than their budget.
+ * `npm run bench:types` prints a table and writes the instantiation counts to `type-cost.json`. The counts are
+ * deterministic, so that file's diff shows what a change to the types costs. Times depend on the machine, and are only
+ * printed. The command fails if `.never` rules exceed their budget.
  */
 import { spawnSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
@@ -13,7 +13,7 @@ import { machineSource, type Variant } from "./machines.ts"
 
 const root = join(import.meta.dirname, "..")
 const sizes = [1, 10, 50, 100, 200, 400, 800]
-/** Numbers of states for each variant. Versions and a journal are measured at one size, beside the smallest workflow. */
+/** The workflow sizes to measure for each variant, in states. The smallest size serves as a baseline. */
 const variants: Readonly<Record<Variant, ReadonlyArray<number>>> = {
   plain: sizes,
   record: [1, 100, 400],
@@ -25,7 +25,7 @@ const variants: Readonly<Record<Variant, ReadonlyArray<number>>> = {
 }
 const compilers = { "5.9": "typescript59", "6.0": "typescript60", "7.1": "typescript" }
 
-/** A consumer's project, which sees the built declarations only. */
+/** Creates a temporary project that, like a user's, sees only the built declaration files. */
 const makeProject = (): string => {
   const project = mkdtempSync(join(tmpdir(), "sluice-types-"))
   mkdirSync(join(project, "node_modules"))
@@ -64,9 +64,9 @@ const measure = (project: string, compiler: string): Cost => {
 
 const project = makeProject()
 const counts: Record<string, Record<string, Record<number, number>>> = {}
-for (const [variant, tried] of Object.entries(variants) as ReadonlyArray<[Variant, ReadonlyArray<number>]>) {
+for (const [variant, stateCounts] of Object.entries(variants) as ReadonlyArray<[Variant, ReadonlyArray<number>]>) {
   for (const [version, compiler] of Object.entries(compilers)) {
-    for (const states of tried) {
+    for (const states of stateCounts) {
       writeFileSync(join(project, "machine.ts"), machineSource(states, variant))
       const { instantiations, seconds } = measure(project, compiler)
       counts[variant] ??= {}

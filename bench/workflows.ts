@@ -1,10 +1,10 @@
-/** The workflows whose durable runs are measured. */
+/** The workflows that the durable benchmarks run. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 
 const Counted = Schema.Struct({ left: Schema.Int, text: Schema.String })
 
-/** A workflow whose input is its number of steps. */
+/** Counts down from `left`, taking one step per count. */
 export class Count extends Workflow.define("Count")
   .state("Next", Counted, ["Next", "Done"])
   .exit("Done", Counted)
@@ -22,22 +22,22 @@ export class Wait extends Workflow.define("Wait")
   .exit("Done", Schema.Int)
   .start("Park") {}
 
-/** Callbacks by which the runs of this process report their progress. */
-export const told = {
-  /** A signal has been taken. */
+/** Benchmarks overwrite these callbacks to learn about the progress of the runs in this process. */
+export const progress = {
+  /** Called when a `Wait` run handles its signal. */
   taken: (_signal: number) => {},
-  /** The last state has begun. */
+  /** Called when a `Stay` run enters its last state. */
   arrived: () => {},
-  /** The last state was interrupted. */
+  /** Called when a `Stay` run is interrupted in its last state. */
   interrupted: () => {},
-  /** A step has begun, with this idempotency key. */
+  /** Called when a `Walk` run begins a step, with the step's idempotency key. */
   stepped: (_key: string) => {}
 }
 
 export const wait = Wait.implement({
   Park: Wait.wait("Park", {
     Go: ({ signal, to }) => {
-      told.taken(signal)
+      progress.taken(signal)
       return to.Done(signal)
     }
   })
@@ -53,13 +53,13 @@ export class Stay extends Workflow.define("Stay")
 export const stay = Stay.implement({
   Next: ({ payload, to }) => (payload === 1 ? to.Last(0) : to.Next(payload - 1)),
   Last: ({ payload, to }) => {
-    told.arrived()
-    const endless = Effect.onInterrupt(Effect.never, () => Effect.sync(() => told.interrupted()))
+    progress.arrived()
+    const endless = Effect.onInterrupt(Effect.never, () => Effect.sync(() => progress.interrupted()))
     return Effect.as(endless, to.Done(payload))
   }
 })
 
-/** A workflow that goes from state to state. Each step takes 50 ms. */
+/** Loops through as many steps as its input says, taking 50 ms for each. */
 export class Walk extends Workflow.define("Walk")
   .state("Step", Schema.Int, ["Step", "Done"])
   .exit("Done", Schema.Void)
@@ -67,7 +67,7 @@ export class Walk extends Workflow.define("Walk")
 
 export const walk = Walk.implement({
   Step: ({ payload, run, to }) => {
-    told.stepped(run.idempotencyKey)
+    progress.stepped(run.idempotencyKey)
     return Effect.delay(Effect.succeed(payload === 0 ? to.Done() : to.Step(payload - 1)), 50)
   }
 })

@@ -1,9 +1,9 @@
-/** What each engine provides for the measurements with async functions. */
+/** The interface that each engine implements for the benchmark of async functions. */
 
 /** The user's work in a step. */
 export type Step = (count: number) => Promise<{ readonly count: number; readonly receipt: string }>
 
-/** Runs that wait for a signal, and then execute one step. */
+/** Starts runs that wait for a signal and then execute one step. */
 export interface Waiters {
   park(id: string): Promise<Parked>
 }
@@ -15,9 +15,9 @@ export interface Parked {
 }
 
 export interface Engine {
-  /** Executes a run of five steps, each with the count of the one before. Returns the last count. */
+  /** Executes a run of five steps, each of which increments the previous step's count. Returns the final count. */
   five(id: string): Promise<number>
-  /** Prepares the second workflow, which a cold start does not need. */
+  /** Sets up the workflow that waits for signals. This is separate so that it is not counted in the cold start. */
   waiters(): Promise<Waiters>
   close(): Promise<void>
 }

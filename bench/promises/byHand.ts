@@ -1,4 +1,7 @@
-/** One committed row for each start, step and signal. Nothing would continue these runs after a crash. */
+/**
+ * The baseline without an engine: it commits one row for each start, step and signal, but could not resume a run after
+ * a crash.
+ */
 import pg from "pg"
 import type { Start } from "./Engine.ts"
 

@@ -1,7 +1,10 @@
-/** A program that starts and executes runs with one engine. It imports nothing else, because its own start is measured. */
+/**
+ * The child process that benchmarks one engine. It imports nothing but that engine, because its startup time is
+ * measured too.
+ */
 import type { Parked, Start, Waiters } from "./Engine.ts"
 
-/** Result of a task: its time or times in milliseconds, and its number of runs. */
+/** The result of a benchmark task: one or more durations, and the number of runs that it executed. */
 export interface Measured {
   readonly millis: ReadonlyArray<number>
   readonly runs: number
@@ -24,7 +27,7 @@ const five = async (): Promise<void> => {
   if (count !== 5) throw new Error(`A run of ${file} has counted ${count} steps, not 5`)
 }
 
-/** Executes one run after another until an instant, and returns their times. */
+/** Executes runs one after another until the time `end`, and returns the duration of each. */
 const runUntil = async (end: number): Promise<ReadonlyArray<number>> => {
   const millis: Array<number> = []
   do {
@@ -51,7 +54,7 @@ const tasks = {
   park: async (runs: number): Promise<Measured> => {
     waiters ??= await engine.waiters()
     for (let n = 0; n < runs; n++) parked.push(await waiters.park(nextId()))
-    // The last runs have to reach their wait.
+    // Give the last runs time to start waiting for their signal.
     await new Promise((resolve) => setTimeout(resolve, 300))
     return { millis: [], runs }
   },

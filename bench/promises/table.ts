@@ -1,6 +1,6 @@
 /**
- * Runs of async functions in Sluice, in DBOS and by hand. Each engine has its own process and database, and they work in turn.
- * `BENCH_SCALE` multiplies the work of a round.
+ * Compares workflows of async functions in Sluice, in DBOS and with hand-written SQL. Each has its own process and
+ * database, and they take turns. `BENCH_SCALE` multiplies the work per round.
  */
 import { fork } from "node:child_process"
 import { once } from "node:events"
@@ -8,7 +8,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
 import { join } from "node:path"
 import pg from "pg"
-import { spread } from "../cost.ts"
+import { formatSpread } from "../cost.ts"
 import { median } from "../harness.ts"
 import type { Measured, Task } from "./process.ts"
 
@@ -19,7 +19,10 @@ const engines = ["sluice", "dbos", "byHand"] as const
 type Engine = (typeof engines)[number]
 type Row = Readonly<Record<string, string>>
 
-/** Writes the programs as JavaScript, so that no start pays for removing types. Only a folder within the package can import "sluice". */
+/**
+ * Compiles the benchmark programs in advance, so that startup times exclude type stripping. The folder is inside the
+ * package so that they can import "sluice".
+ */
 const compile = (): string => {
   const folder = mkdtempSync(join(import.meta.dirname, ".compiled-"))
   for (const file of ["process", ...engines]) {
@@ -30,7 +33,7 @@ const compile = (): string => {
 }
 
 interface Program {
-  /** Its first run, with the time since the start of the process. */
+  /** The process's first run, timed from the start of the process. */
   readonly first: Measured
   perform(...task: Task): Promise<Measured>
   end(): Promise<unknown>
@@ -38,7 +41,7 @@ interface Program {
 
 const launch = async (folder: string, engine: Engine, server: string): Promise<Program> => {
   const child = fork(join(folder, "process.js"), [engine, new URL(`/${engine}`, server).href], {
-    // The client of DBOS causes deprecation warnings.
+    // The DBOS client triggers deprecation warnings.
     execArgv: ["--no-deprecation"],
     env: { ...process.env, NODE_DISABLE_COMPILE_CACHE: "1" }
   })
@@ -63,7 +66,7 @@ const launch = async (folder: string, engine: Engine, server: string): Promise<P
 
 interface Sample {
   readonly figure: number
-  /** Transactions that have written, per run. */
+  /** The number of write transactions per run. */
   readonly commits: number
 }
 
@@ -78,7 +81,7 @@ const sample = async (
   return { figure: figureOf(measured), commits: ((await nextTransaction()) - before - 1) / measured.runs }
 }
 
-/** Measures the engines in turn. A further round comes first, to warm up. */
+/** Measures the engines in turn, after one warm-up round that is not counted. */
 const compare = async (
   what: string,
   [bound, bar]: readonly ["at least" | "at most", number],
@@ -88,11 +91,11 @@ const compare = async (
   const all: Record<Engine, Array<Sample>> = { sluice: [], dbos: [], byHand: [] }
   for (let round = -1; round < rounds; round++)
     for (const engine of engines) {
-      const one = await measure(engine)
-      if (round >= 0) all[engine].push(one)
+      const result = await measure(engine)
+      if (round >= 0) all[engine].push(result)
     }
   const show = (figures: ReadonlyArray<number>) =>
-    spread(figures, bound === "at least" ? "lowest" : "highest", median(figures) < 100 ? 2 : 0)
+    formatSpread(figures, bound === "at least" ? "lowest" : "highest", median(figures) < 100 ? 2 : 0)
   const figuresOf = (engine: Engine) => all[engine].map(({ figure }) => figure)
   return {
     what,
@@ -120,15 +123,15 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
   const perform = (engine: Engine, ...task: Task) => programs.get(engine)!.perform(...task)
   try {
     for (const engine of engines) await server.query(`create database "${engine}"`)
-    // The round that warms up creates the tables.
+    // The warm-up round creates the tables, so that is not part of the startup time.
     const cold = await compare(
       "start of the process to first result: ms",
       ["at most", 1.4],
       scaled(3 * rounds),
       async (engine) => {
-        const one = await sample(server, () => start(engine))
+        const result = await sample(server, () => start(engine))
         await programs.get(engine)!.end()
-        return one
+        return result
       }
     )
     for (const engine of engines) await start(engine)

@@ -1,6 +1,6 @@
 /**
- * Bidders: real HTTP servers on the loopback interface that answer bid requests, each after its own delay. They record the end of each
- * request, which shows the connections that the exchange has closed.
+ * Simulated bidders. Each is a real HTTP server on localhost that answers bid requests after its own delay. They record
+ * how each request ended, which shows that the exchange really closes the connections of late bidders.
  */
 import { createServer } from "node:http"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
@@ -13,17 +13,17 @@ import { type Bid, BidRequest, BidResponse, type Format, formats, type Impressio
 
 export interface Bidder {
   readonly name: string
-  /** Time until the bidder answers, in milliseconds. */
+  /** How long the bidder takes to answer, in milliseconds. */
   readonly delay: number
   /** Price for a thousand impressions, for each format that the bidder buys. */
   readonly cpm: { readonly [F in Format]?: number }
-  /** Content category of its ads. */
+  /** The IAB content category of the bidder's ads. */
   readonly category: string
-  /** Interval at which the bidder declines: with 3, every third request. Default: it declines none. */
+  /** With 3, the bidder declines every third request. By default, it never declines. */
   readonly declinesEvery?: number
 }
 
-/** Sample bidders. The last two answer after the limit of 200 ms: their network or their model is slow. */
+/** The last two bidders are deliberately slower than the exchange's 200 ms limit. */
 export const bidders: ReadonlyArray<Bidder> = [
   { name: "Agency1", delay: 45, cpm: { banner: 0.42, video: 4.2, audio: 2.1, native: 1.1 }, category: "IAB19" },
   { name: "Agency2", delay: 80, cpm: { banner: 0.38, video: 5, audio: 2.4, native: 0.8 }, category: "IAB2" },
@@ -32,13 +32,16 @@ export const bidders: ReadonlyArray<Bidder> = [
   { name: "Sleeper", delay: 250 + 100, cpm: { banner: 1.5, video: 8, audio: 4, native: 2.5 }, category: "IAB2" }
 ]
 
-/** End of a bid request, as the bidder sees it. */
+/** How a bid request ended, from the bidder's point of view. */
 export interface Settled {
   readonly bidder: string
   readonly as: "bid" | "declined" | "aborted"
 }
 
-/** A notice to a bidder after the auction: the price of the impression if it was sold, and the reason as a code of OpenRTB. */
+/**
+ * A win or loss notice that a bidder received. `price` is empty if the impression was not sold, and `reason` is an
+ * OpenRTB loss code.
+ */
 export interface Notice {
   readonly bidder: string
   readonly of: "win" | "loss"
@@ -74,27 +77,27 @@ const serve = Effect.fnUntraced(function* (
   const http = createServer()
   const server = yield* NodeHttpServer.make(() => http, { host: "127.0.0.1", port: 0 })
   const url = HttpServer.formatAddress(server.address)
-  const seen = yield* Ref.make(0)
+  const requestCount = yield* Ref.make(0)
   const settle = (as: Settled["as"]) => Queue.offer(settled, { bidder: bidder.name, as })
 
   const answer = Effect.gen(function* () {
     const request = yield* HttpServerRequest.schemaBodyJson(BidRequest)
-    const turn = yield* Ref.updateAndGet(seen, (n) => n + 1)
+    const requestNumber = yield* Ref.updateAndGet(requestCount, (n) => n + 1)
     yield* Effect.sleep(bidder.delay)
     const bid = request.imp.flatMap((imp) => bidOn(bidder, imp, url))
-    if (bid.length === 0 || (bidder.declinesEvery !== undefined && turn % bidder.declinesEvery === 0)) {
+    if (bid.length === 0 || (bidder.declinesEvery !== undefined && requestNumber % bidder.declinesEvery === 0)) {
       yield* settle("declined")
       return HttpServerResponse.empty({ status: 204 })
     }
     yield* settle("bid")
     const response = { id: request.id, seatbid: [{ seat: bidder.name, bid }], cur: "USD" }
     return yield* HttpServerResponse.schemaJson(BidResponse)(response)
-    // The server interrupts the answer when the client closes the connection.
+    // If the exchange closes the connection, the HTTP server interrupts this Effect.
   }).pipe(Effect.onInterrupt(() => settle("aborted")))
 
   const notice = (of: Notice["of"]) =>
     HttpServerRequest.schemaSearchParams(Schema.Struct({ price: Schema.String, reason: Schema.String })).pipe(
-      Effect.flatMap((told) => Queue.offer(notices, { bidder: bidder.name, of, ...told })),
+      Effect.flatMap((params) => Queue.offer(notices, { bidder: bidder.name, of, ...params })),
       Effect.as(HttpServerResponse.empty())
     )
 
@@ -104,24 +107,24 @@ const serve = Effect.fnUntraced(function* (
     HttpRouter.route("GET", "/loss", notice("loss"))
   ])
   yield* server.serve(yield* HttpRouter.toHttpEffect(routes))
-  // A client may keep a connection open without a request. The server would wait for its end.
+  // Without this, shutting down would wait for the client's idle keep-alive connections.
   yield* Effect.addFinalizer(() => Effect.sync(() => http.closeAllConnections()))
   return { name: bidder.name, url: `${url}/bid` }
 })
 
 /**
- * Returns a bid with the format for which the bidder pays most, or no bid if it buys none of the formats. If a deal is open to the bidder,
- * it bids at least a fifth more than the floor of that deal.
+ * Bids on the format that the bidder pays most for, or not at all if it buys none of the offered formats. If a deal is
+ * open to the bidder, it bids at least 20% above that deal's floor.
  */
 const bidOn = ({ category, cpm, name }: Bidder, imp: Impression, url: string): ReadonlyArray<Bid> => {
   const offers = formats.flatMap((format) => (imp[format] && cpm[format] ? [{ format, price: cpm[format] }] : []))
-  const [best] = offers.toSorted((one, other) => other.price - one.price)
+  const [best] = offers.toSorted((a, b) => b.price - a.price)
   if (best === undefined) return []
   const deal = imp.pmp?.deals.find(
     ({ bidfloorcur, wseat = [] }) => (wseat.length === 0 || wseat.includes(name)) && isCurrency(bidfloorcur)
   )
   const domain = `${name.toLowerCase()}.example`
-  const told = `price=\${AUCTION_PRICE}&reason=\${AUCTION_LOSS}`
+  const query = `price=\${AUCTION_PRICE}&reason=\${AUCTION_LOSS}`
   const bid = {
     id: `${name}-${imp.id}`,
     impid: imp.id,
@@ -132,8 +135,8 @@ const bidOn = ({ category, cpm, name }: Bidder, imp: Impression, url: string): R
     cat: [category],
     crid: `${name}-${best.format}`,
     ...(deal && { dealid: deal.id }),
-    nurl: `${url}/win?${told}`,
-    lurl: `${url}/loss?${told}`
+    nurl: `${url}/win?${query}`,
+    lurl: `${url}/loss?${query}`
   }
   return [bid]
 }

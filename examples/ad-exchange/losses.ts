@@ -1,6 +1,4 @@
-/**
- * Reasons why a bid does not win, with their codes in OpenRTB.
- */
+/** The reasons why a bid can lose, with their OpenRTB loss codes. */
 import { Schema } from "effect"
 
 export const Loss = Schema.Struct({ code: Schema.Int, cause: Schema.String })
@@ -25,7 +23,7 @@ const meanings = {
 
 /** Translates the code in a loss notice into words. */
 export const describeLossCode = (code: string): string =>
-  Object.entries(meanings).find(([known]) => known === code)?.[1] ?? `unknown reason ${code}`
+  Object.entries(meanings).find(([key]) => key === code)?.[1] ?? `unknown reason ${code}`
 
 const loss = (code: keyof typeof meanings, cause: string): Loss => ({ code, cause })
 

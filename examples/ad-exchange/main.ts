@@ -1,5 +1,6 @@
 /**
- * A small ad exchange. It processes the bid requests in the given files. Default: the samples of the OpenRTB 2.5 specification.
+ * The command line of a small ad exchange. It processes the bid requests in the given files, or by default the samples
+ * from the OpenRTB 2.5 specification.
  */
 import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
@@ -44,7 +45,7 @@ const command = Command.make(
   )
 )
 
-// The reader of the output may close the pipe early, as `head` does.
+// Exit quietly if the output is piped to a command that stops reading early, such as `head`.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on("error", ({ code }: NodeJS.ErrnoException) => process.exit(code === "EPIPE" ? 0 : 1))
 }

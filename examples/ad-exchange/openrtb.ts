@@ -1,14 +1,14 @@
 /**
- * Schemas for the part of OpenRTB 2.6 that the exchange uses, exactly as strict as the specification. Unknown keys are kept for the next
- * reader of the request or the response.
+ * Schemas for the subset of OpenRTB 2.6 that the exchange uses, exactly as strict as the specification. Numbers such as
+ * (3.2.1) refer to its sections. Unknown keys are preserved, so that they reach the partners and the seller.
  */
 import { Option, Predicate, Schema, SchemaGetter } from "effect"
 
-/** Schema of an object with these fields and any others. */
+/** An object schema that also allows, and preserves, unknown keys. */
 const object = <const Fields extends Schema.Struct.Fields>(fields: Fields) =>
   Schema.StructWithRest(Schema.Struct(fields), [Schema.Record(Schema.String, Schema.Unknown)])
 
-/** Schema of a field that may be absent. `null` also means that it is absent. */
+/** An optional field. `null` is treated as absent. */
 const optional = <S extends Schema.Constraint>(schema: S) =>
   Schema.optionalKey(Schema.NullOr(schema)).pipe(
     Schema.decodeTo(Schema.optionalKey(Schema.toType(schema)), {
@@ -20,8 +20,8 @@ const optional = <S extends Schema.Constraint>(schema: S) =>
 const withDefault = <S extends Schema.Constraint>(schema: S, value: S["Type"]) =>
   Schema.optionalKey(Schema.NullOr(schema)).pipe(
     Schema.decodeTo(Schema.toType(schema), {
-      decode: SchemaGetter.transformOptional((given: Option.Option<S["Type"] | null>) =>
-        given.pipe(
+      decode: SchemaGetter.transformOptional((input: Option.Option<S["Type"] | null>) =>
+        input.pipe(
           Option.filter(Predicate.isNotNull),
           Option.orElseSome(() => value)
         )
@@ -40,13 +40,16 @@ const Anything = optional(object({}))
 /** Price for a thousand impressions. */
 const Price = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 
-/** Auction type, which determines the price: a type of the specification, or 500 or above for types that an exchange defines. */
+/**
+ * The auction type decides how the price is set. It is one of the standard `types`, or 500 and above for
+ * exchange-specific types.
+ */
 const AuctionType = (...types: ReadonlyArray<number>) =>
   Schema.Int.check(
     Schema.makeFilter((at: number) => types.includes(at) || at >= 500 || `Expected ${types.join(", ")} or at least 500`)
   )
 
-/** Terms of a direct deal (3.2.12). */
+/** The terms of a deal that a seller and buyers agreed in advance (3.2.12). */
 export const Deal = object({
   id: Id,
   bidfloor: withDefault(Price, 0),
@@ -59,11 +62,11 @@ export type Deal = typeof Deal.Type
 
 const PrivateMarketplace = object({ private_auction: Flag, deals: withDefault(Schema.Array(Deal), []) })
 
-/** Formats of ads, in the order of their numbers (`mtype`, 4.2.3). */
+/** The ad formats, ordered so that a bid's `mtype` (4.2.3) is the index plus one. */
 export const formats = ["banner", "video", "audio", "native"] as const
 export type Format = (typeof formats)[number]
 
-/** An impression on offer (3.2.4). */
+/** An ad slot that is for sale (3.2.4). */
 export const Impression = object({
   id: Id,
   banner: Anything,
@@ -88,16 +91,16 @@ export const Device = object({
 })
 export type Device = typeof Device.Type
 
-/** Place where the impressions are shown: a site, an app or a public screen. */
+/** Where the ads will be shown: a website, an app or a public screen. */
 export const Inventory = object({ id: Text, domain: Text, page: Text, bundle: Text })
 export type Inventory = typeof Inventory.Type
 
 const User = object({ id: Text, keywords: Text })
 
-// Older requests have these fields in `ext`.
+// Older OpenRTB versions put these privacy fields in `regs.ext`, so we accept them in both places.
 const rules = { gdpr: optional(YesNo), gpp: Text, gpp_sid: optional(Schema.Array(Schema.Int)), us_privacy: Text }
 
-/** Privacy rules that apply to the user: strings and flags, as each law defines them (3.2.3). */
+/** The flags and consent strings that say which privacy laws apply to the user (3.2.3). */
 const PrivacyRules = object(rules)
 export type PrivacyRules = typeof PrivacyRules.Type
 
@@ -164,10 +167,10 @@ export const Bid = object({
 })
 export type Bid = typeof Bid.Type
 
-// Buyer of the bids (4.2.2). If `group` is 1, they must win all together or not at all.
+// A "seat" is the buyer behind a set of bids (4.2.2). If `group` is 1, the bids must all win or all lose.
 const seat = { seat: Text, group: optional(YesNo) }
 
-/** A seat without its bids. */
+/** The buyer's fields from a `seatbid`, without the bids. */
 export const Seat = object(seat)
 
 /** A bid response (4.2.1). A response without bids declines the request, and may be just `{}`. */

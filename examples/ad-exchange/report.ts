@@ -1,4 +1,4 @@
-/** Report of a run: its events, its result, and its row in the summary. */
+/** Formats a run for the console: its live events, its result, and its row in the summary table. */
 import { Cause, Schema } from "effect"
 import type { Workflow } from "sluice"
 import { match, P } from "ts-pattern"
@@ -21,7 +21,10 @@ export interface Row {
   readonly ms?: number
 }
 
-/** Returns the lines for an event, with its time: entered states, answers of partners, and branches that failed or were interrupted. */
+/**
+ * Formats an event as timestamped lines. Only state changes, partners' answers, and failed or interrupted branches are
+ * shown.
+ */
 export const linesOf = (event: ExchangeEvent, start: number): ReadonlyArray<string> =>
   match(event)
     .with({ _tag: "StateEntered" }, ({ state }) => [state])
@@ -44,7 +47,7 @@ const resultOf = (outcome: Outcome): string =>
 
 const isBids = Schema.is(Bids)
 
-/** Returns the bids that arrived in time. They are the payload of the state `ScoreBids`. */
+/** Returns the bids that arrived in time, by reading the payload with which the run entered `ScoreBids`. */
 const bidsOf = (events: ReadonlyArray<ExchangeEvent>) =>
   events.flatMap((event) =>
     match(event)
@@ -55,7 +58,7 @@ const bidsOf = (events: ReadonlyArray<ExchangeEvent>) =>
 const offerOf = ({ bid, cur, partner, seatbid }: PartnerBid) =>
   `${seatbid.seat ?? partner} ${bid.price}${cur === "USD" ? "" : ` ${cur}`}`
 
-/** Returns the row of a run. `settled` has the ends of its bid requests, as the bidders saw them. */
+/** Summarises a run. `settled` says how each bid request ended from the bidder's point of view. */
 export const rowOf = (
   request: string,
   outcome: Outcome,
@@ -72,13 +75,12 @@ export const rowOf = (
   ms
 })
 
-/** Returns the row of a file that is not a bid request. */
 export const malformedRow = (request: string, result: string): Row => ({ request, outcome: "malformed", result })
 
 const bidders = (settled: ReadonlyArray<Settled>, as: Settled["as"]): string =>
-  list(settled.filter((one) => one.as === as).map(({ bidder }) => bidder))
+  list(settled.filter((request) => request.as === as).map(({ bidder }) => bidder))
 
-/** Returns the result of a run as text. */
+/** Formats the full report that is printed after each run. */
 export const accountOf = (row: Required<Row>, notices: ReadonlyArray<Notice>): string =>
   [
     `${String(row.ms).padStart(6)} ms  ${row.outcome}: ${row.result}`,
@@ -96,7 +98,7 @@ const noticeOf = ({ bidder, of, price, reason }: Notice): string => {
   return of === "loss" ? `${bidder} lost${atPrice}: ${describeLossCode(reason)}` : `${bidder} won${atPrice}`
 }
 
-/** Returns the columns of the final table. Long values are cut off, because the report of each run has them in full. */
+/** Shortens a row for the summary table. Truncating is fine, because each run's own report has the full values. */
 export const summaryOf = ({ ms, outcome, request, result }: Row): Row => ({
   request: truncate(request, 36),
   outcome,

@@ -1,4 +1,7 @@
-/** A demonstration: workerd is killed while an object charges an order. This process is the customer, and has the bank. */
+/**
+ * Shows that an order survives when workerd, Cloudflare's runtime, is killed during the charge. This process plays both
+ * the customer and the bank.
+ */
 import { EventEmitter, once } from "node:events"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -25,11 +28,11 @@ const workerd = await startWorkerd({
   entry: join(import.meta.dirname, wrangler.main),
   objects: Object.fromEntries(wrangler.durable_objects.bindings.map(({ class_name, name }) => [name, class_name])),
   variables: wrangler.vars,
-  // Each `fetch` of the Worker goes to the simulated bank.
+  // Route all of the Worker's outgoing `fetch` calls to the simulated bank.
   outboundPort: Number(new URL(bank.url).port)
 })
 
-/** Sends a request to the Worker: a POST if it has a body. */
+/** Sends a request to the Worker, as a POST if there is a body. */
 const ask = async (path: string, body?: object): Promise<string> => {
   const post = body && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) }
   const response = await workerd.fetch(`/acme/orders${path}`, post)
@@ -39,7 +42,8 @@ const ask = async (path: string, body?: object): Promise<string> => {
 
 try {
   const killed = once(events, "killed", { signal: AbortSignal.timeout(120_000) })
-  // workerd may die before it responds. Any other failure ends the demonstration.
+  // This request may fail because workerd is killed after the charge. If nothing was charged yet, the failure is a real
+  // error.
   await ask("", { id: "o-1", input: { cents: 4000 } }).catch((error) => {
     if (bank.ledger.length === 0) throw error
   })

@@ -5,7 +5,7 @@ import { open } from "sluice/promise"
 import { bankAt } from "../plain-orders/bank.ts"
 import { makeOrder, Order } from "../plain-orders/order.ts"
 
-/** In a project of your own, `wrangler types` writes this. */
+/** In your own project, `wrangler types` generates this interface. */
 interface Env {
   readonly BANK_URL: string
   readonly ORDERS: { getByName(name: string): unknown }
@@ -15,7 +15,7 @@ export class Orders extends ObjectJournal.make((env: Env) => Durable.layer(makeO
 
 export default {
   async fetch(request: Request, env: Env): Promise<Response> {
-    // A real service takes the shop from a login.
+    // A real service would get the shop from the user's login rather than trust the URL.
     const shop = /^\/(\w+)\/orders/.exec(new URL(request.url).pathname)?.[1]
     if (shop === undefined) return new Response("The orders are at /SHOP/orders", { status: 404 })
     const orders = await open.client(Order, { journal: ObjectJournal.layer(env.ORDERS, shop) })

@@ -1,6 +1,6 @@
 /**
- * The process that executes the orders: `node shop.ts FILE URL`, with the file that stores them and the address of the suppliers. You can
- * stop and start it at any time. It continues the orders in the file.
+ * The process that executes the orders. Run it as `node shop.ts FILE URL`, with the SQLite file and the suppliers'
+ * address. You can stop it at any time: when it restarts, it continues the unfinished orders in the file.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Layer, Logger } from "effect"

@@ -1,22 +1,21 @@
 /**
- * Client for the suppliers of the shop, over HTTP: the warehouse, the bank and the courier.
+ * The HTTP client for the shop's suppliers: the warehouse, the bank and the courier.
  *
- * Each request creates a resource under an idempotency key of the shop, such as `PUT /charges/o-1%2F1`. If the response is lost or the
- * process dies, the shop sends the same request again. The supplier then acts only once.
+ * Each request creates a resource named after the step's idempotency key, such as `PUT /charges/o-1%2F1`. If the
+ * response is lost or the process dies, the shop repeats the same request, and the supplier acts only once.
  */
 import { Context, Effect, Layer, Schema } from "effect"
 import { HttpClient, HttpClientRequest } from "effect/http"
 
-/** Kinds of requests to suppliers. */
 export type Kind = "reservations" | "charges" | "parcels"
 
-/** Failure of a supplier that does not answer. A retry may succeed. */
+/** A supplier did not answer, or answered with an error. A retry may succeed. */
 export class Unavailable extends Schema.TaggedError<Unavailable>()("Unavailable", { reason: Schema.String }) {}
 
 export class Suppliers extends Context.Service<
   Suppliers,
   {
-    /** Requests something from a supplier, which acts once for each key. */
+    /** Sends a request to a supplier. Repeating it with the same key has no further effect. */
     request(kind: Kind, key: string, what: string): Effect.Effect<void, Unavailable>
     /** Undoes a request. Nothing happens if the request never arrived, or is already undone. */
     withdraw(kind: Kind, key: string): Effect.Effect<void, Unavailable>

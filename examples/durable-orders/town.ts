@@ -1,13 +1,11 @@
-/**
- * A simulation of the suppliers: an HTTP server on the loopback interface, which prints each request that it fulfils or undoes.
- */
+/** Simulates the suppliers with a local HTTP server, which prints each request that it fulfils or undoes. */
 import { createServer } from "node:http"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import { Console, Deferred, Effect, Schema } from "effect"
 import { HttpRouter, HttpServer, HttpServerRequest, HttpServerResponse } from "effect/http"
 import type { Kind } from "./suppliers.ts"
 
-/** Words for fulfilled and undone requests in the output. */
+/** The verbs to print when a request is fulfilled or undone. */
 const words: Readonly<Record<Kind, readonly [done: string, undone: string]>> = {
   reservations: ["reserved", "released"],
   charges: ["charged", "refunded"],
@@ -16,28 +14,28 @@ const words: Readonly<Record<Kind, readonly [done: string, undone: string]>> = {
 
 const Params = Schema.Struct({ kind: Schema.Literals(["reservations", "charges", "parcels"]), key: Schema.String })
 
-/** Returns the id of the order for the output. An idempotency key begins with the id of its run. */
+/** An idempotency key starts with its run's id, which here is the order id. */
 const orderOf = (key: string) => key.split("/")[0]
 
 /**
- * Starts the server, which stops when the scope closes. It charges for the order `unanswered`, but sends no response to the first request.
- * `isDone` waits for that charge.
+ * Starts the server, which stops when the scope closes. To set up the crash, it charges the order `unanswered` but
+ * never responds to that first request. `isDone` completes once that charge has been made.
  */
 export const open = Effect.fnUntraced(function* (unanswered: string) {
-  const things = new Map<string, string>()
+  const resources = new Map<string, string>()
   const isDone = yield* Deferred.make<void>()
-  const say = (what: string, key: string, thing: string) => Console.log(`  ${what}: ${thing} (${orderOf(key)})`)
+  const say = (what: string, key: string, resource: string) => Console.log(`  ${what}: ${resource} (${orderOf(key)})`)
 
   const put = Effect.gen(function* () {
     const { key, kind } = yield* HttpRouter.schemaPathParams(Params)
-    const thing = yield* HttpServerRequest.HttpServerRequest.use(({ text }) => text)
+    const resource = yield* HttpServerRequest.HttpServerRequest.use(({ text }) => text)
     const [done] = words[kind]
-    if (things.has(key)) {
-      yield* say(`${done} already`, key, thing)
+    if (resources.has(key)) {
+      yield* say(`${done} already`, key, resource)
       return HttpServerResponse.empty()
     }
-    things.set(key, thing)
-    yield* say(done, key, thing)
+    resources.set(key, resource)
+    yield* say(done, key, resource)
     if (kind !== "charges" || orderOf(key) !== unanswered) return HttpServerResponse.empty()
     yield* Deferred.succeed(isDone, undefined)
     return yield* Effect.never
@@ -45,9 +43,9 @@ export const open = Effect.fnUntraced(function* (unanswered: string) {
 
   const remove = Effect.gen(function* () {
     const { key, kind } = yield* HttpRouter.schemaPathParams(Params)
-    const thing = things.get(key)
-    if (thing !== undefined) yield* say(words[kind][1], key, thing)
-    things.delete(key)
+    const resource = resources.get(key)
+    if (resource !== undefined) yield* say(words[kind][1], key, resource)
+    resources.delete(key)
     return HttpServerResponse.empty()
   })
 
@@ -58,7 +56,7 @@ export const open = Effect.fnUntraced(function* (unanswered: string) {
     HttpRouter.route("DELETE", "/:kind/:key", remove)
   ])
   yield* server.serve(yield* HttpRouter.toHttpEffect(routes))
-  // Otherwise, the server would wait for connections that a shop keeps open.
+  // Without this, shutting down would wait for the shop's keep-alive connections.
   yield* Effect.addFinalizer(() => Effect.sync(() => http.closeAllConnections()))
   return { url: HttpServer.formatAddress(server.address), isDone: Deferred.await(isDone) }
 })

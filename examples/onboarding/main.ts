@@ -1,6 +1,7 @@
 /**
- * Starts the service and the systems that it calls, and prints how to use it: `node main.ts FILE`, with the file that stores the
- * registrations. `PORT` sets the port (default: 3000), and `DAY` the length of a day in seconds (default: 86400).
+ * Starts the onboarding service and the simulated systems that it calls, and prints how to use it. Run it as
+ * `node main.ts FILE`, where the file stores the registrations. `PORT` sets the port (default: 3000), and `DAY` the
+ * length of a day in seconds (default: 86400).
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Config, Console, Effect, Layer } from "effect"

@@ -1,18 +1,18 @@
 /**
- * Client for the systems that the service calls over HTTP: the mail system, and the two systems in which each user gets an account.
+ * The HTTP client for the external systems: mail, billing and the forum.
  *
- * Each request creates a resource under a key of the service, such as `PUT /forum/ada`. If the process dies before the response arrives,
- * the service sends the same request again. The other system then acts only once.
+ * Each request creates a resource under a key that the service chooses, such as `PUT /forum/ada`. If the process dies
+ * before the response arrives, the service repeats the same request, and the other system acts only once.
  */
 import { Context, Effect, Layer, Schema } from "effect"
 import { HttpClient, HttpClientRequest } from "effect/http"
 
 export type Neighbour = "mails" | "billing" | "forum"
 
-/** Failure of a system that does not answer. A retry may succeed. */
+/** An external system did not answer, or had an error. A retry may succeed. */
 export class Unavailable extends Schema.TaggedError<Unavailable>()("Unavailable", { message: Schema.String }) {}
 
-/** Failure of a system that refuses the request. */
+/** An external system rejected the request, so retrying would not help. */
 export class Refused extends Schema.TaggedError<Refused>()("Refused", { message: Schema.String }) {}
 
 export class Neighbours extends Context.Service<

@@ -1,6 +1,4 @@
-/**
- * The service: registrations over HTTP, and the page to which the link in a mail leads.
- */
+/** The HTTP service: the registration API, the dashboard, and the page that the email's confirmation link opens. */
 import { createServer } from "node:http"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import { Effect, Layer, Redacted, Schema } from "effect"
@@ -14,7 +12,7 @@ import * as Page from "sluice/page"
 import { Neighbours } from "./neighbours.ts"
 import { Onboarding, onboarding } from "./onboarding.ts"
 
-/** Access of the staff. Registering needs no password, but reading and steering runs does. */
+/** Requires the staff password for reading and managing runs. Registering needs no password. */
 class Staff extends HttpApiMiddleware.Service<Staff>()("onboarding/Staff", {
   error: HttpApiError.Unauthorized,
   security: { login: HttpApiSecurity.basic }
@@ -28,8 +26,8 @@ const staff = (password: string) =>
         : Effect.fail(new HttpApiError.Unauthorized())
   })
 
-/** Page with the runs. A browser asks for the same password. */
-const page = (password: string) =>
+/** The dashboard, protected by the same staff password through HTTP Basic authentication. */
+const dashboard = (password: string) =>
   Page.layer({ path: "/runs", workflows: [onboarding] }).pipe(
     Layer.provide(
       HttpRouter.middleware((response) =>
@@ -49,8 +47,11 @@ class Api extends HttpApi.make("Onboarding").add(Registrations) {}
 
 const api = HttpApiBuilder.layer(Api, { openapiPath: "/openapi.json" }).pipe(Layer.provide(Http.layer(Api, Onboarding)))
 
-/** Page with a button that confirms. The link alone does not confirm, because mail programs may open links by themselves. */
-const question = HttpRouter.add(
+/**
+ * The link only shows a button, which confirms with a POST. Mail clients may open links automatically, so a GET must
+ * not confirm.
+ */
+const confirmationPage = HttpRouter.add(
   "GET",
   "/confirm/:id/:token",
   HttpServerResponse.html("<title>Welcome</title><form method=post><button>Yes, it was me</button></form>")
@@ -77,23 +78,23 @@ const confirmation = HttpRouter.add(
 
 const answer = (status: number, text: string) => HttpServerResponse.text(`${text}\n`, { status })
 
-/** Exports telemetry over OTLP, as the standard environment variables say. */
+/** Exports telemetry over OTLP, configured by the standard `OTEL_*` environment variables. */
 const telemetry = Otlp.layerFromConfig({ resource: { serviceName: "onboarding" } }).pipe(
   Layer.provide(OtlpSerialization.layerJson)
 )
 
 export interface Options {
-  /** File that stores the registrations. */
+  /** The SQLite file that stores the registrations. */
   readonly filename: string
   readonly port: number
-  /** Address of the systems that the service calls. */
+  /** The base URL of the mail, billing and forum systems. */
   readonly neighbours: string
   readonly password: string
 }
 
 /** Serves the registrations. You can stop or kill the process at any time: the next one continues the runs in the file. */
 export const service = ({ filename, neighbours, password, port }: Options) =>
-  HttpRouter.serve(Layer.mergeAll(api, page(password), question, confirmation), {
+  HttpRouter.serve(Layer.mergeAll(api, dashboard(password), confirmationPage, confirmation), {
     disableLogger: true,
     disableListenLog: true
   }).pipe(

@@ -1,6 +1,4 @@
-/**
- * A simulation of the systems that the service calls, on the loopback interface: mails, billing and forum. It prints what they do.
- */
+/** Simulates the mail, billing and forum systems with a local HTTP server, and prints what they do. */
 import { createServer } from "node:http"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import { Console, Effect, Schema } from "effect"
@@ -10,7 +8,7 @@ const Key = Schema.Struct({ key: Schema.String })
 const Mail = Schema.Struct({ to: Schema.String, text: Schema.String, link: Schema.String })
 const Account = Schema.Struct({ name: Schema.String })
 
-/** Starts the simulation until the scope closes, and returns its address. Links in mails lead to `service`. */
+/** Starts the server until the scope closes, and returns its URL. `service` is the base URL for the links in emails. */
 export const open = Effect.fnUntraced(function* (service: string) {
   const mails = HttpRouter.route(
     "PUT",

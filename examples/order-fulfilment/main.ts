@@ -4,5 +4,6 @@ import { Effect } from "effect"
 import { TestClock } from "effect/testing"
 import { program } from "./fulfilment.ts"
 
-// The clock waits for woken fibers before it moves on. Its default of one second can be too short on a busy machine.
+// The test clock waits for woken fibers before it advances. Its default limit of one second can be too short on a busy
+// machine.
 program.pipe(Effect.provide(TestClock.layer({ warningDelay: "1 hour" })), NodeRuntime.runMain)

@@ -1,19 +1,23 @@
 /**
- * The first half of the definition: from the order to its payment, or to its rejection or cancellation.
+ * The first half of the definition: from the order to its payment, or to its rejection or cancellation. `order.ts` adds
+ * the other states.
  *
- * The definition is not complete here: `order.ts` adds the other states. `Confirm` leads to one of those states. A record cannot declare
- * such a target, so `.state` declares `Confirm`.
+ * `Confirm` is declared with `.state` because it leads to one of those later states, and `.places` cannot name a target
+ * that is not declared yet.
  */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { Line, OrderRequest, Reservation, Unavailable } from "./services.ts"
 
-const Doubt = Schema.Struct({ score: Schema.Number })
+const FraudScore = Schema.Struct({ score: Schema.Number })
 
-/** Lines that are not reserved yet. `attempt` is the number of the attempt to reserve them, from 1. */
+/**
+ * `wanted` lists the order lines that are not reserved yet. `attempt` counts the attempts to reserve them, starting at
+ * 1.
+ */
 const Reserving = Schema.Struct({ total: Schema.Int, wanted: Schema.Array(Line), attempt: Schema.Int })
 
-/** A payment that is not authorised yet. `declined` has the cards that were declined. */
+/** A payment that is not authorised yet. `declined` lists the cards that have been declined so far. */
 const Paying = Schema.Struct({ total: Schema.Int, card: Schema.String, declined: Schema.Array(Schema.String) })
 
 /** An authorised payment. The money is taken when the parcel leaves. */
@@ -31,7 +35,7 @@ export const purchase = Workflow.define("Order")
   .places({
     Validate: { payload: OrderRequest, to: { Screen: true, Reject: true } },
     Screen: { to: { Price: true, Review: true, Reject: true } },
-    Review: { payload: Doubt, to: { Price: true, Reject: true } },
+    Review: { payload: FraudScore, to: { Price: true, Reject: true } },
     Price: { to: { Reserve: true, Reject: true } },
     Reserve: { payload: Reserving, to: { Authorise: true, Backorder: true } },
     Backorder: { payload: Reserving, to: { AwaitStock: true, ReleaseStock: true } },

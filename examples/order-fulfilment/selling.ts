@@ -1,5 +1,6 @@
 /**
- * Handlers of the first half: they check an order, find its price, reserve its goods and authorise its payment. Every export is a handler.
+ * The handlers that check an order, price it, reserve its goods and authorise its payment. Export only handlers here,
+ * because `fulfilment.ts` passes all exports to `implement`.
  */
 import { Effect, Schedule } from "effect"
 import { Join } from "sluice"
@@ -26,7 +27,7 @@ export const Screen = Order.split("Screen", {
   .timeout("5 seconds")
   .catchTags({
     AddressUnknown: ({ error, to }) => to.Reject({ reason: `nobody lives at ${error.address}` }),
-    // Without a score, a member of staff must review the order.
+    // If the fraud check is slow or down, a member of staff reviews the order instead.
     JoinTimeout: ({ to }) => to.Review({ score: 1 }),
     Unavailable: ({ to }) => to.Review({ score: 1 })
   })
@@ -78,7 +79,7 @@ export const Authorise = Order.task("Authorise", function* ({ payload: { card, t
   return to.Confirm({ total, authorisation })
 })
   .timeout("10 seconds")
-  // This catch comes before the retry, so that a declined card is not tried again.
+  // Policies apply in order. This catch comes before the retry, so that a declined card is not tried again.
   .catchTag("CardDeclined", ({ payload, to }) =>
     to.Declined({ ...payload, declined: [...payload.declined, payload.card] })
   )

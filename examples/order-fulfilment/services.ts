@@ -1,4 +1,4 @@
-/** Parts of an order, and the services of the shop. */
+/** The shop's data types and errors, and the interfaces of the services that the handlers use. */
 import { Context, Effect, Schema } from "effect"
 
 export const Line = Schema.Struct({ sku: Schema.String, quantity: Schema.Int })
@@ -22,7 +22,6 @@ export type Parcel = typeof Parcel.Type
 export const Courier = Schema.Literals(["Swift", "Steady", "Cargo"])
 export type Courier = typeof Courier.Type
 
-/** Delivery status of a parcel. */
 export const Tracking = Schema.Literals(["moving", "delivered", "nobody home", "lost"])
 export type Tracking = typeof Tracking.Type
 
@@ -40,17 +39,17 @@ export class ItemDamaged extends Schema.TaggedError<ItemDamaged>()("ItemDamaged"
 
 export class NoQuote extends Schema.TaggedError<NoQuote>()("NoQuote", { courier: Courier }) {}
 
-/** Failure of a service that does not answer. A retry may succeed. It is the only failure with which an order can end. */
+/** A service did not answer, and a retry may succeed. This is the only error with which a whole order can fail. */
 export class Unavailable extends Schema.TaggedError<Unavailable>()("Unavailable", { service: Schema.String }) {}
 
-/** Data about customers, messages to them, and their decisions. */
+/** Looks up customers, sends them messages, and waits for decisions by them or by staff. */
 export class Customers extends Context.Service<
   Customers,
   {
     isTrusted(customer: string): Effect.Effect<boolean>
     fraudScore(order: OrderRequest): Effect.Effect<number, Unavailable>
     checkAddress(address: string): Effect.Effect<void, AddressUnknown>
-    /** Waits until a member of staff has reviewed the order, which may take long. */
+    /** Waits until a member of staff has reviewed the order, which may take hours. */
     review(order: OrderRequest, score: number): Effect.Effect<"accept" | "refuse">
     /** Waits until the customer gives another card. */
     anotherCard(order: OrderRequest): Effect.Effect<string>
@@ -61,14 +60,14 @@ export class Customers extends Context.Service<
   }
 >()("order-fulfilment/Customers") {}
 
-/** Sends a mail to a customer. A failure is ignored, so that the order continues. */
+/** Emails a customer. Failures are ignored, because a lost email should not stop the order. */
 export const tell = (customer: string, text: string) =>
   Customers.use((_) => _.email(customer, text)).pipe(Effect.timeout("1 minute"), Effect.ignore)
 
 export class Stock extends Context.Service<
   Stock,
   {
-    /** Returns the price of one piece, in cents. */
+    /** Returns the unit price, in cents. */
     price(sku: string): Effect.Effect<number, ProductUnknown>
     reserve(line: Line): Effect.Effect<Reservation, OutOfStock>
     release(reservation: Reservation): Effect.Effect<void>

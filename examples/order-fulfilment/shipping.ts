@@ -1,5 +1,6 @@
 /**
- * Handlers of the second half: they pack, send and track an order, and take it back if necessary. Every export is a handler.
+ * The handlers that pack, ship and track an order, and handle returns. Export only handlers here, because
+ * `fulfilment.ts` passes all exports to `implement`.
  */
 import { Array, Effect, Order as Ordering, Schedule } from "effect"
 import { Join } from "sluice"
@@ -80,7 +81,7 @@ export const InTransit = Order.task("InTransit", function* ({ payload, to }) {
     .with("lost", () => to.Refund({ payment: payload.payment, reason: "the parcel was lost" }))
     .exhaustive()
 })
-  // The next visit of this state asks the courier again.
+  // If the courier is down, re-enter this state, which asks again in six hours.
   .catchTag("Unavailable", ({ payload, to }) => to.InTransit(payload))
 
 export const Redeliver = Order.task("Redeliver", ({ payload, to }) =>

@@ -1,6 +1,6 @@
-/** Client for the bank. A charge is a resource under its idempotency key, so a repeated request acts only once. */
+/** The bank's client. Each charge is identified by its idempotency key, so a repeated request charges only once. */
 export interface Bank {
-  /** Returns the receipt. */
+  /** Charges the customer and returns the receipt. */
   charge(key: string, cents: number): Promise<string>
   /** Refunds the charge with this key, if there is one. */
   refund(key: string): Promise<void>

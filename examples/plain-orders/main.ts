@@ -1,4 +1,7 @@
-/** A demonstration: a shop is killed while it charges and while it refunds. This process is its customer, and has the bank. */
+/**
+ * Shows that orders survive crashes: the shop is killed once during a charge and once during a refund. This process
+ * plays both the customer and the bank.
+ */
 import { fork } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, rmSync } from "node:fs"
@@ -7,7 +10,7 @@ import { join } from "node:path"
 import { openBank } from "./mockBank.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "plain-orders-"))
-const limited = () => ({ signal: AbortSignal.timeout(120_000) })
+const withTimeout = () => ({ signal: AbortSignal.timeout(120_000) })
 
 const bank = await openBank(async (entry) => {
   if (entry !== "charge o-2" && entry !== "refund o-3") return
@@ -21,36 +24,36 @@ const startShop = async () => {
     stdio: ["ignore", "ignore", "inherit", "ipc"]
   })
   const ended = once(child, "exit")
-  const [url] = await once(child, "message", limited())
+  const [url] = await once(child, "message", withTimeout())
   return { child, ended, url: String(url) }
 }
 
-/** Sends a request to the shop: a POST if it has a body. */
+/** Sends a request to the shop, as a POST if there is a body. */
 const ask = async (path: string, body?: object): Promise<string> => {
   const post = body && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) }
-  const response = await fetch(`${shop.url}/orders${path}`, { ...post, ...limited() })
+  const response = await fetch(`${shop.url}/orders${path}`, { ...post, ...withTimeout() })
   if (!response.ok) throw new Error(`The shop has answered ${response.status}: ${await response.text()}`)
   return response.text()
 }
 
-/** Sends a request that leads to the death of the shop, and starts the shop again. */
+/** Sends a request that makes the simulated bank kill the shop, and then restarts the shop. */
 const crashAfter = async (path: string, body: object) => {
-  // The shop may die before it responds.
-  await Promise.all([once(shop.child, "exit", limited()), ask(path, body).catch(() => {})])
+  // Ignore a failed request, because the shop may be killed before it responds.
+  await Promise.all([once(shop.child, "exit", withTimeout()), ask(path, body).catch(() => {})])
   console.log("The shop is killed before the bank responds")
   shop = await startShop()
 }
 
-const charged = (id: string) => ask(`/${id}?until=Decide&wait=45s`)
+const untilCharged = (id: string) => ask(`/${id}?until=Decide&wait=45s`)
 
 let shop = await startShop()
 try {
   await ask("", { id: "o-1", input: { cents: 4000 } })
-  await charged("o-1")
+  await untilCharged("o-1")
   await crashAfter("", { id: "o-2", input: { cents: 1500 } })
-  await charged("o-2")
+  await untilCharged("o-2")
   await ask("", { id: "o-3", input: { cents: 9000 } })
-  await charged("o-3")
+  await untilCharged("o-3")
   await crashAfter("/o-3/signals/Decision", { approved: false })
 
   for (const id of ["o-1", "o-2"]) await ask(`/${id}/signals/Decision`, { approved: true })

@@ -1,16 +1,22 @@
-/** A simulation of the bank: an HTTP server on the loopback interface, with a ledger. It acts once for each key. */
+/**
+ * Simulates a bank with a local HTTP server and a ledger. Like a real payment provider, it acts only once for each
+ * idempotency key.
+ */
 import { once } from "node:events"
 import type { AddressInfo } from "node:net"
 import { serve } from "@hono/node-server"
 import { Hono } from "hono"
 
-/** Starts the server. It awaits `beforeResponse` when it has moved money, and has not yet answered. */
+/**
+ * Starts the bank. It calls `beforeResponse` after moving money but before answering, which is the worst moment for the
+ * shop to crash.
+ */
 export const openBank = async (beforeResponse: (entry: string) => Promise<void>) => {
   const charges = new Map<string, number>()
   const refunded = new Set<string>()
   const ledger: Array<number> = []
 
-  // An idempotency key begins with the id of its run.
+  // An idempotency key starts with its run's id, which here is the order id.
   const entryOf = (verb: string, key: string) => `${verb} ${key.split("/")[0]}`
   const book = async (entry: string, cents: number) => {
     ledger.push(cents)
@@ -42,7 +48,7 @@ export const openBank = async (beforeResponse: (entry: string) => Promise<void>)
 
   const server = serve({ fetch: app.fetch, hostname: "127.0.0.1", port: 0 })
   await once(server, "listening")
-  // A server on a TCP port has such an address.
+  // `address()` returns an `AddressInfo` for any server that is listening on a TCP port.
   const { port } = server.address() as AddressInfo
   return { url: `http://127.0.0.1:${port}`, ledger, close: () => server.close() }
 }

@@ -1,4 +1,7 @@
-/** An order that is charged, and then waits for a decision. A refusal refunds it. */
+/**
+ * An order that charges the customer and then waits for a decision. If it is refused, `rollback: true` refunds the
+ * charge.
+ */
 import { Workflow } from "sluice"
 import * as z from "zod"
 import type { Bank } from "./bank.ts"
@@ -17,7 +20,7 @@ export const makeOrder = (bank: Bank) =>
       to.Decide({ receipt: await bank.charge(run.idempotencyKey, payload.cents) })
     )
       .retry({ times: 10, delay: "1 second", maxDelay: "1 minute" })
-      // This also refunds a charge that was made but never got a response.
+      // `undo` also runs if the charge never got a response, because the bank may still have taken the money.
       .undo(({ run }) => bank.refund(run.workKey)),
 
     Decide: Order.wait("Decide", {

@@ -1,4 +1,4 @@
-/** The server of the shop: `node shop.ts FILE URL`, with the file that stores the orders and the address of the bank. */
+/** The shop's server. Run it as `node shop.ts FILE URL`, with the SQLite file for the orders and the bank's address. */
 import { serve } from "@hono/node-server"
 import { Hono } from "hono"
 import * as SqliteJournal from "sluice/durable/sqlite"
@@ -11,7 +11,7 @@ const [filename = "orders.db", bank = "http://127.0.0.1:8080"] = process.argv.sl
 const orders = await open(makeOrder(bankAt(bank)), { journal: SqliteJournal.layer({ filename }) })
 const handler = orders.handler({ api: "/orders", endpoints: ["start", "get", "signals"], page: "/runs" })
 
-// A real shop checks a login before the handler.
+// A real shop would authenticate requests before passing them to the handler.
 const app = new Hono().on("ALL", ["/orders/*", "/runs/*"], (c) => handler(c.req.raw))
 
 const server = serve({ fetch: app.fetch, hostname: "127.0.0.1", port: 0 }, ({ port }) => {

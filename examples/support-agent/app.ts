@@ -1,4 +1,4 @@
-/** Opens both workflows, and routes the requests of the page. */
+/** Opens the chat and refund workflows, and serves the chat page and its API. */
 import { readFile } from "node:fs/promises"
 import { Hono } from "hono"
 import { csrf } from "hono/csrf"
@@ -11,7 +11,7 @@ import { makeRefund, type Pay } from "./refund.ts"
 
 const Message = z.object({ id: z.uuid(), text: z.string().min(1).max(10_000) })
 
-/** With this option, a signal starts the conversation if there is none, or if it was closed. */
+/** Passed with a signal, this starts a new conversation if none exists or the last one was closed. */
 const start = { input: undefined }
 
 const file = (name: string): Promise<string> => readFile(new URL(name, import.meta.url), "utf8")
@@ -23,7 +23,7 @@ export const openApp = async (
 ): Promise<{ app: Hono; close: () => Promise<void> }> => {
   const journal = SqliteJournal.layer({ filename })
 
-  // Each workflow reaches the other one, so one of them is first opened as a client.
+  // The two workflows depend on each other. A client needs no handlers, so opening one first breaks the cycle.
   const toChats = await open.client(Chat, { journal })
   const refund = makeRefund(pay, (chat, payload, id) => toChats.signal(chat, { signal: "Notice", payload, id, start }))
   const refunds = await open(refund, { journal })
@@ -37,7 +37,7 @@ export const openApp = async (
     workflows: [refunds]
   })
 
-  // A real service checks here that a chat belongs to its customer, and that only staff opens /runs.
+  // A real service would check here that a chat belongs to its customer, and that only staff can open /runs.
   const app = new Hono()
     .get("/", async (c) => c.html(await file("page.html")))
     .get("/page.js", async (c) => c.body(await file("page.js"), 200, { "content-type": "text/javascript" }))

@@ -1,10 +1,14 @@
-/** One run for each conversation. */
+/**
+ * The chat workflow. Each conversation is one long-lived run, which alternates between waiting for a message and
+ * answering it.
+ */
 import { type Rejected, Workflow } from "sluice"
 import * as z from "zod"
 import { Claim, Line, type Model, Reply, Token } from "./model.ts"
 
 export class Chat extends Workflow.durable("Chat", { timeout: Number.POSITIVE_INFINITY })
-  // Each turn stores only its new lines. A payload would be stored whole.
+  // The history lives in the store, where each turn saves only its new lines. As a payload, it would be saved in full
+  // at every step.
   .store({ lines: z.array(Line) }, { lines: [] })
   .event("Token", z.string(), { keep: "all" })
   .event("Line", Line, { keep: "all" })
@@ -17,12 +21,12 @@ export class Chat extends Workflow.durable("Chat", { timeout: Number.POSITIVE_IN
   .exit("Closed")
   .start("Idle") {}
 
-/** Starts the refund with this id, unless it has been started. */
+/** Starts a refund run with this id. It does nothing if that run already exists, so it is safe to retry. */
 export type StartRefund = (claim: Claim & { readonly chat: string }, id: string) => Promise<unknown>
 
 type Context = Pick<Workflow.Context<typeof Chat, "Idle">, "emit" | "store">
 
-/** Adds a line to the conversation, and sends it to the open pages. */
+/** Saves a line in the conversation's history, and streams it to any open chat pages. */
 const add = async ({ emit, store }: Context, role: Line["role"], content: string): Promise<void> => {
   await store.append("lines", { role, content })
   emit.Line({ role, content })
@@ -35,12 +39,12 @@ export const makeChat = (model: Model, startRefund: StartRefund): Workflow.Workf
         await add(context, "user", signal)
         return to.Answer()
       },
-      // A notice that comes during an answer is kept until now.
+      // A notice that arrives during an answer is queued, and handled here afterwards.
       Notice: async ({ signal, to, ...context }) => {
         await add(context, "assistant", signal)
         return to.Idle()
       },
-      // This one has come too late. If it were kept, it would stop the next answer.
+      // Discard a Stop that arrives after the answer has ended. If it stayed queued, it would stop the next answer.
       Stop: ({ stay }) => stay()
     }).after("30 days", ({ to }) => to.Closed()),
 
@@ -60,7 +64,7 @@ export const makeChat = (model: Model, startRefund: StartRefund): Workflow.Workf
         await add(context, "assistant", "I cannot answer right now. Please try again later.")
         return to.Idle()
       })
-      // Both interrupt the model.
+      // Either signal interrupts the model in the middle of its answer.
       .on({
         Stop: ({ to }) => to.Idle(),
         Message: async ({ signal, to, ...context }) => {
@@ -69,7 +73,7 @@ export const makeChat = (model: Model, startRefund: StartRefund): Workflow.Workf
         }
       }),
 
-    // The refund is a run of its own, so the conversation continues while it waits.
+    // The refund is a separate run, so the conversation can continue while it waits for approval.
     Claim: Chat.task("Claim", async ({ payload, run, to }) => {
       await startRefund({ ...payload, chat: run.id }, run.idempotencyKey)
       return to.Idle()

@@ -1,4 +1,4 @@
-/** A model and a bank that need no key. */
+/** A fake language model and a fake bank, so that the example runs without API keys. */
 import { setTimeout } from "node:timers/promises"
 import type { Model } from "./model.ts"
 import type { Pay } from "./refund.ts"
@@ -7,7 +7,7 @@ export const advice =
   "Thank you for your message. We ship each order within two days, and you can return it for thirty. " +
   "If something has arrived broken, you need not send it back: write “Please refund order 17”, and I will ask a colleague to approve that."
 
-/** Writes a word each `pause` milliseconds. */
+/** Streams a canned answer, one word every `pause` milliseconds. */
 export const mockModel =
   (pause: number): Model =>
   async (lines, onToken, signal) => {

@@ -1,20 +1,22 @@
-/** What the agent needs of a language model. */
+/** The interface that the agent needs from a language model. */
 import * as z from "zod"
 
 export const Line = z.object({ role: z.enum(["user", "assistant"]), content: z.string() })
 export type Line = z.infer<typeof Line>
 
-/** The input of the tool `refund`. */
+/** The arguments with which the model calls the `refund` tool. */
 export const Claim = z.object({ order: z.string(), cents: z.int().positive() })
 export type Claim = z.infer<typeof Claim>
 
-/** A chunk of an answer that has text. Many providers also send chunks without text, such as the last one. */
+/**
+ * A non-empty chunk of an answer. Many providers also send chunks without text, such as the last one, which we skip.
+ */
 export const Token = z.string().min(1)
 
-/** A whole answer. It has a `refund` if the model has called that tool, and may then have no text. */
+/** The model's complete answer. If the model called the `refund` tool, `refund` is set and `text` may be missing. */
 export const Reply = z.object({ text: z.string().nullish(), refund: Claim.nullish() })
 
-/** Answers a conversation, and passes the text of each chunk to `onToken`. */
+/** Generates the next answer in a conversation, passing each chunk to `onToken` as it arrives. */
 export type Model = (
   lines: Array<Line>,
   onToken: (token: string | null | undefined) => void,

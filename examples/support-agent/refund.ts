@@ -1,4 +1,4 @@
-/** One run for each refund. The model can only ask for it: a person decides. */
+/** The refund workflow, with one run per refund. The model can only request a refund, and a person must approve it. */
 import { type Rejected, Workflow } from "sluice"
 import * as z from "zod"
 import { Claim } from "./model.ts"
@@ -13,7 +13,7 @@ export class Refund extends Workflow.durable("Refund", { timeout: Number.POSITIV
   .exit("Ended", z.string())
   .start("Decide") {}
 
-/** Both act once for each key. */
+/** `Pay` and `Notify` must be idempotent: calling either again with the same key must have no further effect. */
 export type Pay = (claim: Claim, key: string) => Promise<void>
 export type Notify = (chat: string, text: string, key: string) => Promise<void>
 
