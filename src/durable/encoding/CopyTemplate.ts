@@ -31,14 +31,14 @@ export class Copy {
 }
 
 /**
- * Copies that user code already holds and that should be reused: either a previous copy from the same template, or a
- * lookup function.
+ * Copies that user code already holds, and that should be reused. This is either a previous `Copy` of the same value,
+ * or a function that finds the existing copy of an object.
  */
 type ReusableCopies = Copy | ((original: object) => object | undefined)
 
 /**
- * Makes a copy of the template's value. If `reusable` is given, its collection elements are used instead of new copies,
- * and the result is `undefined` if any of them has been modified or is missing.
+ * Makes a copy of one fixed value. With `reusable`, the elements of arrays, Sets and Maps are taken from those existing
+ * copies, and the result is `undefined` if any element has been modified or is missing.
  */
 type CopyTemplate = (reusable?: ReusableCopies) => Copy | undefined
 
@@ -52,8 +52,8 @@ interface Copying {
 const minKeysForLoop = 128
 
 /**
- * Returns `undefined` unless the value is a tree of plain data: no functions, class instances, shared objects or object
- * keys in Maps.
+ * Returns `undefined` unless the value is a tree of plain data: no functions, no class instances, no object that occurs
+ * twice, and no objects as Map keys.
  */
 const buildTemplate = (value: object): CopyTemplate | undefined => {
   const seen = new Set<object>()
@@ -87,8 +87,8 @@ const buildTemplate = (value: object): CopyTemplate | undefined => {
   }
 
   /**
-   * Decides how a member will be copied. Returns a primitive unchanged, a flat object to spread for each copy, or
-   * otherwise a function that makes the copy.
+   * Decides how a property or element will be copied. Returns a primitive as it is, a flat object for each copy to
+   * spread, and for anything else a function that makes the copy.
    */
   const sourceOf = (original: unknown, inRow: boolean): unknown => {
     if (!isObject(original)) return typeof original === "function" ? reject() : original
@@ -136,7 +136,10 @@ const buildTemplate = (value: object): CopyTemplate | undefined => {
   }
 }
 
-/** Whether each element holds the same primitives and the identical nested objects as its counterpart in `others`. */
+/**
+ * Whether each element of `rows` holds the same primitives, and the very same nested objects, as its counterpart in
+ * `others`.
+ */
 const haveSameContents = (rows: Members, others: Members): boolean => {
   let index = 0
   const isRow = (_: object, other: object) => other === others[index]

@@ -13,23 +13,24 @@ import { encodedResultOf, isDoneByWork } from "./storedBranches.ts"
 export type StoredValue = readonly [codec: ValueCodec, text: string]
 
 /**
- * The values that a run has accepted under schemas with refinements. They are only examined when a refinement rejects
- * something.
+ * The values that a run has already validated against schemas with refinements. When a refinement later rejects some
+ * data, we look for that data among these values.
  */
 export class ValidatedValues {
   private readonly loaded: () => Iterable<StoredValue>
   private readonly seq: () => number
   /**
-   * The last two values written under each name. The previous one is needed because a single write may replace a value
-   * and move the old one to another key.
+   * The last two values written to each store key or payload. The older value is needed because a single write may
+   * replace it and also move it to another key.
    */
   private readonly written = new Map<string, readonly [StoredValue, StoredValue?]>()
-  /** Signal payloads by message number. Each is kept until the write after the one that consumes it. */
+  /**
+   * Signal payloads by message number. Each payload is kept for one more journal write after its signal is consumed.
+   */
   private readonly signals = new Map<number, StoredValue>()
   private taken: ReadonlyArray<number> = []
   /** The branch results and child outcomes of visit `seq`. */
   private results: { readonly seq: number; readonly all: Array<StoredValue> } | undefined
-  /** Caches the refinement errors of each accepted value, by codec and JSON. */
   private errorCache = new Map<ValueCodec, Map<string, ReadonlySet<string>>>()
 
   /**
@@ -41,7 +42,7 @@ export class ValidatedValues {
     byRun.set(run, this)
   }
 
-  /** Encodes a value. Refinement errors are ignored if they concern data that the run has already accepted. */
+  /** Encodes a value. Refinement errors are ignored if they concern data that the run has validated before. */
   encode(codec: ValueCodec, value: unknown): string {
     try {
       return codec.encode(value)
@@ -90,8 +91,8 @@ export class ValidatedValues {
   }
 
   /**
-   * Whether each of these refinement errors also occurs in a value that the run has accepted. Also evicts cached errors
-   * for values that the run no longer has.
+   * Whether each of these refinement errors also occurs in a value that the run has validated before. Also evicts
+   * cached errors for values that the run no longer has.
    */
   private areAllAlreadyAccepted(errors: ReadonlyArray<string>): boolean {
     const before = this.errorCache

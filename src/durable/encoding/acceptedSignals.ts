@@ -1,7 +1,7 @@
 /**
- * Records whether a signal has already passed its schema's refinements. Not every sender can check them: the CLI only
- * knows a signal's structure, and an older deployment may lack them. A sender that has checked them ends the JSON with
- * a line break, and the run checks all other signals itself.
+ * Records whether a signal has already passed its schema's refinements. Not every sender can check refinements: the CLI
+ * only knows a signal's structure, and an older deployment may have an older schema. A sender that has checked them
+ * ends the JSON with a line break, and the run checks all other signals itself.
  */
 import type { ValueCodec } from "./codecs.ts"
 

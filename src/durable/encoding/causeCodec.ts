@@ -27,7 +27,7 @@ const maxCauseBytes = 256 * 1024
  * `AnyError`.
  */
 export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
-  // The cast is safe because the Layer has checked that the schema needs no services.
+  // The cast is safe because `Durable.layer` only accepts schemas that need no services.
   const declared = (failure && withOptionalRefinements(failure as Schema.Top)) as
     | Schema.Codec<unknown, unknown>
     | undefined
@@ -51,7 +51,7 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
         const text = toText(write(cause))
         if (text !== undefined) return text
       } catch {
-        // Fall through to the next encoder.
+        // Try the next encoder.
       }
     }
     return JSON.stringify(
@@ -66,8 +66,8 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
 }
 
 /**
- * Sluice errors that keep their class whatever the workflow declares. A parent relies on this to see that its child
- * still has work to undo.
+ * Sluice errors that are decoded as their own class, whichever failures the workflow declares. A parent needs the class
+ * to see that its child still has work to undo.
  */
 const libraryErrors = [RunTimeout, RunCancelled, CompensationFailed] as const
 

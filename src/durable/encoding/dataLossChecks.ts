@@ -29,9 +29,12 @@ type Codec = Schema.Codec<unknown, unknown>
 export const withLossChecks = (json: Codec): Codec => Schema.make<Codec>(checked.value(json.ast))
 
 /**
- * What happens to a schema node's encoded output. It is stored as JSON (`value`), stored as JSON for a transformation
- * to decode (`exact`), stored as a property that may be omitted (`optional`), or passed to another transformation
- * (`converted`).
+ * What happens to a schema node's encoded output:
+ *
+ * - `value`: it is stored as JSON.
+ * - `exact`: it is stored as JSON, and a transformation will decode it.
+ * - `optional`: it is stored as a property that may be omitted.
+ * - `converted`: it is passed to another transformation.
  */
 type Role = "value" | "exact" | "optional" | "converted"
 
@@ -68,7 +71,8 @@ const mayConvert = (ast: AST): boolean =>
   SchemaAST.isSuspend(ast) || (ast.encoding !== undefined && !isUnknownAsJson(ast))
 
 /**
- * Encodes `undefined` as `null` if the transformation decodes both to the same value, as `OptionFromNullishOr` does.
+ * Encodes `undefined` as `null` if the schema's transformation decodes both to the same value, as `OptionFromNullishOr`
+ * does.
  */
 const nullIfSame = (ast: AST, encoding: SchemaAST.Encoding): Check => {
   const [first, ...rest] = encoding.map((link, index) =>
@@ -82,7 +86,7 @@ const nullIfSame = (ast: AST, encoding: SchemaAST.Encoding): Check => {
   }
 }
 
-/** Adds the checks to a schema node that has no transformation of its own. */
+/** Adds the data loss checks to a schema node that has no transformation of its own. */
 const withStructureChecks = (ast: AST, role: Role): AST => {
   const inner = checked[role === "converted" ? role : "value"]
   if (isUntyped(ast)) {
@@ -123,7 +127,7 @@ const withStructureChecks = (ast: AST, role: Role): AST => {
       if (isOnlyNull && role === "value" && isNullish(ast)) return union
       return withPrecheck(union, (value) => {
         const loss = isOnlyNull && Predicate.isNotNullish(value) ? undefined : lossIn(value)
-        // `optional(NullOr(...))` would read `undefined` as `null`.
+        // Omit the property, because `optional(NullOr(...))` would read a stored `undefined` back as `null`.
         return value === undefined && mayOmit && loss !== undefined ? omitted : failOnLoss(loss, value)
       })
     }
@@ -143,10 +147,13 @@ const hasMember = (ast: AST, isMember: (ast: AST) => boolean): boolean =>
 
 const isNullish = (ast: AST): boolean => hasMember(ast, SchemaAST.isUndefined) && hasMember(ast, SchemaAST.isNull)
 
-/** Returns the value to encode in place of the given one, or fails with the data that would be lost. */
+/**
+ * Inspects a value before it is encoded. Returns the value to encode instead, or fails with the data that would be
+ * lost.
+ */
 type Check = (value: unknown) => Result.Result<unknown, DataLoss>
 
-/** The result of a check that wants the property to be left out. */
+/** A `Check` returns this to have the property left out of the JSON. */
 const omitted: Result.Result<unknown, DataLoss> = Result.succeed(undefined)
 
 const failOnLoss = (loss: DataLoss | undefined, value: unknown): Result.Result<unknown, DataLoss> =>
@@ -190,7 +197,7 @@ const recordCheck = ({ indexSignatures, propertySignatures }: SchemaAST.Objects)
 
 /**
  * A union encodes with the first member that matches the value, and decodes with the first that matches the JSON. The
- * check detects when either choice loses data.
+ * returned function detects when either choice loses data.
  */
 const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown) => DataLoss | undefined) => {
   const members = types
@@ -228,7 +235,10 @@ const misreadLoss: DataLoss = {
   path: []
 }
 
-/** Returns the path of a property of `value` that the `other` union member encodes, but the `first` one drops. */
+/**
+ * `first` and `other` are `value` as encoded by two members of a union. Returns the path of a property that `other`
+ * keeps but `first` drops.
+ */
 const findDroppedPath = (first: unknown, other: unknown, value: unknown): DataLoss["path"] | undefined => {
   if (first === other || ![first, other, value].every(Predicate.isObjectKeyword)) return undefined
   for (const [key, part] of Object.entries(Object(other))) {
@@ -250,7 +260,10 @@ const mayOverlap = (types: ReadonlyArray<AST>): boolean => {
   )
 }
 
-/** Whether only `null` and `undefined` can be confused, as in `optional(NullOr(...))` or `optional(Unknown)`. */
+/**
+ * Whether `null` and `undefined` are the only values that the union could confuse, as in `optional(NullOr(...))` or
+ * `optional(Unknown)`.
+ */
 const overlapsOnlyInNull = (types: ReadonlyArray<AST>): boolean => {
   const flat = (type: AST): ReadonlyArray<AST> =>
     SchemaAST.isUnion(type) && type.encoding === undefined ? type.types.flatMap(flat) : [type]

@@ -10,7 +10,7 @@ import { isOrdinaryObject, isPlainObject } from "../../core/graph/jsonDataLoss.t
 
 /**
  * Returns a copy of `failure` in which each nested error is reduced to the fields that we store for undeclared errors.
- * Returns `failure` itself if it has none. `found` is called with each nested error.
+ * Returns `failure` itself if it has no nested errors. `found` is called with each one.
  */
 export const withStoredErrors = (
   schema: Schema.Top,
@@ -79,8 +79,8 @@ export const withStoredErrors = (
   }
 
   /**
-   * Copies the object if any of these fields contains an error. Its `message` is also redacted, because it may quote
-   * that error.
+   * Sanitizes the errors in these fields, copying the object if there are any. The object's `message` is then redacted
+   * too, because it may quote those errors.
    */
   const replaceErrorsInFields = (
     value: unknown,

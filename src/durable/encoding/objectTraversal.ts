@@ -18,15 +18,14 @@ const childrenOf = (value: object): ReadonlyArray<unknown> => {
   return ArrayBuffer.isView(value) ? [] : Object.values(value)
 }
 
-/** Returns the value and all objects nested in it, down to `depth` levels. */
 export const nestedObjects = (value: unknown, depth: number): ReadonlyArray<object> =>
   isObject(value)
     ? [value, ...(depth === 0 ? [] : childrenOf(value).flatMap((child) => nestedObjects(child, depth - 1)))]
     : []
 
 /**
- * Records in `copies` which object in `copy` corresponds to each object in `value`, and returns `copy`. Wherever
- * `known` returns an existing copy, that one is swapped in.
+ * Records in `copies` which object in `copy` corresponds to each object in `value`, and returns `copy`. If `known`
+ * finds an existing copy of an object, that existing copy replaces the new one.
  */
 export const pairWithCopy = (
   value: unknown,
@@ -77,8 +76,8 @@ export const isAlike = (copy: unknown, value: unknown, passes: Test, depth = 0):
   if (depth > maxItemDepth || !passes(copy, value)) return false
   if (localPrototypeOf(value) === Object.prototype) return haveAlikeProperties(copy, value, passes, depth)
   if (isDate(copy) && isDate(value)) return copy.getTime() === value.getTime()
-  // Compare these by content, because some objects, such as Effect's DateTime, cache data in their properties when they
-  // are read.
+  // Compare binary data and objects with `toJSON` by content rather than by property. Some, such as Effect's DateTime,
+  // cache data in their properties when they are read.
   if (ArrayBuffer.isView(value) || Predicate.isFunction(value.toJSON))
     return tryOr(() => identityOf(copy) === identityOf(value), false)
   if (isCollection(value)) {

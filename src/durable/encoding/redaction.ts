@@ -41,7 +41,7 @@ const writerOf = (named: ReadonlyArray<{ readonly name: string; readonly payload
  * it may lose data.
  */
 export const maskedWriter = Function.memoize((schema: PayloadSchema) => {
-  // The casts are safe because the Layer has checked that this is a real schema and needs no services.
+  // The casts are safe because `Durable.layer` only accepts real schemas that need no services.
   const encode = Schema.encodeUnknownSync(
     Schema.toCodecJson(maskRedacted(withoutRefinements(schema as Schema.Top) as Schema.Codec<unknown, unknown>))
   )
@@ -64,7 +64,6 @@ const Hidden = Schema.declare(Redacted.isRedacted, {
 const isRedacted = ({ annotations }: SchemaAST.AST): boolean =>
   Predicate.hasProperty(annotations?.representation, "id") && annotations.representation.id === "effect/schema/Redacted"
 
-/** `seen` prevents endless recursion in recursive schemas. */
 const containsRedacted = (ast: SchemaAST.AST, seen = new Set<SchemaAST.AST>()): boolean => {
   if (seen.has(ast)) return false
   seen.add(ast)
@@ -89,8 +88,8 @@ const childNodesOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
 }
 
 /**
- * Replaces the `Redacted` nodes of a schema. Any node that contains one loses its own encoding and checks, because they
- * might read the hidden value.
+ * Replaces the `Redacted` nodes of a schema with `Hidden`. The nodes around them lose their own encodings and checks,
+ * which might read the hidden value.
  */
 const mask = Function.memoize((ast: SchemaAST.AST): SchemaAST.AST => {
   if (!containsRedacted(ast)) return ast

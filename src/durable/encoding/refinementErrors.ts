@@ -8,7 +8,7 @@ export const decodeExactly = (schema: Schema.Top, json: unknown): Result.Result<
   decoderOf(schema)(json)
 
 const decoderOf = Function.memoize((schema: Schema.Top) =>
-  // The cast is safe because the Layer has checked that the schema needs no services.
+  // The cast is safe because `Durable.layer` only accepts schemas that need no services.
   Schema.decodeUnknownResult(Schema.toCodecJson(schema as Schema.Codec<unknown>), {
     errors: "all",
     onExcessProperty: "error"
@@ -31,7 +31,8 @@ export const refinementErrors = (schema: Schema.Top, text: string): ReadonlyArra
 }
 
 /**
- * Follows one step of an error path. If the path leads into a transformed value, we stay at that value's stored form.
+ * Follows one segment of an error's path into the JSON. If the JSON lacks that property, because a transformation
+ * stored the value in another shape, returns the JSON unchanged.
  */
 const followPathSegment = (json: unknown, key: PropertyKey | { readonly key: PropertyKey }): unknown => {
   const name = typeof key === "object" ? key.key : key

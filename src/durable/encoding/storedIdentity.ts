@@ -3,8 +3,9 @@ import { identityOf } from "../../core/base/valueIdentity.ts"
 import type { TextCodec } from "./codecs.ts"
 
 /**
- * Returns a string that is equal for equal stored values. It needs both forms of the value: only the JSON reveals
- * private fields, and only the decoded value reveals which arrays are Maps or Sets, whose order is irrelevant.
+ * Returns a string for comparing stored values: equal values give the same string. It uses both the JSON and the
+ * decoded value. Only the JSON reveals private fields, and only the decoded value reveals which arrays are really Maps
+ * or Sets, whose order is irrelevant.
  */
 export const storedIdentityOf = ({ decode }: TextCodec, text: string): string => {
   const [value, json] = [decode(text), JSON.parse(text)]

@@ -1,8 +1,8 @@
 import { Context } from "effect"
 
 /**
- * Whether the process that calls `Journal.own` keeps running, and so will be notified of runs that become available
- * later. If so, `own` can return without first releasing the runs of dead processes.
+ * Whether the process that calls `Journal.own` stays up. If so, `own` can return before it has released the runs of
+ * dead processes, because the process will be notified when those runs become available.
  */
 export const IsLongLived: Context.Reference<boolean> = Context.Reference<boolean>("sluice/IsLongLived", {
   defaultValue: () => false

@@ -2,7 +2,6 @@
 export class Listeners<K, A> {
   private readonly listenersByRun = new Map<K, Set<A>>()
 
-  /** Adds a listener. Returns a function that removes it. */
   add(run: K, listener: A): () => void {
     const listeners = this.listenersByRun.get(run) ?? new Set()
     this.listenersByRun.set(run, listeners.add(listener))
@@ -16,7 +15,6 @@ export class Listeners<K, A> {
     return this.listenersByRun.get(run)
   }
 
-  /** The ids or keys of the runs that have at least one listener. */
   get runs(): ReadonlyArray<K> {
     return [...this.listenersByRun.keys()]
   }

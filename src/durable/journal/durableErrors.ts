@@ -48,8 +48,8 @@ export class InboxFull extends JournalUnavailable.extend<InboxFull>("InboxFull")
 }
 
 /**
- * A call needs a durable run, but the workflow was provided by its own `layer`, so its runs are only in memory. The
- * call dies with this error.
+ * The calling code needs a durable run, but the workflow was provided by its own `layer` instead of `Durable.layer`, so
+ * its runs are only in memory. The caller dies with this error.
  */
 export class NotDurable extends Data.TaggedError("NotDurable")<{ readonly workflow: string }> {
   override get message(): string {
@@ -82,7 +82,7 @@ export class PayloadNotStorable extends Data.TaggedError("PayloadNotStorable")<{
 export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
   readonly workflow: string
   readonly runId: string
-  /** The state that the run is in or begins in. Empty for a signal. */
+  /** The run's current state, or the start state for a new run's input. Empty if the value is a signal's payload. */
   readonly state: string
   /** The name of the state, exit, signal or store key that the value was meant for. */
   readonly target: string
@@ -112,8 +112,9 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
 }
 
 /**
- * A durable run has called an in-memory child workflow that completed steps with compensations. Those steps cannot
- * outlive the calling state, so the run dies with this error. Provide the child workflow with `Durable.layer` too.
+ * A durable run has called an in-memory child workflow that completed steps with compensations. Those steps could not
+ * be undone once the parent leaves the calling state, so the parent dies with this error. Provide the child workflow
+ * with `Durable.layer` too.
  */
 export class StepsNotKept extends Data.TaggedError("StepsNotKept")<{
   readonly workflow: string

@@ -2,7 +2,7 @@
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /**
- * The oldest table format whose release may still write to the current tables. Releases with older formats are locked
+ * A release may only write to the current tables if it supports at least this table format. Older releases are locked
  * out, because they would miss items appended to lists.
  */
 export const oldestWriterFormat = "7"

@@ -1,14 +1,12 @@
-/** Metrics about the journal and the runs stored in it. */
 import { Context, Metric } from "effect"
 
-/** How long a journal transaction takes to reach the disk, in seconds. */
 export const commitDuration = Metric.histogram("workflow.journal.commit.duration", {
   description: "Duration of journal transactions",
   attributes: { unit: "s" },
   boundaries: [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1]
 })
 
-/** Number of changes in a journal transaction. Changes that arrive together share one. */
+/** The number of changes in a journal transaction. Changes that arrive together share a transaction. */
 export const commitSize = Metric.histogram("workflow.journal.commit.size", {
   description: "Number of changes in a journal transaction",
   boundaries: [1, 2, 4, 8, 16, 32, 64, 128, 256]
@@ -20,7 +18,6 @@ export const commitSize = Metric.histogram("workflow.journal.commit.size", {
  */
 export const durableRuns = Metric.gauge("workflow.durable_runs", { description: "Durable runs, by status" })
 
-/** Durable runs that are due and that no process has taken yet, by workflow. */
 export const backlogLength = Metric.gauge("workflow.backlog", {
   description: "Durable runs that are due and have no owner yet"
 })

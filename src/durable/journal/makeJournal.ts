@@ -30,10 +30,8 @@ export const makeJournal = (core: JournalCore & Partial<Journal>): Journal => ({
   ...core
 })
 
-/** How many runs or visits are read per query. */
 export const pageSize = 1000
 
-/** Returns all runs that match a filter, the oldest first. */
 const readAllRuns = (
   core: JournalCore,
   filter: RunFilter
@@ -47,7 +45,6 @@ const readAllRuns = (
     }
   })
 
-/** Returns the first `limit` matching runs whose keys are above `after`. */
 const readRunsAfter = (
   core: JournalCore,
   filter: RunFilter,

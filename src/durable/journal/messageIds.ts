@@ -9,8 +9,8 @@
 export const signalIdRetentionMillis = 7 * 86_400_000
 
 /**
- * Marks the ids that Sluice generates. No sender can repeat such an id, so the message can be deleted together with its
- * visit.
+ * Marks the ids that Sluice generates. No sender can repeat such an id, so the message need not be kept for
+ * deduplication when old history is deleted.
  */
 export const generatedIdPrefix = "sluice-made:"
 

@@ -5,8 +5,8 @@
 import type { Journal, StoresAll } from "./Journal.ts"
 
 /**
- * Whether the journal stores `Change.appended`, `Change.batch` or `NewMessage.start`. Never pass these fields to a
- * journal that does not.
+ * Whether the journal supports the optional field `Change.appended`, `Change.batch` or `NewMessage.start`. Never pass a
+ * field that the journal does not support.
  */
 export const supportsFeature = (journal: Journal, feature: "appends" | "batches" | "starts"): boolean =>
   feature === "starts"

@@ -5,7 +5,6 @@
 
 export const defaultPayloadLimitBytes: number = 1024 * 1024
 
-/** Returns the UTF-8 size of `text` in bytes if it exceeds `limit`, and otherwise `undefined`. */
 export const sizeIfOverLimit = (text: string, limit: number): number | undefined => {
   // A UTF-16 code unit takes at most three bytes in UTF-8, so short strings need not be measured.
   if (text.length * 3 <= limit) return undefined

@@ -1,6 +1,6 @@
 /**
- * Extra methods for journals that a Cloudflare Worker reaches through a Durable Object. Ordinary polling suits them
- * badly, because every row read is billed and requests cannot share a timer.
+ * Extra methods for journals that a Cloudflare Worker reaches through a Durable Object. Ordinary polling suits such
+ * journals badly, because every row read is billed and requests cannot share a timer.
  */
 import type { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"

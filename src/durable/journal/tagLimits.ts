@@ -9,14 +9,17 @@ import { type GraphTag, isLimited } from "../../core/graph/Graph.ts"
 import type { LoadedRun, Move, RunFilter } from "./Journal.ts"
 import { hasBegun } from "./runStatus.ts"
 
-/** The limits that apply to each of a workflow's queues. They are stored as JSON in a journal note. */
+/** The limits that apply to each of a workflow's queues. The journal stores them as JSON. */
 export interface QueueLimits {
   /** The names of the limited tags. Runs with the same values for these tags share a queue. */
   readonly tags: ReadonlyArray<string>
   /** How many runs of one queue may execute at the same time. Absent if there is no limit. */
   readonly concurrency?: number | undefined
   readonly rate?: Rate | undefined
-  /** Set if the newest input must be executed last. A run then never overtakes an older run that is paused. */
+  /**
+   * Set if runs must execute in order, so that the newest input takes effect last. A run then never overtakes an older
+   * run that is paused.
+   */
   readonly keepsOrder?: true | undefined
 }
 
@@ -26,7 +29,9 @@ export interface Rate {
   readonly window: number
 }
 
-/** The default if the journal has no limits note. Releases that do not write the note only support this limit. */
+/**
+ * The default if the journal has no stored limits. Releases that do not store limits only support one run at a time.
+ */
 const oneAtATime: QueueLimits = { tags: [], concurrency: 1 }
 
 export const readLimits = (note: string | undefined): QueueLimits =>
@@ -52,7 +57,6 @@ export const limitsOf = (tags: ReadonlyArray<GraphTag>): QueueLimits | undefined
 export const queueOf = (names: ReadonlyArray<string>, tags: Readonly<Record<string, string>>): string =>
   JSON.stringify(names.map((name) => tags[name]))
 
-/** Returns a filter for the runs whose limited tags have the same values as this run's. */
 export const sameQueueFilter = ({ tags: names }: QueueLimits, { tags, workflow }: LoadedRun): RunFilter => ({
   workflow,
   tags: Record.filter(tags, (_, name) => names.includes(name))
@@ -76,7 +80,6 @@ export const requiredQueueMove = ({ tags: names }: QueueLimits, run: LoadedRun):
 export interface Queue {
   /** An upper bound on the number of runs in the queue, which is available without counting them. */
   readonly maxRuns: number
-  /** Counts the runs that hold a concurrency slot. */
   readonly usedSlots: () => number
   /** Returns the key of the next run in start order, or `undefined` if that run's status is not `queued`. */
   readonly next: () => number | undefined
@@ -106,12 +109,12 @@ export const maxDateMillis = 8.64e15
 
 /**
  * Gives slots to the next runs in a queue, as far as its limits allow. If the queue is then full, its remaining due
- * runs are all marked `queued`. Otherwise a worker would have to claim each of them in turn before it reached the runs
- * of other queues.
+ * runs are all marked `queued`. Without that, a worker would have to claim each of them before it reached the runs of
+ * other queues.
  */
 export const admitQueuedRuns = ({ concurrency, rate }: QueueLimits, queue: Queue, now: number): void => {
-  // Skip counting if the queue is too short to reach the limit. The factor is 2 because a rate limit counts a retried
-  // run as both begun and due.
+  // Skip counting runs if the queue is too short to reach the limit. The factor is 2 because a rate limit can count a
+  // retried run twice: once as begun and once as due.
   const isReachable = (limit: number) => limit <= 2 * queue.maxRuns
   const freeSlots =
     concurrency !== undefined && isReachable(concurrency) ? concurrency - queue.usedSlots() : Number.POSITIVE_INFINITY
@@ -130,7 +133,7 @@ export const admitQueuedRuns = ({ concurrency, rate }: QueueLimits, queue: Queue
 
 /**
  * Returns the earliest time at which the rate limit could let another run begin. The real time may be later, because
- * runs that are due have not begun yet.
+ * runs that already have a slot only count against the limit from when they begin.
  */
 const earliestStartTime = ({ limit, window }: Rate, queue: Queue, now: number): number => {
   const remainingStarts = limit - queue.due()

@@ -16,8 +16,9 @@ export const needsPostgres = (): Effect.Effect<never> =>
   Effect.die(invalidTransactionError("needs a journal in PostgreSQL"))
 
 /**
- * Executes an Effect in a transaction. If the connection is lost, the rollback fails as well, and Effect would turn
- * every error into a defect. This wrapper keeps them as failures, so that the caller can handle them.
+ * Executes an Effect in a transaction. If the connection is lost, the SQL rollback fails as well, and
+ * `sql.withTransaction` would report a defect. This wrapper reports an ordinary failure instead, which the caller can
+ * handle.
  */
 export const withTransaction = <A, E, R>(
   sql: SqlClient,

@@ -5,19 +5,20 @@
 import type { Batch, StreamEnd } from "../journal/Journal.ts"
 
 /**
- * Either an event with its payload, or the decision to keep or discard a group of events. A discard includes a part
- * number if that branch result remains stored for a `retry`.
+ * Either an event with its payload, or the decision to keep or discard a group of events. If a branch's events are
+ * discarded but its result stays stored for a `retry`, `part` is the number of the result's row.
  */
 export type StoredEntry =
   | readonly [group: number, event: string, payload: unknown]
   | readonly [group: number, keeps: boolean, part?: number]
 
-/** Links a branch's group of events to the part row that stores the branch's result. */
+/** Links the group of events that a branch emitted to the number of the row that stores the branch's result. */
 export type GroupLink = readonly [group: number, part: number]
 
 /**
- * Lets the run's next owner find the event groups that are still undecided or linked to a stored branch. It holds only
- * the oldest such group and this batch's new links, because a full list would be rewritten for every `forEach` item.
+ * Tells the run's next owner where to look for groups of events that may still have to be kept or discarded. It holds
+ * only the oldest such group and the `GroupLink`s that are new in this batch, because a full list would be rewritten
+ * for every `forEach` item.
  */
 export type OpenGroups = readonly [] | readonly [oldest: number, ...links: ReadonlyArray<GroupLink>]
 

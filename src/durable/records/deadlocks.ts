@@ -11,7 +11,6 @@ import { limitsNoteName } from "../journal/storedNames.ts"
 import { readLimits, sameQueueFilter, waitsForSlot } from "../journal/tagLimits.ts"
 import { workflowOf } from "./parts.ts"
 
-/** The explanation shown to operators for a deadlocked run. */
 export const deadlockExplanation =
   "callers have all places within the `concurrency` of a tag, and wait for called runs that need one of these places. Cancel a caller, and give called runs another value of the tag"
 
@@ -57,8 +56,8 @@ export const findDeadlockedRuns = (
 const isQueued = (run: LoadedRun): boolean => run.status === "queued" && waitsForSlot(run)
 
 /**
- * Reads the runs that hold the slots of this run's queue. Returns none if a slot is free, or is held by a run that is
- * neither running nor waiting.
+ * Reads the runs that hold the slots of this run's queue. Returns an empty list if a slot is free, or is held by a run
+ * that is neither running nor waiting.
  */
 const readSlotHolders = (journal: Journal, run: LoadedRun): Runs =>
   Effect.gen(function* () {
@@ -71,7 +70,6 @@ const readSlotHolders = (journal: Journal, run: LoadedRun): Runs =>
     return holders.length < concurrency ? [] : holders
   })
 
-/** Reads the unfinished child runs that the run's current state has started. */
 const readOpenChildren = (journal: Journal, { parts, status }: LoadedRun): Runs => {
   const isActive = status === "running" || status === "waiting"
   const calls = isActive ? parts.filter(({ kind, value }) => kind === "run" && !isEncoded(value)) : []

@@ -6,12 +6,12 @@ import { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 
-/** A run's encoded store values and Sluice's own entries, by name. */
+/** A run's encoded store values and Sluice's own records for that run, by name. */
 export type Entries = Readonly<Record<string, string>>
 
 export interface Entry<A> {
   read(cells: Entries): A
-  /** Returns the entries to add to `Change.cells` in order to store `value`. */
+  /** Returns what to add to `Change.cells` in order to store `value`. */
   write(value: NonNullable<A>): Entries
 }
 
@@ -30,8 +30,8 @@ export interface OwnEntry<Fields extends ReadonlyArray<unknown>> {
 }
 
 /**
- * Declares a per-run record that a fork does not inherit. Run 7 stores `[7, ...fields]`, so when its fork 9 reads the
- * copied entry, the key does not match and the result is empty.
+ * Declares a per-run record that a fork does not inherit. The record starts with the run's key: run 7 stores
+ * `[7, ...fields]`. A fork with key 9 gets a copy, but reads it as empty because the keys differ.
  */
 export const declareOwnEntry = <Fields extends ReadonlyArray<unknown>>(name: string): OwnEntry<Fields> => {
   const entry = declareEntry<readonly [run: number, ...Fields] | undefined>(name, undefined)
@@ -50,22 +50,22 @@ export type JournalEffect<A> = Effect.Effect<A, JournalUnavailable>
 
 export interface Note<A> {
   readonly read: JournalEffect<A>
-  /** Reads the note's raw JSON, to compare it or to pass it to `replace`. */
+  /** Reads the record's raw JSON, to compare it or to pass it to `replace`. */
   readonly text: JournalEffect<string | undefined>
   parse(text: string | undefined): A
   write(value: NonNullable<A>): JournalEffect<unknown>
-  /** Compare-and-set: writes `value` only if the note's raw JSON still equals `before`. Returns whether it did. */
+  /** Compare-and-set: writes `value` only if the stored JSON still equals `before`. Returns whether it did. */
   replace(before: string | undefined, value: A): JournalEffect<boolean>
   /**
-   * Atomically applies `change` to the note, and returns the new value. Nothing is written if `change` returns its
-   * argument. If another process writes first, `change` is called again.
+   * Atomically applies `change` to the stored value, and returns the new value. Nothing is written if `change` returns
+   * its argument. If another process writes first, `change` is called again.
    */
   update(change: (value: A, now: number) => A | JournalEffect<A>): JournalEffect<A>
 }
 
 /**
- * Declares a journal note that exists once per owner, which is usually a workflow. Reading it returns `defaultValue`
- * until it is first written.
+ * Declares a JSON record (a journal note) that is stored once per workflow, or per whatever else `nameOf` takes.
+ * Reading it returns `defaultValue` until it is first written.
  */
 export const declareNote =
   <A, Of extends ReadonlyArray<unknown> = [workflow: string]>(nameOf: (...owner: Of) => string, defaultValue: A) =>
@@ -80,7 +80,8 @@ export const declareNote =
         const stored = yield* text
         const before = parse(stored)
         const changed = change(before, yield* Clock.currentTimeMillis)
-        // A note's value is plain JSON, so an Effect can only be the Effect that `change` is allowed to return.
+        // The cast is safe because stored values are plain JSON, so any Effect here must be the `JournalEffect<A>` that
+        // `change` may return.
         const after = Effect.isEffect(changed) ? yield* changed as JournalEffect<A> : changed
         if (after === before || (yield* replace(stored, after))) return after
       }

@@ -29,7 +29,7 @@ const departureEntry = declareOwnEntry<[seq: number, how: DepartureKind, to?: nu
 
 /**
  * Records that something other than the state's own work chose the transition out of visit `seq`. If an operator moved
- * the run back, `to` is the first visit whose work they may have asked to repeat.
+ * the run back, `to` is the earliest visit whose work the operator may want repeated.
  */
 export const writeDeparture = (run: number, seq: number, how: DepartureKind, to?: number): Entries =>
   to === undefined ? departureEntry.write(run, seq, how) : departureEntry.write(run, seq, how, to)
@@ -50,8 +50,8 @@ export const readDeparture = (
 const overdueEntry = declareOwnEntry<[seq: number, what: string]>(overdueFunctionEntryName)
 
 /**
- * Returns a change that records which interrupted function the run is still waiting for. Passing no `description`
- * removes the record.
+ * Returns a change that records that the run is still waiting for the Promise of an interrupted user function. Passing
+ * no `description` removes the record.
  */
 export const writeOverdue = (run: number, seq: number, description: string | undefined): Change => ({
   run,
@@ -60,8 +60,8 @@ export const writeOverdue = (run: number, seq: number, description: string | und
 })
 
 /**
- * Describes the interrupted function that the run is still waiting for. Ignores an entry from another visit, which a
- * retry may have copied.
+ * Describes the interrupted user function whose Promise the run is still waiting for. Ignores a record from an earlier
+ * visit, which a retry may have copied.
  */
 export const readOverdue = (run: LoadedRun): string | undefined => {
   const [seq, description] = isEncoded(run.cells[overdueFunctionEntryName] ?? "") ? [] : overdueEntry.read(run)
@@ -71,15 +71,18 @@ export const readOverdue = (run: LoadedRun): string | undefined => {
 export const finalEntry = declareOwnEntry<[seq: number]>(finalVisitEntryName)
 
 /**
- * Returns the number of the run's last visit to a final state or exit, which is where a rollback stops. Returns 0 if
- * the entry is missing or unreadable, so that all visits are searched.
+ * Returns the number of the run's last visit to a `final` state or exit, which is where a rollback stops. Returns 0 if
+ * that number is missing or unreadable, so that all visits are searched.
  */
 export const readLastFinalVisit = (run: LoadedRun): number =>
   finalVisitEntryName in run.cells ? tryOr(() => finalEntry.read(run)[0] ?? 0, 0) : 0
 
 export const successorEntry = declareOwnEntry<[id: string]>(successorEntryName)
 
-/** The signals that ended visit `seq` or its branches. A retry uses them to decide which signals may be sent again. */
+/**
+ * The signals that caused the transition out of visit `seq`, or completed its branches. A retry uses this record to
+ * decide which signals may be sent again.
+ */
 export interface TransitionSignals {
   readonly seq: number
   /**
@@ -93,12 +96,16 @@ export interface TransitionSignals {
 
 export const transitionSignalsEntry = declareEntry<TransitionSignals | undefined>(transitionSignalsEntryName, undefined)
 
-/** For each signal that a retry has rewound, by message number: whether its id may be used again. */
+/**
+ * Lists the signals whose transitions a retry has reverted. Maps each message number to whether the signal may be sent
+ * again with the same id.
+ */
 export const rewoundSignalsEntry = declareEntry<Readonly<Record<number, boolean>>>(rewoundSignalsEntryName, {})
 
 /**
- * Store values that are already in the form of a newer `version` than the run's, and so are kept apart until its next
- * transition. A key that is in `keys` but not in `cells` has been removed.
+ * Store values that a newer definition `version` has written. They are kept apart from the store until the run's next
+ * transition, because the run's old version could not read them. A store key that is in `keys` but not in `cells` has
+ * been removed.
  */
 export interface SeparateStore {
   readonly version: number
@@ -106,8 +113,8 @@ export interface SeparateStore {
   readonly keys: ReadonlyArray<string>
   readonly cells: Readonly<Record<string, string>>
   /**
-   * The definition version of the run's input. Set if a process that lacked the migration moved the run back to a step
-   * of an older version.
+   * The definition version of the run's input. Set if the run was moved back to a step of an older version, by a
+   * process that had no migration to convert that step.
    */
   readonly inputVersion?: number | undefined
 }
@@ -115,31 +122,35 @@ export interface SeparateStore {
 export const separateStoreEntry = declareEntry<SeparateStore | undefined>(separateStoreEntryName, undefined)
 
 /**
- * Everything needed to reconstruct the idempotency keys that were used in a visit before a retry. `id` and `origin`
- * identify the run that made the visit.
+ * Everything needed to reconstruct the idempotency keys of a visit (one execution of a state) from before a retry. `id`
+ * and `origin` identify the run that made the visit.
  */
 export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly seq: number
-  /**
-   * Records which work was undone and restarted during the visit, since each restart (a new "generation") has a new
-   * idempotency key.
-   */
+  /** How often the state and each of its branches were undone and restarted. Each restart has a new idempotency key. */
   readonly lives?: EndedGenerations | undefined
   /**
-   * Whether the state's handler finished and chose the transition, or still had a step to undo when the run ended. Only
-   * set if `lives` is.
+   * Whether the state's handler finished and chose the transition, or the state still had a step to undo when the run
+   * ended. Only set together with `lives`.
    */
   readonly isComplete?: boolean
-  /** The work (such as the state itself or a branch) that a later rollback has undone, by name. */
+  /** The names of the work, such as the state itself or a branch, that a later rollback has undone. */
   readonly undone?: ReadonlyArray<string> | undefined
-  /** The work (such as the state itself or a branch) that has a compensation, by name. Only set if `lives` is. */
+  /**
+   * The names of the work, such as the state itself or a branch, that has a compensation. Only set together with
+   * `lives`.
+   */
   readonly compensated?: ReadonlyArray<string> | undefined
   /**
-   * The signal whose handler received the visit's idempotency key: its message number if it is still in the inbox, and
-   * otherwise `taken`. It is `unknown` if the process that retried the run did not know the state.
+   * The signal whose handler received the state's idempotency key. This is the message number if the signal is still in
+   * the inbox, and `taken` if it was consumed. It is `unknown` if the process that retried the run did not know the
+   * state.
    */
   readonly signal?: number | "taken" | "unknown" | undefined
-  /** Records what the visit used its idempotency keys for, such as a hash of a child's input, by usage name. */
+  /**
+   * What each idempotency key was used for, such as the hash of a child's input. The property names come from
+   * `usageName`.
+   */
   readonly uses?: Readonly<Record<string, number>> | undefined
   /**
    * Set if a child workflow failed during the visit, and the state's work then got a new idempotency key. Only an older
@@ -148,22 +159,23 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly isRenewed?: true
   /** The visit's `Durable.once` results. Older releases do not write this. */
   readonly once?: OnceRecord | undefined
-  /** If this visit was itself a repeat after an earlier retry, the work that it repeated. */
+  /** If the run was retried more than once, the even earlier work that this work repeated. */
   readonly before?: EarlierWork | undefined
 }
 
 export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
   readonly work: EarlierWork
   /**
-   * Set if we cannot tell whether a matching new visit is the same work. That happens if this visit belonged to a child
-   * with a different input, was blocked partway through, or an operator asked for its work to be done again.
+   * Set if a new execution of this state with the same payload may still be different work. That is so if this
+   * execution belonged to a child run with a different input, if it was blocked partway through, or if an operator
+   * asked for it to be done again.
    */
   readonly isOther?: true
 }
 
 /**
- * The visits that a retried run may repeat. `origin` is the run's idempotency key prefix, which shows whether the entry
- * was copied from another run.
+ * The executions of states that a retried run may repeat. `origin` is the run's idempotency key prefix, which reveals
+ * whether this record was copied from another run.
  */
 export const earlierVisitsEntry = declareEntry<
   { readonly origin: string; readonly visits: ReadonlyArray<EarlierVisit> } | undefined

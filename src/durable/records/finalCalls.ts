@@ -1,6 +1,6 @@
 /**
- * Records in a parent run's store which of its child runs have final steps, because a retry must not repeat those
- * children.
+ * Records in a parent run's store which of its child runs have steps that can never be undone (`final` steps), because
+ * a retry must not repeat those children.
  */
 import type { LoadedRun } from "../journal/Journal.ts"
 import { finalChildEntryName } from "../journal/storedNames.ts"
@@ -8,8 +8,8 @@ import { finalChildEntryName } from "../journal/storedNames.ts"
 const prefix = finalChildEntryName("")
 
 /**
- * Returns the store changes that record child `id` for the parent with key `run`, and remove the records of the
- * `replaced` children.
+ * Returns the store changes that mark child `id` as having `final` steps, and unmark the `replaced` children. `run` is
+ * the parent run's key.
  */
 export const writeFinalCall = (
   run: number,
@@ -21,7 +21,8 @@ export const writeFinalCall = (
 ]
 
 /**
- * Returns the ids of the run's children that have final steps. Ignores entries that a fork has copied from another run.
+ * Returns the ids of the run's children that have `final` steps. Ignores records that a fork has copied from another
+ * run.
  */
 export const readFinalCalls = ({ cells, key }: LoadedRun): ReadonlyArray<string> =>
   Object.keys(cells)

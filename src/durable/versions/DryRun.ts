@@ -1,6 +1,6 @@
 /**
  * Tests whether new code could continue and roll back a stored run, by decoding the run as a worker would but executing
- * nothing. Both pre-deploy checks use this.
+ * nothing. Pre-deploy checks use this.
  */
 
 import { Effect } from "effect"
@@ -29,7 +29,9 @@ export interface StepInVisit {
   readonly visit: Visit | undefined
 }
 
-/** A signal that a branch of the current state has consumed. The journal only has it as that branch's result. */
+/**
+ * A signal that a branch of the current state has consumed. The journal stores the signal only as that branch's result.
+ */
 export interface TakenSignal {
   readonly signal: string
   readonly part: Part
@@ -81,8 +83,8 @@ export class DryRun {
   }
 
   /**
-   * Returns the most serious problem that the run would have. Its steps and consumed signals can only be checked if the
-   * handlers are available.
+   * Returns the most serious problem that the run would have under the new code. Completed steps and consumed signals
+   * are only checked if the workflow's handlers are available.
    */
   findObstacle(
     loaded: LoadedRun,
@@ -125,8 +127,8 @@ export class DryRun {
 }
 
 /**
- * Returns the key of a branch's schema in `work.kept`, which is empty for `forEach` items. Older run formats store an
- * item as a branch named after its index.
+ * Returns the property of `GraphWork.kept` that holds a branch's schema. For a `forEach` item this is the empty string.
+ * Older run formats store an item as a branch named after its index.
  */
 export const branchSchemaKey = ({ kind, name }: Part, { origin }: LoadedRun): string =>
   kind === "item" || (!detectFormat(origin).storesItems && /^\d+$/.test(name)) ? "" : name

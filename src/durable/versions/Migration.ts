@@ -23,7 +23,6 @@ interface Conversions<R> {
 
 type Undos<R> = Readonly<Record<string, (context: never) => Effect.Effect<unknown, unknown, R>>>
 
-/** Converts the value that it receives in `context`. */
 type Convert = (context: never) => unknown
 
 type Converters = Readonly<Record<string, Convert>>

@@ -1,6 +1,6 @@
 /**
- * A pre-deploy check that finds the runs in flight which the new code could not continue, roll back, or decode signals
- * for.
+ * A pre-deploy check. It finds the runs in flight that the new code could not continue or roll back, or whose signals
+ * it could not decode.
  */
 import { Array, Effect, Equal } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
@@ -24,7 +24,6 @@ import { readFingerprint } from "./fingerprint.ts"
 
 export type { DeployedWorkflow }
 
-/** A run that the check has flagged, and why. */
 export interface FlaggedRun {
   readonly workflow: string
   readonly id: string
@@ -131,7 +130,6 @@ class RunsCheck {
     })
   }
 
-  /** Returns an error if one of the run's steps needs a migration that has been deleted. */
   private findMissingMigration({ run, steps }: EndedChild): Effect.Effect<Error | undefined, JournalUnavailable> {
     const deployed = findWorkflowFor(this.served, run.workflow, run.version)
     if (deployed === undefined || steps.length === 0) return Effect.undefined
@@ -141,8 +139,8 @@ class RunsCheck {
   }
 
   /**
-   * Returns the signals that the run's branches have consumed. Fingerprints from older releases do not name a branch's
-   * signal, so signals with a matching schema go into `perhaps`.
+   * Returns the signals that the run's branches have consumed. Older releases did not record which signal a branch
+   * waits for, so any signal whose schema matches the branch's goes into `perhaps`.
    */
   private readBranchSignals(
     run: LoadedRun
@@ -183,7 +181,10 @@ class RunsCheck {
     })
   }
 
-  /** Explains why an ended child could not be rolled back (`isCertain`), or why we cannot tell. */
+  /**
+   * Explains why an ended child run could not be rolled back (`isCertain` is true), or why we cannot tell (`isCertain`
+   * is false).
+   */
   private findUndoProblem({
     run,
     steps

@@ -1,9 +1,9 @@
 /**
  * Converts stored JSON from an old schema to a new one during a migration.
  *
- * The old schema may come from a published definition file, which lacks the application's own transformations. If one
- * of those stored euros as cents, a naive conversion would multiply the amount by 100 again. The checks here throw
- * rather than guess.
+ * The old schema may come from a published definition file, which lacks the application's own transformations. If such
+ * a transformation stored euros as cents, a naive conversion would multiply the amount by 100 again. The checks here
+ * throw rather than guess.
  */
 import { Predicate, Result } from "effect"
 import { tryOr } from "../../core/base/tryOr.ts"
@@ -11,9 +11,9 @@ import { type EncodeMode, encodeAsNew, encodeAsValidated, type ValueCodec } from
 import { differsWithinType, hasPlaceholder, yieldsEncodedValues } from "./schemaPlaceholders.ts"
 
 /**
- * Chooses whether to enforce the new schema's refinements on a migrated value. They are skipped if the old schema had
- * any, because they may be the same ones, which the value has already passed. We cannot compare them, because published
- * schemas omit their code.
+ * Chooses whether to enforce the new schema's refinements on a migrated value. If the old schema had refinements, we
+ * skip the new ones, because they may be the same refinements that the value has already passed. We cannot compare
+ * them, because a published definition file omits their code.
  */
 const encodeModeAfter = (old: ValueCodec): EncodeMode => (old.hasRefinements() ? encodeAsValidated : encodeAsNew)
 
@@ -48,8 +48,8 @@ export const convertStoredValue = (
   if (convert !== undefined) return writeConverted(from, to, text, convert(readToConvert(from, text)))
   const value = from.decode(text)
   if (yieldsEncodedValues(from.ast) && mayLackCodec(value, to.decode(text))) throw missingCodecError()
-  // Encoding may fail because a schema class only encodes its own instances. It can still decode any data of the same
-  // shape.
+  // Encoding may fail, because a schema class only encodes its own instances. In that case we decode the stored JSON
+  // with the new schema below.
   const written = Result.getOrUndefined(Result.try(() => encodeModeAfter(from)(to, value)))
   if (written === text) return text
   if (written !== undefined && !shouldKeepOriginalJson(from, to, text, written)) return written
@@ -59,8 +59,8 @@ export const convertStoredValue = (
 }
 
 /**
- * Detects a value that may still be encoded although it looks decoded. That is the case if the new schema returns at
- * least one field with its stored type, and changes the value of no such field.
+ * Whether a value may still be in its stored form although it looks decoded, such as cents instead of euros. We suspect
+ * this if the new schema decodes some fields to the type that they are stored as, and changes none of those fields.
  */
 const mayLackCodec = (encoded: unknown, read: unknown): boolean =>
   !differsWithinType(encoded, read) && hasSameTypedLeaf(encoded, read)
@@ -72,9 +72,9 @@ const hasSameTypedLeaf = (left: unknown, right: unknown): boolean => {
 }
 
 /**
- * Whether the new schema should decode the original JSON, because the old schema only describes its shape. A published
- * schema lacks the application's transformations, and its unions may pick a member with fewer fields. Throws if the
- * JSON is ambiguous.
+ * Whether to give the stored JSON directly to the new schema, without decoding it with the old schema first. That is
+ * needed if the old schema comes from a published definition file, which lacks the application's transformations and
+ * may pick a union member with fewer fields. Throws if the JSON is ambiguous.
  */
 const shouldKeepOriginalJson = (from: ValueCodec, to: ValueCodec, text: string, written: string): boolean => {
   if (from.isStandard) return false
@@ -89,7 +89,8 @@ const shouldKeepOriginalJson = (from: ValueCodec, to: ValueCodec, text: string, 
   )
   rejectDoubleEncoding(sameTypeChanges, to, written, from.decode(text))
   if (suspectChanges.every(isDropped) && !decodesAllFields(() => to, text)) return false
-  // Some other field has a new transformation, which must not be applied to the old JSON.
+  // Give up if another changed field has a transformation that only the new schema has, because that field's stored
+  // JSON must not be decoded with it.
   if (
     changes.some((change) => !isDropped(change) && !hasPlaceholder(from.ast, change.path)) &&
     suspectChanges.length < changes.length
@@ -118,8 +119,9 @@ const findLeafChanges = (text: string, written: string): ReadonlyArray<LeafChang
 const isDropped = ({ now }: LeafChange): boolean => now === undefined
 
 /**
- * Returns the changes to fields that may have had a transformation which the old schema lacks. A published Standard
- * Schema does not mark such fields, so any of its changes may be suspect.
+ * Returns the changes to fields whose transformation may be missing from the old schema, because it comes from a
+ * published definition file. For a Standard Schema, that file does not mark such fields, so all the changes may be
+ * suspect.
  */
 const findSuspectChanges = (
   changes: ReadonlyArray<LeafChange>,
@@ -139,8 +141,8 @@ const valueAt = (value: unknown, path: ReadonlyArray<string>): unknown =>
   path.reduce((child, key) => (Predicate.hasProperty(child, key) ? child[key] : undefined), value)
 
 /**
- * Throws if a stored field would be treated as decoded and then encoded again into a different value of the same type.
- * That is only correct if the transformation is new, which we cannot tell.
+ * Throws if a stored field might be encoded twice, as when 100 cents are taken for euros and stored as 10000. Such a
+ * change is only correct if the transformation is new, which we cannot tell.
  */
 const rejectDoubleEncoding = (
   changes: ReadonlyArray<LeafChange>,
@@ -151,8 +153,8 @@ const rejectDoubleEncoding = (
   const sameTypeChanges = changes.filter(({ before, now }) => typeof before === typeof now)
   if (sameTypeChanges.length === 0) return
   const value = to.decode(written)
-  // A schema that only normalizes a value, for example by trimming it, is harmless. It reads back what it wrote
-  // unchanged.
+  // A schema that only normalizes a value, for example by trimming it, is harmless. We recognise it because decoding
+  // does not change the value that it wrote.
   const recoded = sameTypeChanges.find(
     ({ before, now, path }) => valueAt(sourceValue, path) === before && valueAt(value, path) !== now
   )

@@ -25,7 +25,10 @@ export const isConverted = (
       (states.some((name) => names.states.includes(name)) || cells.some((name) => names.cells.includes(name)))
   )
 
-/** Records which states and store keys these migrations convert, so that this is still known after they are deleted. */
+/**
+ * Records which states and store keys these migrations convert, so that this is still known after the migrations are
+ * deleted from the code.
+ */
 export const recordConvertedNames = Effect.fnUntraced(function* (
   journal: Journal,
   workflow: string,
@@ -47,7 +50,7 @@ export const recordConvertedNames = Effect.fnUntraced(function* (
 /** Returns an error if only a deleted migration could convert the step's payload. */
 type MissingMigrationCheck = (step: Step, visit: Visit | undefined) => Error | undefined
 
-/** Builds the check for one workflow's steps, or returns `undefined` if no migration has been deleted. */
+/** Builds a `MissingMigrationCheck` for one workflow, or returns `undefined` if no migration has been deleted. */
 export const loadMissingMigrationCheck = Effect.fnUntraced(function* (
   journal: Journal,
   { name, version: currentVersion }: Graph,

@@ -5,8 +5,8 @@
 import { Predicate, Record, Schema, type SchemaAST } from "effect"
 
 /**
- * The keys are stored in journals. Each also covers other schemas with the same transformation, such as
- * `DateFromString` for `Date`.
+ * Effect's built-in transformations, by the names under which journals store them. Each name also covers other schemas
+ * with the same transformation: `Date` covers `DateFromString`, for example.
  */
 const codecs = (): Readonly<Record<string, Schema.Top>> => ({
   BigDecimal: Schema.BigDecimal,
@@ -46,7 +46,7 @@ export type Outline =
   | { readonly items: Outline }
   | { readonly anyOf: ReadonlyArray<Outline> }
 
-/** Returns a payload's outline, or `undefined` if the payload uses none of the known codecs. */
+/** Describes where a payload uses Effect's built-in transformations, or returns `undefined` if it uses none. */
 export const outlineOf = (schema: Schema.Top): Outline | undefined => {
   const outline = toOutline(Schema.toCodecJson(schema).ast)
   return JSON.stringify(outline).includes('{"codec":"') ? outline : undefined
@@ -86,8 +86,8 @@ const toOutline = (ast: SchemaAST.AST): Outline => {
 }
 
 /**
- * Returns the name of the known codec with the same type and transformations as `ast`, provided that `ast` has all its
- * checks.
+ * Returns the name of the built-in schema in `codecs` that has the same type and transformations as `ast`, provided
+ * that `ast` also has all of that schema's checks.
  */
 const knownCodecName = (ast: SchemaAST.AST): string | undefined =>
   Object.entries(codecs()).find(([, codec]) => {
@@ -102,7 +102,8 @@ const knownCodecName = (ast: SchemaAST.AST): string | undefined =>
   })?.[0]
 
 /**
- * Builds a schema that validates JSON against an outline. Codec names that only a later release knows accept anything.
+ * Builds a schema that validates JSON against an `Outline`. A codec name that this release does not know accepts any
+ * value.
  */
 export const schemaOfOutline = (outline: Outline): Schema.Top => {
   if (outline === null) return Schema.Unknown

@@ -3,17 +3,14 @@ import { Array, Equal, Predicate, Record } from "effect"
 
 type Node = Readonly<Record<string, unknown>>
 
-/**
- * JSON Schema keywords whose value is a schema or a list of schemas, followed by those whose value maps names to
- * schemas.
- */
+/** JSON Schema keywords whose value is a schema or a list of schemas. */
 const schemaKeywords =
   /^(items|prefixItems|contains|additionalProperties|propertyNames|contentSchema|not|(all|any|one)Of)$/
 const schemaMapKeywords = /^(properties|patternProperties)$/
 
 /**
- * The other keywords that constrain data. We list these rather than the annotations, because libraries can add any
- * annotation, as Zod's `.meta()` does.
+ * The remaining keywords that constrain data. We list the constraints to compare rather than the annotations to ignore,
+ * because libraries can add any annotation, as Zod's `.meta()` does.
  */
 const constraintKeywords =
   /^(type|const|enum|required|pattern|format|multipleOf|uniqueItems|content(Encoding|MediaType)|(exclusiveM|m)(in|ax)imum|(min|max)(Length|Items|Properties|Contains))$/
@@ -23,7 +20,8 @@ export const isSameSchema = (before: unknown, now: unknown): boolean => {
   if (Equal.equals(before, now)) return true
   if (!Predicate.isObject(before) || !Predicate.isObject(now)) return false
   const [normalizeBefore, normalizeNow] = [makeNormalizer(before.definitions), makeNormalizer(now.definitions)]
-  // A pair that we have seen before is either recursive or already known to be equal.
+  // A pair of schema nodes that we meet again is either still being compared (a recursive schema) or already known to
+  // be equal.
   const visitedPairs = new Map<unknown, Set<unknown>>()
   const same = (left: unknown, right: unknown): boolean => {
     if (Array.isArray(left) && Array.isArray(right))
@@ -70,8 +68,8 @@ const resolveReference = (definitions: unknown, reference: unknown): unknown => 
 }
 
 /**
- * Inlines an `allOf` member unless its keywords clash. Effect uses `allOf` even if only an annotation clashes, which
- * must not count as a difference.
+ * Merges an `allOf` member into its parent node, unless both have the same keyword. Effect generates `allOf` even if
+ * they only share an annotation, and that must not count as a difference.
  */
 const mergeNodes = (node: Node, part: Node): Node =>
   Object.keys(part).some((key) => key in node)

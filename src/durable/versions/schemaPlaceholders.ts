@@ -12,8 +12,8 @@ const isPlaceholder = (check: SchemaAST.Check<unknown>): boolean =>
   check.annotations === undefined ? ignoresValue(check) : check.annotations.standIn === true
 
 /**
- * Recognises the unmarked placeholders in files from releases up to 0.1.0c. Unlike a real refinement, they accept any
- * value without looking at it.
+ * Recognises the placeholder checks in definition files from releases up to 0.1.0c, which have no annotation. Unlike a
+ * real refinement, a placeholder accepts any value without looking at it.
  */
 const ignoresValue = Function.memoize((check: SchemaAST.Check<unknown>): boolean => {
   const { proxy, revoke } = Proxy.revocable({}, {})
@@ -28,7 +28,7 @@ const ignoresValue = Function.memoize((check: SchemaAST.Check<unknown>): boolean
  */
 export const yieldsEncodedValues = (ast: SchemaAST.AST): boolean => SchemaAST.resolve(ast)?.sluice === "encoded"
 
-/** Whether the schema has a placeholder at `path`, or at any level above it. */
+/** Whether the schema has a placeholder for a refinement or transformation at `path`, or at any level above it. */
 export const hasPlaceholder = (ast: SchemaAST.AST, path: ReadonlyArray<string>): boolean => {
   if (ast.checks?.some(isPlaceholder)) return true
   if (ast._tag === "Suspend") return hasPlaceholder(ast.thunk(), path)
@@ -47,7 +47,7 @@ const childSchemasAt = (ast: SchemaAST.AST, key: string): ReadonlyArray<SchemaAS
   return [...ast.propertySignatures.filter(({ name }) => name === key), ...ast.indexSignatures].map(({ type }) => type)
 }
 
-/** Whether two decodings of the same JSON have different values of the same type at some position. */
+/** Given two decodings of the same JSON, returns whether some field has the same type in both but a different value. */
 export const differsWithinType = (left: unknown, right: unknown): boolean => {
   if (typeof left !== typeof right || left === null) return false
   if (!Predicate.isObjectKeyword(left)) return left !== right && !Object.is(left, right)

@@ -1,5 +1,11 @@
 /**
  * A JSON array that can be appended to in constant time. JavaScript engines concatenate strings lazily, and only copy
+ * them once a character is read. Code that appends must therefore not read the characters of `text`, only its length
+ * and identity.
+ */
+
+/**
+ * A JSON array that can be appended to in constant time. JavaScript engines concatenate strings lazily, and only copy
  * them once a character is read. Code on the append path must therefore only use the length and identity of `text`.
  */
 export class AppendOnlyJson {
@@ -19,7 +25,6 @@ export class AppendOnlyJson {
     return this.knownBytes
   }
 
-  /** Returns a new list with the elements of the JSON array `items` appended. */
   concat(items: string): AppendOnlyJson {
     if (items === emptyJsonArray) return this
     const suffix = (this.text === emptyJsonArray ? "" : ",") + items.slice(1, -1)
@@ -46,7 +51,7 @@ export const emptyJsonArray = "[]"
 const utf8Length = (text: string): number => new TextEncoder().encode(text).length
 
 /**
- * Copies a substring. A slice keeps its whole parent string alive, so an in-memory journal would retain the full list
- * for every append.
+ * Copies a substring. A slice keeps the whole original string alive, so without the copy an in-memory journal would
+ * retain the full list for every append.
  */
 const copyString = (text: string): string => JSON.parse(JSON.stringify(text))

@@ -9,7 +9,10 @@ import type { ValueCodec } from "../codecs.ts"
 import { AppendOnlyJson, emptyJsonArray } from "./AppendOnlyJson.ts"
 import { type Items, writeItems } from "./itemCodec.ts"
 
-/** Shorter lists are rewritten in full, because one row is cheaper than appends. */
+/**
+ * Lists whose JSON is shorter than this are rewritten in full, because one small row is cheaper than several appended
+ * ones.
+ */
 const minAppendLength = 1024
 
 export interface ListVersion {
@@ -45,8 +48,9 @@ export class StoredList {
   }
 
   /**
-   * If `value` is the previous list plus new items, encodes only the new ones. Otherwise returns `undefined`, as it
-   * does if a new item is invalid, so that encoding the whole list reports the error at the right index.
+   * If `value` is the previous list plus new items, encodes only the new items. Otherwise returns `undefined`, and the
+   * caller encodes the whole list. That includes the case of an invalid new item, so that the error names the right
+   * index.
    */
   tryExtend(codec: ValueCodec, value: unknown, write: (list: Items) => string): ListVersion | undefined {
     const { growth, items, list } = this.last ?? {}
@@ -74,7 +78,8 @@ export class StoredList {
   }
 
   /**
-   * Records that the journal has stored a write. If writes finish out of order, we no longer know which list it has.
+   * Records that the journal has stored a write. If writes finish out of order, we no longer know which version of the
+   * list is stored.
    */
   finishWrite(write: ListWrite): void {
     this.stored = this.writing === write ? write.version?.list : undefined

@@ -25,8 +25,8 @@ export const readItems = (codec: ValueCodec, text: string): Items => {
 }
 
 /**
- * Round-trips a value through its codec. A list may be shorter than its schema allows, since it may hold only the items
- * being appended.
+ * Encodes a value and decodes it again. A list is allowed to be shorter than its schema's minimum, because it may hold
+ * only the items being appended.
  */
 export const readBack = (codec: ValueCodec, value: unknown): unknown =>
   Array.isArray(value) && padToMinLength(codec, value) !== value

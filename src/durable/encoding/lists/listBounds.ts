@@ -7,14 +7,14 @@ import { Predicate, Result, type Schema, SchemaAST } from "effect"
 import { getSourceSchema } from "../../../core/graph/standardSchema/convert.ts"
 import type { ForeignSchema } from "../../../core/graph/standardSchema/safeCalls.ts"
 
-/** The minimum and maximum number of items in a list. */
 export interface ListBounds {
   readonly min: number
   readonly max: number
 }
 
 /**
- * Returns a list schema's length limits, or `undefined` if the schema is not a list or must see all its items together.
+ * Returns a list schema's length limits, or `undefined` if the schema is not a list or cannot validate each item on its
+ * own.
  */
 export const listBoundsOf = (schema: Schema.Top): ListBounds | undefined => {
   const source = getSourceSchema(schema)
@@ -101,8 +101,8 @@ const valibotActionBounds = (action: unknown): ListBounds | undefined => {
 }
 
 /**
- * Recovers the pipe of a Valibot schema that `toStandardJsonSchema` has wrapped. The JSON Schema converter passes each
- * step to our override hooks, and we keep those that describe the root.
+ * Recovers the steps (the pipe) of a Valibot schema that `toStandardJsonSchema` has wrapped. Converting it to JSON
+ * Schema passes each step to our override hooks, and we keep the steps of the top-level schema.
  */
 const recoverValibotPipe = ({ "~standard": { jsonSchema } }: ForeignSchema): ReadonlyArray<unknown> => {
   const visitedSteps: Array<unknown> = []
