@@ -44,7 +44,7 @@ export const makeChat = (model: Model, startRefund: StartRefund): Workflow.Workf
         await add(context, "assistant", signal)
         return to.Idle()
       },
-      // Discard a Stop that arrives after the answer has ended. If it stayed queued, it would stop the next answer.
+      // Discard `Stop` if it arrives after the answer has ended. If it stayed queued, it would stop the next answer.
       Stop: ({ stay }) => stay()
     }).after("30 days", ({ to }) => to.Closed()),
 
