@@ -1,11 +1,15 @@
 /**
- * Coordinates `close` calls made in the same tick, as with `Promise.all`. One workflow's last steps may still call
- * another, so none may finish closing until all their workers have stopped.
+ * Coordinates `close` calls made in the same tick, as in `Promise.all([orders.close(), payments.close()])`. While one
+ * workflow finishes its last steps, it may still call another. So each workflow stays open until the workers of all of
+ * them have stopped.
  */
 
 let currentGroup: Array<Promise<void>> | undefined
 
-/** Settles like `stopped`, but not before the workers of every other `close` call in this tick have stopped too. */
+/**
+ * Waits until this workflow's workers have `stopped`, and also the workers of every other workflow that was closed in
+ * the same tick.
+ */
 export const waitForCloseGroup = async (stopped: Promise<void>): Promise<void> => {
   currentGroup ??= []
   const group = currentGroup

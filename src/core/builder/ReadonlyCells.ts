@@ -3,8 +3,8 @@ import type { Standard } from "../types/Standard.ts"
 import type { Cell } from "../types/Store.ts"
 
 /**
- * Makes a durable definition's store values readonly, because mutating a value after reading it would silently lose the
- * change. Only Standard Schemas need this, as Effect's schema types are already readonly.
+ * Makes the store values of a durable definition readonly, because mutating a value in place would not save the change.
+ * Only Standard Schemas, such as Zod's, need this. Effect schemas already have readonly types.
  */
 export type ReadonlyCells<Cells> = {
   readonly [K in keyof Cells]: Cells[K] extends Cell<Standard<infer T, infer Input>>
@@ -16,7 +16,8 @@ export type ReadonlyCells<Cells> = {
 
 /**
  * `T` with deeply readonly properties. Arrays, Dates, Maps and classes keep their types, so the value stays assignable
- * to `T`. The conditions are non-distributive, because a generic `T` could otherwise not be written to the store.
+ * to `T`. The conditions wrap `T` in a tuple, because with distributive conditions, generic code could not write a `T`
+ * to the store.
  */
 export type ReadonlyFields<T, Depth extends ReadonlyArray<0> = []> = Depth["length"] extends 6
   ? T

@@ -8,7 +8,8 @@ import type { RunHandle } from "./RunHandle.ts"
 
 export interface DeprecatedRuns<D extends AnyDefinition, out E, out R> {
   /**
-   * Does the same as `run`, but begins at an entry with its payload. The run is new, so it does not undo earlier steps.
+   * Like `run`, but starts in the state `entry` with the given payload. This is a new run, so the skipped steps are
+   * never undone.
    *
    * @deprecated Write `run(input, { from: { Step: payload } })`.
    */
@@ -25,7 +26,7 @@ export interface DeprecatedRuns<D extends AnyDefinition, out E, out R> {
   ) => Effect.Effect<Outcome<D>, E | RunTimeoutOf<T> | RunIdInUseOf<I>, R>
 
   /**
-   * Does the same as `runFrom`, but in a fiber of the caller's scope. Returns a handle, as `fork` does.
+   * Like `fork`, but starts the background run in the state `entry` with the given payload.
    *
    * @deprecated Write `fork(input, { from: { Step: payload } })`.
    */

@@ -4,8 +4,9 @@ import { type AnyWorkflow, CalleeKey } from "./Implementation.ts"
 type Service = Pick<AnyWorkflow, "run" | "fork" | "signal" | typeof CalleeKey>
 
 /**
- * Creates the service that runs a workflow in memory, with its handlers' dependencies provided. `getServices` is lazy
- * because its result includes this service, so that the workflow can call itself.
+ * Creates the service that runs a workflow in memory, and provides its handlers with the result of `getServices`. That
+ * result includes the service being created, so that the workflow can call itself. It must therefore be computed
+ * lazily.
  */
 export const makeInMemoryService = (workflow: AnyWorkflow, getServices: () => Context.Context<never>): Service => {
   let handlerServices: Context.Context<never> | undefined

@@ -8,8 +8,9 @@ import { warnIfAwaited } from "./warnIfAwaited.ts"
 const stripUniqueSuffix = (key: string): string => key.replace(/#\d+$/, "")
 
 /**
- * Returns a function that runs a callback with the definition's service. If only a different definition with the same
- * name is provided, as after a hot reload, it dies with an explanation.
+ * Returns a function that looks up the definition's service and passes it to a callback. After a hot reload, the
+ * context may only have the service of another definition with the same name. The Effect then dies with an error that
+ * explains this.
  */
 export const makeServiceAccessor = (
   graph: Graph

@@ -16,8 +16,8 @@ import type { Problem } from "../types/Problem.ts"
 export type { PartialResults, PartialTimeout, Percentage, Quorum, Settled, Tolerance, Tolerate }
 
 /**
- * Continues with `required` successes, and interrupts the other branches. `results` are the successes in the order of completion. Fails
- * with `QuorumNotReached`.
+ * Continues once `required` branches have succeeded, and interrupts the other branches. `results` are the successes in
+ * the order of completion. Fails with `QuorumNotReached` if too few succeed.
  *
  * @deprecated Write `Join.atLeast(n)`, whose `results.successes` are in the order of the branches.
  */
@@ -25,13 +25,14 @@ export const quorum = <const Required extends number = number, Context = unknown
   required: AtLeastOne<"quorum", Required> | ((context: Context) => number)
 ): Quorum<Required, Context> => ({
   _tag: "quorum",
-  // The cast only removes the error message from the parameter's type. No call that compiles can pass it.
+  // The parameter's type is an error message if the argument is invalid. Such a call does not compile, so the cast is
+  // safe.
   required: required as Required
 })
 
 /**
- * Continues when a share of the branches has succeeded, and interrupts the others. The number of branches is rounded up. `results` are the
- * successes in the order of completion. Fails with `QuorumNotReached`.
+ * Continues once the given fraction of the branches (rounded up) has succeeded, and interrupts the others. `results`
+ * are the successes in the order of completion. Fails with `QuorumNotReached` if too few succeed.
  *
  * @deprecated Write `Join.atLeast("60%")`, whose `results.successes` are in the order of the branches.
  */
@@ -39,13 +40,14 @@ export const percentage = <const P extends number = number, Context = unknown>(
   share: Share<"percentage", P> | ((context: Context) => number)
 ): Percentage<Context> => ({
   _tag: "percentage",
-  // The cast only removes the error message from the parameter's type. No call that compiles can pass it.
+  // The parameter's type is an error message if the argument is invalid. Such a call does not compile, so the cast is
+  // safe.
   share: share as P
 })
 
 /**
- * Continues with `required` successes, and interrupts the other branches. `results` is `{ successes, failures, interrupted }`. Fails with
- * `QuorumNotReached`.
+ * Continues once `required` branches have succeeded, and interrupts the other branches. `results` is
+ * `{ successes, failures, interrupted }`. Fails with `QuorumNotReached` if too few succeed.
  *
  * @deprecated Write `Join.atLeast(n)`, which does the same.
  */
@@ -53,13 +55,14 @@ export const partialResults = <const Required extends number = number, Context =
   required: AtLeastOne<"partialResults", Required> | ((context: Context) => number)
 ): PartialResults<Required, Context> => ({
   _tag: "partialResults",
-  // The cast only removes the error message from the parameter's type. No call that compiles can pass it.
+  // The parameter's type is an error message if the argument is invalid. Such a call does not compile, so the cast is
+  // safe.
   required: required as Required
 })
 
 /**
- * Continues when all branches have ended, and at most a given number or share of them has failed. `results` is `{ successes, failures }`.
- * Fails with `ToleranceExceeded`.
+ * Continues when all branches have ended, and at most a given number or share of them has failed. `results` is
+ * `{ successes, failures }`. Fails with `ToleranceExceeded` if more branches fail.
  *
  * @deprecated Write `Join.allSettled({ failures: n })` or `Join.allSettled({ failures: "15%" })`.
  */

@@ -1,8 +1,9 @@
 /**
  * Deprecated aliases in the `Workflow` namespace, for types that have moved to `sluice/types`.
  *
- * Editors only strike out `Workflow.X` if `X` is redeclared, so most are. Generic type aliases are re-exported instead,
- * because the compiler infers their arguments from the original alias, and wrapping it would break that.
+ * Most are declared as new aliases, because editors do not strike out a deprecated re-export. Types that are themselves
+ * generic aliases are re-exported anyway, because a second alias would stop the compiler from inferring their type
+ * arguments.
  */
 import type { Duration } from "effect"
 import type * as BuilderTypes from "../builder/Builder.ts"

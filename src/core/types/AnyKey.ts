@@ -1,8 +1,9 @@
 /**
- * Type parameter constraints that keep "find references" and "rename" working for state and event names.
+ * Constraints for type parameters that hold state or event names. They keep an editor's "find references" and "rename"
+ * working.
  *
- * An editor links a mapped type's keys to their declaration in `.places({ ... })` only if the constraint is a `keyof`.
- * These constraints also accept any string, because a name declared with `.state("Name")` is not an object key.
+ * An editor links `to.Paid` to the key `Paid` in `.places({ ... })` only if the type parameter is constrained by a
+ * `keyof`. Any other string is accepted too, because a state declared with `.state("Paid")` has no such key.
  */
 import type { AnyDefinition, DefinitionTypes } from "./Table.ts"
 

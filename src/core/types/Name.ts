@@ -6,10 +6,11 @@ type NonLiteralNameMessage = "a name has the type string: write a literal, such 
 export type Literal<N extends string> = string extends N ? NonLiteralNameMessage : N
 
 /**
- * Evaluates to `N` if it is a literal that no state or exit uses yet, otherwise to an error message.
+ * Evaluates to `N` if it is a string literal that no state or exit uses yet, otherwise to an error message.
  *
- * If an earlier name was typed `string`, that was already reported, so later names are accepted. `Literal` and `Twice`
- * are inlined here, because every extra type adds compile time for each state.
+ * If an earlier name had the type `string`, every name would look like a duplicate. That mistake was already reported,
+ * so we accept `N`. The checks of `Literal` and `Twice` are inlined, because each extra type slows down compiling every
+ * state.
  */
 export type NewPlace<N extends string, Places extends string> = N extends Places
   ? string extends Places
@@ -20,8 +21,8 @@ export type NewPlace<N extends string, Places extends string> = N extends Places
     : N
 
 /**
- * The error message for a duplicate signal, event or tag. Suppressed if an earlier name was typed `string`, which was
- * already reported.
+ * The error message for a duplicate signal, event or tag. It is suppressed if an earlier name had the type `string`,
+ * because every later name would then look like a duplicate.
  */
 export type Twice<N extends string, Names extends string, Kind extends string> = string extends Names
   ? N

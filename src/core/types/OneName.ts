@@ -1,6 +1,6 @@
 /**
- * Keeps calls like `signal(name, payload)` sound when `name` is a union. Unless all its members take the same payload,
- * one name's payload would be accepted for another.
+ * Keeps calls like `signal(name, payload)` type-safe when `name` is a union such as `"A" | "B"`. Without these checks,
+ * the payload of `A` could be sent with the name `B`.
  */
 import type { Problem } from "./Problem.ts"
 import type { AnyDefinition, Payload, SignalPayload } from "./Table.ts"
@@ -28,6 +28,6 @@ export type OneName<Names, Any, Takes> = [Fine<Differing<Any, Takes>>] extends [
   ? Problem<readonly ["these names have different payloads: pass one name, not a union", Names]>
   : unknown
 
-// A union of functions only accepts the intersection of their parameters, so it accepts every payload in `Any` only if
-// they are all alike.
+// Detects whether the names have different payload types. A union of functions only accepts an argument that fits every
+// function, so `Takes` accepts the union of all payloads (`Any`) only if those types are the same.
 type Differing<Any, Takes> = [Takes] extends [(payload: Any) => void] ? never : "differing"

@@ -19,11 +19,11 @@ export interface Problem<out Message> {
 export type Unchecked = any
 
 /**
- * Gives a callback under a misspelt key (any key outside `Known`) an `any` context. The user then sees one error about
- * the key, instead of more about untyped parameters.
+ * For an object of callbacks: if a key is misspelt (not in `Known`), types its callback's parameter as `any`. The user
+ * then sees one error about the key, and no further errors about untyped parameters.
  *
- * `Known` must be excluded, because the compiler also applies index signatures to generic keys. Valid callbacks inside
- * a generic helper would otherwise get an `any` context too.
+ * The keys in `Known` are excluded explicitly. Otherwise, in generic code, the compiler would apply the index signature
+ * to valid callbacks too.
  */
 export type Misnamed<Known extends PropertyKey = never> = {
   readonly [K in Known | AnyKey]?: string extends K ? UncheckedHandler : K extends Known ? unknown : UncheckedHandler
@@ -43,14 +43,14 @@ export type CheckedOptions<O, Options> = {
 }
 
 /**
- * The compile error for a misspelt key, such as an unknown state name. The catch-all `string` key that `Misnamed` adds
- * is not an error.
+ * The compile error for a misspelt key, such as an unknown state name. There is no error if `Key` is `string`, because
+ * that key comes from the index signature of `Misnamed`, not from the user.
  */
 export type MisnamedProblem<Key, Message> = string extends Key ? unknown : Problem<Message>
 
 /**
- * Whether `T` is `any`. The tuples also detect the `any` that results from a compile error, for which type-fest's
- * `IsAny` returns `any` instead of a boolean.
+ * Whether `T` is `any`. Thanks to the tuple brackets, this also detects the special `any` that results from a compile
+ * error, for which type-fest's `IsAny` does not return a boolean.
  */
 export type IsUnchecked<T> = [0] extends [1 & T] ? true : false
 

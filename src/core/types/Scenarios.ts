@@ -1,6 +1,6 @@
 /**
- * Types for generating random test scenarios with fast-check. Failures are typed from either the workflow or a handler.
- * Only a handler's type includes the errors that its own policies catch.
+ * Types for generating random test scenarios with fast-check. A generated failure is normally checked against the
+ * workflow's errors. To inject an error that a handler catches itself, users pass that handler to `failing`.
  */
 import type { InMemory } from "./Place.ts"
 import type { Stub } from "./Stubs.ts"
@@ -20,8 +20,8 @@ export type ReachedName<D extends AnyDefinition> =
   | Extract<DeclaredTarget<D, StateName<D>>, string>
 
 /**
- * Finds the payloads that cannot be generated, because they have neither a schema nor a user-supplied arbitrary. Using
- * an interface makes errors show the resolved union.
+ * Finds the payloads that cannot be generated, because they have neither a schema nor a fast-check arbitrary from the
+ * user. This is an interface so that compile errors show the messages instead of an alias name.
  */
 export interface MissingArbitraries<D extends AnyDefinition, Payloads extends string, Signals extends string> {
   /** An error message for each payload that cannot be generated, or `never`. */
@@ -49,7 +49,6 @@ type SignalWithoutSchema<D extends AnyDefinition, S extends string> = S extends 
 /** The stubs that a generated scenario uses, by state name. */
 export type ScenarioStubs<D extends AnyDefinition> = { readonly [N in StateName<D>]?: Stub<D, N, never> }
 
-/** A type-only key for the type arguments of `Failing`. */
 declare const FailureTypes: unique symbol
 
 /** An opaque generator of failures for state `N` of definition `D`. */

@@ -1,5 +1,6 @@
 /**
- * Finds a shortest path for an error message. This costs more than asking whether a path exists, so it only runs for a broken rule.
+ * Finds a shortest path through a definition, to show in the error message for a broken `.never` rule. This is slower
+ * than checking whether a path exists, so it only runs once a rule is known to be broken.
  */
 import type { UnionToIntersection } from "type-fest"
 import type { EdgeMap } from "./Walk.ts"
@@ -11,8 +12,8 @@ export type ShortestPath<Edges extends EdgeMap, Sources extends string, Goals ex
     : never
 
 /**
- * A breadth-first search. Returns one of the nearest goals, followed by each earlier level of the search, back to the
- * sources.
+ * A breadth-first search. Returns a tuple: one of the nearest goals, then the nodes visited at each earlier depth,
+ * ending with the starting nodes.
  */
 type SearchLevels<
   Edges extends EdgeMap,
