@@ -27,9 +27,9 @@ export interface PostgresOptions {
    */
   readonly lease?: Duration.Input | undefined
   /**
-   * Whether each connection keeps the same server session. Without sessions, a dead process's runs continue only after
-   * its `lease` expires, and each process polls for changes five times a second. Default: `false` if the connection
-   * goes through a pooler or proxy, otherwise `true`.
+   * Whether each connection keeps the same PostgreSQL session from one statement to the next. If `false`, a dead
+   * process's runs continue only after its `lease` expires, and each process polls for changes five times a second.
+   * Default: `false` if the connection goes through a pooler or proxy, otherwise `true`.
    */
   readonly sessions?: boolean | undefined
   /**
@@ -45,10 +45,10 @@ export interface SqliteOptions {
   /** The path of the database file. The file is created if it is missing, but its folder is not. */
   readonly filename: string
   /**
-   * How long the process that executes the runs keeps them while it sends no heartbeat, because it is suspended or its
-   * event loop is blocked. Must be finite and at least a millisecond. Default: 10 seconds. A process that is suspended
-   * during a write keeps the file locked until it resumes or crashes. If a process crashes, its runs are recovered
-   * immediately.
+   * How long the process that executes the runs can go without a heartbeat before another process takes over.
+   * Heartbeats stop while a process is suspended or its event loop is blocked. Must be finite and at least a
+   * millisecond. Default: 10 seconds. A process that is suspended during a write keeps the file locked until it resumes
+   * or crashes. If a process crashes, its runs are recovered immediately.
    */
   readonly lease?: Duration.Input | undefined
   /**

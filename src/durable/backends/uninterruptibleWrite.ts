@@ -1,11 +1,11 @@
 import { Effect, Exit, Fiber } from "effect"
 
 /**
- * Runs a write to completion even if its caller is interrupted, for example because an HTTP client disconnects. The
- * caller does not wait for it.
+ * Runs a write to completion even if its caller is interrupted, for example because an HTTP client disconnects. An
+ * interrupted caller does not wait for the write.
  *
- * A journal notifies only other processes of a write, and relies on the caller to notify this one. If the caller is
- * gone, `onOrphanedResult` receives the result and does that instead.
+ * Normally the caller tells this process's workers about the write, because a journal only notifies other processes. If
+ * the caller was interrupted, `onOrphanedResult` receives the result and must tell the workers instead.
  */
 export const uninterruptibleWrite = <A, E>(
   write: Effect.Effect<A, E>,

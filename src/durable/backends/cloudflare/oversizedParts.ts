@@ -1,7 +1,7 @@
 /**
- * Stores results that are too large for one row of a Durable Object. They cannot be rejected, because the work is
- * already done and its compensation needs the result. The value is split into chunks in `sluice_long`, which is created
- * on first use, and the row in `sluice_part` holds a reference to them.
+ * Stores step results that are too large for one row of a Durable Object. Such a result cannot be rejected, because the
+ * step has already happened and its compensation needs the result. It is split into chunks in the table `sluice_long`,
+ * which is created on first use. The result's usual row, in `sluice_part`, then holds a reference to the chunks.
  */
 
 import { splitIntoChunks } from "../sqlite/shared/chunks.ts"

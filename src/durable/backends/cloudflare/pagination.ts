@@ -20,7 +20,6 @@ const cursorAfter: Readonly<Record<string, (last: never) => unknown>> = {
 
 export const isPaginated = (method: string): boolean => Object.hasOwn(cursorAfter, method)
 
-/** Returns the arguments for fetching the rest of a list, given the `items` that have already been fetched. */
 export const nextPageArguments = (method: string, args: Arguments, items: ReadonlyArray<unknown>): Arguments =>
   // The cast is sound because `method` returned these items, so they have the type that its cursor function expects.
   items.length === 0
@@ -55,8 +54,8 @@ export const readPage = Effect.fnUntraced(function* (
 })
 
 /**
- * Reads as many batches of a run's event stream as fit in one page, but always at least one. A stream can be endless,
- * so the reader decides whether to fetch more.
+ * Reads as many batches of a run's events as fit in one page, but always at least one. The events may never end, so the
+ * caller decides whether to fetch another page.
  */
 export const readBatchPage = Effect.fnUntraced(function* (
   read: NonNullable<Journal["batches"]>,

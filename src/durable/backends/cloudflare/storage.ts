@@ -31,15 +31,15 @@ export interface OpenStorage {
   /** Whether the tables were created just now, when the storage was opened. */
   readonly isNew: boolean
   /**
-   * Call this after a write from outside the Durable Object. It wakes the object's workers, and callers that are
-   * waiting for a run to end.
+   * Call this after a write from outside the Durable Object. It wakes the loops that execute runs, and any caller that
+   * is waiting for a run to end.
    */
   notify(): void
   /** Returns a string that changes with every write. It is cheap because it reads no rows. */
   revision(): string
   /**
-   * Checks whether `deleteAll()` has removed the tables. If so, this journal stays closed for good, because new tables
-   * would reuse its run keys for other runs.
+   * Checks whether Cloudflare's `deleteAll()` has removed the tables. If so, this journal stays closed for good,
+   * because in new tables the same row numbers would refer to different runs.
    */
   isDeleted(): boolean
   /** Waits until a journal operation or `isDeleted` notices that the tables have been removed. */
@@ -98,7 +98,8 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
     own: (changed, lost) => {
       const owner = { changed, lost }
       const acquire = database.write(() => {
-        // Changing the owner writes billed rows, so only do it if a crashed instance has left runs to recover.
+        // Recording a new owner of the runs costs billed row writes, so only do it if a crashed instance has left runs
+        // to recover.
         if (ownerState.held === undefined && db.prepare("select 1 from sluice_run where held = 1 limit 1").get())
           ownership.changeOwner(tables.epoch(), tables.epoch() + 1)
         database.afterCommit(() => {
@@ -151,9 +152,8 @@ const cacheCounts = (counts: Journal["counts"], revision: () => string): Journal
 }
 
 /**
- * Adapts the Durable Object's SQL API. `prepare` does no work, because Cloudflare caches statements itself.
- * Cloudflare's `rowsWritten` includes index rows, so `changes` needs an extra query, which only runs if the property is
- * read.
+ * Adapts the Durable Object's SQL API. `prepare` does no work, because Cloudflare caches statements itself. Reading
+ * `changes` costs an extra query, because Cloudflare's own count, `rowsWritten`, also includes index rows.
  */
 const adaptSql = ({ sql }: ObjectStorage): Sql => {
   const callSqlFunction = (functionName: string) => Number(sql.exec(`select ${functionName}() as n`).toArray()[0]!.n)

@@ -1,4 +1,4 @@
-/** Lets a Worker listen for changes to a run over a WebSocket. `Subscribers` is the Durable Object's side. */
+/** Lets a Worker listen for changes to a run over a WebSocket. For the Durable Object's side, see `Subscribers.ts`. */
 import { Effect } from "effect"
 import { type Stub, subscriptionUrl, takesSubscriptions } from "./protocol.ts"
 

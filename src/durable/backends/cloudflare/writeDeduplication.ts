@@ -5,12 +5,15 @@
 import type { ObjectCall } from "./protocol.ts"
 import type { ObjectStorage } from "./storage.ts"
 
-/** Receipts are kept far longer than a Worker retries, because the Worker's and the object's clocks may differ. */
+/**
+ * Responses are stored for far longer than a Worker keeps retrying, because the Worker's clock may differ from the
+ * Durable Object's.
+ */
 const receiptRetentionMillis = 600_000
 
 /**
- * Executes a write, or returns the stored result if a write with the same ticket has already been executed. The write
- * and its receipt are committed together.
+ * Executes a write, or returns its stored result if this is a retry of a write that has already been executed. The
+ * write and its result are committed together.
  */
 export const deduplicateWrite = (
   storage: ObjectStorage,

@@ -18,18 +18,18 @@ import type { WriteLock } from "./WriteLock.ts"
 const reservePadding = " ".repeat(2048)
 
 /**
- * A `growth` write adds application data, and must leave the reserved space free. An `upkeep` write, such as a
- * cancellation, may use that space.
+ * Some storage space is reserved for when the storage fills up. A `growth` write adds application data, and must not
+ * use that space. An `upkeep` write, such as a cancellation, may use it.
  */
 export type WritePurpose = "growth" | "upkeep"
 
 export class StorageBackedMemory {
   readonly memory = new MemoryDatabase()
-  /** For each workflow, how many past steps (visits) its runs keep. Older ones are deleted when the storage is full. */
+  /** For each workflow, how many past steps its runs keep. Older steps are deleted when the storage is full. */
   readonly visitLimits = new Map<string, number>()
   /**
-   * In-memory changes that need not be saved until the next write. They are replayed if the item is reloaded before
-   * then.
+   * Changes that have been made in memory, but will only be saved with the next write. If the data is reloaded from
+   * storage before then, they are applied again.
    */
   readonly deferredChanges: Array<Effect.Effect<unknown, unknown>> = []
   /** Called after changes from another tab have been loaded. */

@@ -1,6 +1,6 @@
 /**
- * Holds a run's parts in the in-memory journal: its branch results, replies and steps to undo. They are kept sorted so
- * that common operations need not scan a long history.
+ * Holds the records ("parts") that a run writes while it is in a state: branch results, replies to requests, and work
+ * that a rollback must undo. They are kept sorted so that common operations need not scan a long history.
  */
 
 import type { Part, PartKey, Step } from "../../journal/Journal.ts"
@@ -9,7 +9,7 @@ import { binarySearch } from "./binarySearch.ts"
 
 export class StoredParts {
   /**
-   * Branch results and steps to undo, sorted by visit number and then by completion order. Most insertions and removals
+   * Branch results and work to undo, sorted by step number and then by completion order. Most insertions and removals
    * happen at the end.
    */
   private ordered: Array<Part> = []
@@ -36,13 +36,13 @@ export class StoredParts {
     return part !== undefined && compare(part, key) === 0 && this.ordered.splice(index, 1).length === 1
   }
 
-  /** Returns the results that were recorded during visit number `seq`. Replies to requests are not included. */
+  /** Returns the results that were recorded during step number `seq`. Replies to requests are not included. */
   inVisit(seq: number): ReadonlyArray<Part> {
     const firstIndexAt = (seq: number) => binarySearch(this.ordered, (part) => part.seq >= seq)
     return this.ordered.slice(firstIndexAt(seq), firstIndexAt(seq + 1))
   }
 
-  /** The dead-lettered signals, which are stored under keys that sort after all visits. */
+  /** The signals that the run set aside because it could not decode them. They sort after all other records. */
   get deadLetters(): ReadonlyArray<Part> {
     return this.ordered.slice(this.indexOf(afterVisitsKey))
   }
@@ -65,12 +65,12 @@ export class StoredParts {
     return steps
   }
 
-  /** The numbers of the visits that contain work that a rollback would have to undo. */
+  /** The numbers of the steps whose work a rollback would have to undo. */
   get visitsToUndo(): ReadonlySet<number> {
     return new Set(this.ordered.flatMap(({ seq, undo }) => (undo ? seq : [])))
   }
 
-  /** Deletes the parts that belong to deleted visits, but keeps the replies to `keptMessages`. */
+  /** Deletes the results and replies of deleted steps, except for the replies to `keptMessages`. */
   trim(isDeleted: (seq: number) => boolean, keptMessages: ReadonlySet<number>): void {
     this.ordered = this.ordered.filter(({ seq }) => !isDeleted(seq))
     for (const [message, reply] of this.replies)
@@ -84,5 +84,4 @@ export class StoredParts {
 
 const isStep = (part: Part): part is Step => part.undo
 
-/** Orders parts by when they completed. */
 const compare = (a: PartKey, b: PartKey): number => a.seq - b.seq || a.n - b.n

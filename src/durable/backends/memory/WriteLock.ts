@@ -3,22 +3,22 @@
  * can write synchronously.
  *
  * A lock alone would lose updates, because each browser process caches the storage, and its copy may be stale when it
- * gets the lock. So a tab that hands over the lock leaves a receipt: a second lock whose name contains a hash of the
- * item. The next tab waits until its own copy has that hash.
+ * gets the lock. So a tab that hands over the lock also takes a second lock (the "receipt"), whose name contains a hash
+ * of the item. The next tab waits until its own copy has that hash.
  */
 import { Effect, type Exit, Hash } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { holdLock, listenToPage } from "./browserApis.ts"
 
 /**
- * How long to wait for the previous tab's last write to become visible, if that tab was closed and so left no hash to
- * compare with.
+ * How long to wait for the previous lock holder's last write to become visible, if that tab was closed and so cannot
+ * tell us what it wrote.
  */
 const waitWithoutReceiptMillis = 100
 
 /**
- * How long to wait for the storage item to match the previous tab's hash. It never will if other code has changed the
- * item since.
+ * How long to wait until this tab sees the value that the previous lock holder left in storage. A limit is needed
+ * because other code may have overwritten that value.
  */
 const maxReceiptWaitMillis = 5000
 
@@ -36,7 +36,9 @@ export class WriteLock {
   private readonly stopListening: () => void
   /** The channel on which tabs ask each other for the lock. `undefined` while this page is unloaded or frozen. */
   private channel: BroadcastChannel | undefined
-  /** Releases the lock, or cancels the pending request for it. `undefined` if this tab has neither. */
+  /**
+   * Releases the lock, or cancels the pending request for it. `undefined` if the lock is neither held nor requested.
+   */
   private release: (() => void) | undefined
   private dropReceipt: (() => void) | undefined
   private isWantedByOtherTab = false
@@ -107,7 +109,8 @@ export class WriteLock {
       if (this.release === release) this.writeAll()
     })
     this.release = release
-    // Once `query` resolves, our request is in the lock's queue, so every tab ahead of us will receive the message.
+    // Ask the other tabs for the lock only after `query` resolves. By then our request is queued, so every tab ahead of
+    // us in the queue will get the message.
     void this.locks.query().then(() => this.channel?.postMessage("wanted"))
   }
 
@@ -146,7 +149,6 @@ export class WriteLock {
   }
 }
 
-/** Waits until `condition` is true or the timeout expires, checking again on each `storage` event. */
 const waitForStorage = (condition: () => boolean, timeoutMillis: number): Promise<void> =>
   new Promise((resolve) => {
     const finish = () => {

@@ -1,10 +1,10 @@
-/** Wraps the browser APIs that the storage journal needs, so that it also works in runtimes that lack them. */
+/**
+ * Wraps the browser APIs that the `localStorage` and `sessionStorage` journal uses, so that the journal also works in
+ * runtimes without those APIs.
+ */
 
 const hasPage = (): boolean => typeof document === "object" && typeof addEventListener === "function"
 
-/**
- * Tells whether an object is the browser's `localStorage` or `sessionStorage`. Returns `undefined` for anything else.
- */
 export const storageKind = (storage: object): "local" | "session" | undefined => {
   if (!hasPage() || typeof Storage !== "function" || !(storage instanceof Storage)) return undefined
   return storage === localStorage ? "local" : storage === sessionStorage ? "session" : undefined

@@ -27,7 +27,7 @@ const isCopiedFromOpener = ({ id }: MemoryDatabase, name: string): boolean => {
   }
 }
 
-/** Whether another tab is executing the runs of a storage item with the same id. */
+/** Whether another tab is executing these same runs, which means that our storage is a copy of that tab's. */
 const isInOtherTab = (memory: MemoryDatabase): Effect.Effect<boolean> => {
   const locks = tabLocks()
   if (locks === undefined || memory.owner === undefined) return Effect.succeed(false)
@@ -50,7 +50,8 @@ const detachCopiedRuns = (memory: MemoryDatabase): void => {
     const { status, waitsFor } = run.standing
     if (isEnded(status)) continue
     const isAwaitingSignal = status === "waiting" && waitsFor.length > 0 && run.inbox.length === 0
-    // A rollback cannot be paused, but it will not continue either, because it is left without an owner or a due time.
+    // A run that is rolling back cannot have the status `paused`. It still stops, because no process owns it and
+    // nothing will wake it.
     const keepsStatus = isAwaitingSignal || status === "undoing" || status === "blocked"
     run.holder = undefined
     run.standing = { ...run.standing, status: keepsStatus ? status : "paused", wakeAt: undefined }

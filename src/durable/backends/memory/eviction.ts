@@ -14,7 +14,7 @@ export const hasPendingCancellation = ({ runs }: MemoryDatabase, key: number): b
 export const trimHistories = (memory: MemoryDatabase, visitLimits: ReadonlyMap<string, number>): void => {
   for (const run of memory.runs.values()) {
     const limit = visitLimits.get(run.record.workflow) ?? Number.POSITIVE_INFINITY
-    // Keep at least two visits, because the previous one may hold a reply that the requester has not read yet.
+    // Keep at least two steps, because the previous step may hold a reply that the requester has not read yet.
     const keepCount = hasPendingCancellation(memory, run.key) ? 1 : Math.max(2, limit)
     const currentVisit = run.visits.at(-1)!
     const idsSince = hasPendingCancellation(memory, run.key) ? undefined : currentVisit.at - signalIdRetentionMillis

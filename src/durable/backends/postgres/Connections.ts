@@ -1,6 +1,6 @@
 /**
- * A journal's pooled connections to one PostgreSQL server. If the address starts pointing to a different server, as
- * after a failover, they are all abandoned together.
+ * A journal's pooled connections to one PostgreSQL server. If the database address starts pointing to a different
+ * server, as after a failover, all these connections are abandoned together.
  */
 import type { PgClient } from "@effect/sql-pg/PgClient"
 import type { PgConnection } from "@effect/sql-pg/PgConnection"
@@ -10,14 +10,12 @@ import { connectionLost } from "./connection.ts"
 import type { Pools } from "./Pools.ts"
 
 export interface ReservedConnection {
-  /** Whether this is the connection's first use. */
   readonly isNew: boolean
   query(sql: string, parameters: ReadonlyArray<unknown>): Effect.Effect<ReadonlyArray<object>, SqlError>
   /** Closes the connection when it is released, instead of returning it to the pool. */
   readonly discard: Effect.Effect<void>
 }
 
-/** Sets up each new connection before its first use. */
 export interface ConnectionInitializer {
   /** Whether a connection stays attached to one server session, so that prepared statements can be reused. */
   readonly hasSessions: boolean
@@ -33,7 +31,6 @@ export class Connections {
   /** Marks the pool as obsolete, so that later calls to `dedicated` create a new one. */
   readonly retire: () => void
   private readonly scope: Scope.Closeable
-  /** One callback for each operation in flight, which makes that operation fail. */
   private readonly abortCallbacks = new Set<() => void>()
   isAbandoned = false
   private isClosed = false
@@ -50,7 +47,7 @@ export class Connections {
     this.scope = scope
   }
 
-  /** Uses a pool that is reserved for journals, separate from the application's. */
+  /** Takes connections from the journal's own pool, which is separate from the application's. */
   static dedicated(pools: Pools, initializer: ConnectionInitializer): Effect.Effect<Connections, SqlError> {
     return Effect.gen(function* () {
       const scope = Scope.makeUnsafe()
@@ -103,8 +100,8 @@ export class Connections {
   }
 
   /**
-   * Runs `effect`, but fails immediately if these connections are abandoned. It does not wait for `effect` to stop,
-   * because the old server may never respond.
+   * Runs `effect`, but fails immediately if these connections are abandoned because the server was replaced. It does
+   * not wait for `effect` to stop, because the old server may never respond.
    */
   failIfAbandoned<A, R>(effect: Effect.Effect<A, SqlError, R>): Effect.Effect<A, SqlError, R> {
     return Effect.contextWith((context: Context.Context<R>) =>
@@ -119,8 +116,8 @@ export class Connections {
         this.abortCallbacks.add(abort)
         fiber.addObserver((exit) => {
           this.abortCallbacks.delete(abort)
-          // A closing pool or connection interrupts its users. Turn that into an error, or the caller would stop
-          // silently while its journal is still open.
+          // When a pool or connection closes, it interrupts the fibers that are using it. Report that as an error, or
+          // the caller would stop silently even though its journal is still open.
           const wasDisconnected = Exit.hasInterrupts(exit) && !this.isClosed
           resume(wasDisconnected ? Effect.fail(connectionLost("The connection was closed")) : exit)
         })

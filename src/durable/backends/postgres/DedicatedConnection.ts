@@ -20,8 +20,8 @@ export class DedicatedConnection {
   }
 
   /**
-   * Opens a connection with the journal's settings for the duration of `use`. Fails as soon as the address points to a
-   * different server.
+   * Opens a connection with the journal's settings for the duration of `use`. Fails as soon as the database address
+   * points to a different server, as after a failover.
    */
   static use(
     server: ServerProbe,
@@ -43,7 +43,7 @@ export class DedicatedConnection {
       const scope = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => {
         const close = Effect.andThen(session?.cancel ?? Effect.void, Scope.close(scope, Exit.void))
         // After a failure, close in the background. The driver takes 5 seconds to abandon an unanswered statement, and
-        // we must reconnect before the lease expires.
+        // we must reconnect before other processes declare this one dead.
         return Exit.hasFails(exit) ? Effect.forkDetach(close, { startImmediately: true }) : close
       })
       const { pin } = yield* Scope.provide(server.pools.connect, scope)
@@ -76,9 +76,9 @@ export class DedicatedConnection {
   }
 
   /**
-   * Cancels the last statement if it is still running. The wait is limited because the driver follows a cancelled
-   * `LISTEN` with `UNLISTEN`, which may never be answered. We allow one second more than the driver's own cancellation
-   * timeout.
+   * Cancels the last statement if it is still running, and waits for it to stop. The wait times out one second after
+   * the driver's own cancellation timeout, because after cancelling a `LISTEN`, the driver sends an `UNLISTEN` that may
+   * never be answered.
    */
   private get cancel(): Effect.Effect<unknown> {
     const { statement } = this
@@ -89,8 +89,9 @@ export class DedicatedConnection {
 }
 
 /**
- * Acquires a resource and never releases it, so that it ends with its connection. Releasing it would send `UNLISTEN`,
- * which hangs forever if the network has silently dropped the connection.
+ * Acquires a resource, such as a `LISTEN` subscription, and never releases it: it ends when the connection closes.
+ * Releasing a subscription would send `UNLISTEN`, which hangs forever if the network has silently dropped the
+ * connection.
  */
 const acquireWithoutRelease = <A, E>(effect: Effect.Effect<A, E, Scope.Scope>): Effect.Effect<A, E> =>
   Effect.flatMap(Scope.make(), (neverClosed) => Scope.provide(effect, neverClosed))

@@ -1,10 +1,10 @@
 /**
- * Keeps a process registered as an owner of runs when it has no sessions, such as behind a pooler. Each statement may
- * use a different server connection, so the process cannot hold locks or receive notifications, and polls instead.
+ * Keeps a process registered to execute runs when it connects through a pooler. Each statement may then use a different
+ * server session, so the process cannot hold locks or receive notifications, and polls instead.
  *
- * Its row records its last heartbeat, by the server's clock, and it counts as dead once its lease has passed since
- * then. A process with sessions is put on a lease too if it loses its locks. Older releases mistake that timestamp for
- * a server restart, and count heartbeats instead.
+ * The process's row records the time of its last heartbeat, by the server's clock. If the lease passes without another
+ * heartbeat, the process counts as dead. The same applies to a directly connected process that has lost its locks.
+ * Older releases mistake that timestamp for a sign that the server has restarted, and fall back to counting heartbeats.
  */
 
 import { Effect, Schedule, type Scope } from "effect"
@@ -21,11 +21,12 @@ import {
 import { Membership, Registration, type RegistrationRow } from "./Membership.ts"
 import { heartbeatsPerLease } from "./statements.ts"
 
-/** How often a process without sessions polls for changes made by other processes. */
+/** How often to poll for other processes' changes when notifications are unavailable, such as behind a pooler. */
 export const pollIntervalMillis = 200
 
 /**
- * Heartbeats are at least this frequent even with a long lease, because they also fetch the list of newly blocked runs.
+ * Heartbeats are at least this frequent even with a long lease, because the heartbeat query also reports runs that
+ * other processes could not continue (blocked runs).
  */
 const maxHeartbeatIntervalMillis = 1000
 
@@ -34,11 +35,11 @@ const maxClockSkewMillis = 60_000
 interface HeartbeatRow {
   readonly is_member: boolean
   readonly server: string | null
-  /** The other processes that use sessions, with their heartbeat count and interval. */
+  /** The other processes that are not behind a pooler, each with its heartbeat count and interval. */
   readonly others: ReadonlyArray<{ readonly n: number; readonly beats: number; readonly beats_every: number }>
   /**
-   * Runs that were recently blocked or dead-lettered a signal. Each string is the run's key, followed by a value that
-   * is unique to the event.
+   * Runs that recently became blocked, or set aside a signal that they could not decode. Each string is the run's
+   * numeric key, followed by a value that tells repeated occurrences apart.
    */
   readonly news: ReadonlyArray<string>
 }
@@ -56,7 +57,6 @@ export class LeaseOwner extends Membership {
   private readonly served = new Map<string, readonly [workflow: string, version: number]>()
   private seenMessages: ReadonlySet<number> = new Set()
   private seenEvents: ReadonlySet<string> = new Set()
-  /** For each process with sessions, its latest heartbeat count and when we first saw that count. */
   private peerHeartbeats: ReadonlyMap<number, { readonly beats: number; readonly at: number }> = new Map()
   private lastHeartbeatAt = performance.now()
   /**
@@ -73,7 +73,8 @@ export class LeaseOwner extends Membership {
   protected get keepRegistered(): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
       yield* Effect.catch(this.register, failOrDie)
-      // Reset the timer so that the gap since the previous `Durable.work` call is not mistaken for an outage.
+      // Otherwise the time since the previous `Durable.work` call, during which no heartbeats were sent, would look
+      // like an outage.
       this.lastHeartbeatAt = performance.now()
       const wait = Effect.timeoutOption(
         this.endedLatch.await,
@@ -81,8 +82,8 @@ export class LeaseOwner extends Membership {
       )
       const heartbeat = Effect.retry(this.sendHeartbeat, Schedule.spaced(reconnectDelayMillis))
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(wait, heartbeat)))
-      // Poll once up front, because a short `Durable.work` call could return before the background poll frees a dead
-      // process's runs.
+      // Poll once now, to free the runs of dead processes. A short `Durable.work` call could return before the first
+      // background poll.
       yield* Effect.ignore(this.poll)
       yield* Effect.forkScoped(Effect.schedule(Effect.ignore(this.poll), Schedule.spaced(pollIntervalMillis)))
     })
@@ -162,19 +163,20 @@ export class LeaseOwner extends Membership {
     this.graceUntil = performance.now() + (heartbeatsPerLease / 2) * this.heartbeatIntervalMillis
   }
 
-  /** Checks for work with one read-only query, and wakes the workers only if there is some. */
   private get poll(): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
       const served = [...this.served.values()]
       const columns = [served.map(([workflow]) => workflow), served.map(([, version]) => version)]
       const [found] = yield* this.query<PollRow>(this.sql.poll, [this.n, ...columns])
       const { has_dead, has_missing, has_todo, is_due, messages } = found!
-      // Messages can commit out of order, so compare with the previous set rather than with the highest number seen.
+      // Find new messages by comparing with the previous poll. Remembering only the highest message number would miss
+      // messages that commit out of order.
       const newMessages = messages.filter((n) => !this.seenMessages.has(n))
       this.seenMessages = new Set(messages)
       for (const n of this.lateMessages) if (!this.seenMessages.has(n)) this.lateMessages.delete(n)
       for (const n of newMessages) this.lateMessages.add(n)
-      // `served` is empty until the workers first look for runs, so until then any run might be one for this process.
+      // `served` lists the workflows that this process can execute, but is empty until the workers first look for runs.
+      // Until then `is_due` is always false, so wake them anyway.
       if (is_due || newMessages.length > 0 || served.length === 0) this.listener.changed()
       const isInGracePeriod =
         this.hadOutage || performance.now() < this.graceUntil || this.registration?.server !== this.server.identity

@@ -15,8 +15,8 @@ const chunkBytes = 256 * 1024
 const rowTooLargeMessage = "A row is too large for this process"
 
 /**
- * Like `runQuery`, but for a `select` that may return large rows. On the application's connections, whose limit we
- * cannot raise, each row is fetched in chunks.
+ * Like `runQuery`, but for a `select` that may return large rows. On the application's connections we cannot raise the
+ * driver's limit on row size, so there each row is fetched in chunks.
  */
 export const runLargeQuery = <Row>(
   client: Executor,
@@ -40,8 +40,8 @@ export const runLargeQuery = <Row>(
 }
 
 /**
- * These errors have no specific code, so they are matched by message. That is safe for the server's one, because
- * internal errors are never translated.
+ * These errors have no specific code, so they are matched by message. The last message comes from PostgreSQL, which
+ * never translates it into other languages.
  */
 const tooLargeMessages = [rowTooLargeMessage, "exceeds maxMessageSize", "invalid memory alloc request size"]
 

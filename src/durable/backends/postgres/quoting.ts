@@ -33,8 +33,8 @@ const encoder = new TextEncoder()
 const maxIndexedBytes = 2500
 
 /**
- * Returns an error message for each string that may be too long to index. `queue` is the combined value of the run's
- * limited tags.
+ * Returns an error message for each string that may be too long to index. `queue` is the name of the run's queue, which
+ * is built from the values of the tags that have concurrency or rate limits.
  */
 export const lengthProblems = (strings: IndexedStrings, queue = ""): ReadonlyArray<string> => {
   const problemsOf = (candidates: IndexedStrings): ReadonlyArray<string> =>

@@ -17,7 +17,7 @@ const timeoutSettings = {
 const correctnessSettings = {
   // After locking a run, a function must see what other transactions have committed in the meantime.
   default_transaction_isolation: "read committed",
-  // Timestamps and keys must not be rounded when they are converted to JSON.
+  // Timestamps and row ids are read as floats, and must not be rounded when they are converted to JSON.
   extra_float_digits: "1",
   standard_conforming_strings: "on",
   "plpgsql.extra_errors": "none"
@@ -31,7 +31,7 @@ const fromDifferingSettings = (settings: Readonly<Record<string, string>>): stri
 export const applySettingsSql = (scope: "session" | "transaction"): string =>
   `select set_config(name, value, ${scope === "transaction"}) ${fromDifferingSettings({ ...timeoutSettings, ...correctnessSettings })}`
 
-/** A SQL condition that the current settings would make the journal's statements give wrong results. */
+/** A SQL condition that is true if the current settings would make the journal's statements give wrong results. */
 export const hasUnsafeSettings = `exists (select ${fromDifferingSettings(correctnessSettings)})`
 
 /**
@@ -43,9 +43,9 @@ export const forceSynchronousCommit = `case current_setting('synchronous_commit'
       end`
 
 /**
- * Settings for the server functions. Planning takes longer than executing, so each session caches one plan. That plan
- * may be made while the tables are empty, so we force it to use indexes. JIT is off because, with a million runs,
- * PostgreSQL overestimates the result size and would compile the plan on every call.
+ * Settings for the journal's PL/pgSQL functions. Planning their queries takes longer than executing them, so each
+ * session caches the plans. A plan may be made while the tables are still empty, so we force it to use indexes. JIT is
+ * off because, with a million runs, PostgreSQL overestimates the result size and would compile the plan on every call.
  */
 export const functionSettings = `set search_path from current set plan_cache_mode to force_generic_plan set jit to off
     set enable_seqscan to off set enable_hashjoin to off set enable_mergejoin to off`

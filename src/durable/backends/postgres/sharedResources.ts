@@ -40,8 +40,8 @@ class ResourceKey<A, E> implements Equal.Equal {
 }
 
 /**
- * Plain data is compared by content. Other objects are compared by identity, because they may hide a secret in a
- * private field.
+ * Converts settings to a form that can be compared as JSON. Plain data is compared by content. Other objects are
+ * compared by identity, because they may differ in a private field, such as a password.
  */
 const toComparable = (value: unknown): unknown => {
   if (!Predicate.isObjectKeyword(value)) return value
@@ -52,7 +52,7 @@ const toComparable = (value: unknown): unknown => {
 
 const ids = new WeakMap<object, string>()
 
-/** Returns a unique id for an object, so that settings can compare it by identity. */
+/** Returns a unique id for an object, so that objects can be compared by identity after serialization. */
 export const objectId = (value: object): string => {
   const id = ids.get(value) ?? crypto.randomUUID()
   ids.set(value, id)

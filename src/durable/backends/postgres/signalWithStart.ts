@@ -6,8 +6,8 @@ import { assertStorable, indexedStringsOf, lengthProblems } from "./quoting.ts"
 import { fromNewRun } from "./rows.ts"
 
 /**
- * Serializes the run for the `start` column. It is validated now, because by the time the run is created, the sender
- * may no longer be there to see an error.
+ * Serializes the run that a signal may start later, for the `start` column. The run is validated now, because by the
+ * time it is created, the signal's sender may no longer be there to see an error.
  */
 export const storedStart = (run: NewRun): string => {
   const indexedStrings = indexedStringsOf(run)
@@ -18,7 +18,7 @@ export const storedStart = (run: NewRun): string => {
 }
 
 /**
- * Converts an `address` as SQLite stores it into PostgreSQL's hashed form. `addressSql` computes the same hash on the
- * server.
+ * Converts a signal's deduplication key (`address`) from the plain form that SQLite stores to the hash that PostgreSQL
+ * stores. `addressSql` computes the same hash in SQL.
  */
 export const storedAddress = (address: string): string => createHash("sha256").update(address).digest("base64")

@@ -1,4 +1,4 @@
-/** Server functions that read a run's store. As in `functions.ts`, changing one requires a new format. */
+/** PL/pgSQL functions that read a run's store. Changing one requires a new format version in `upgrades.ts`. */
 import { encodedChunksPrefix } from "../../journal/storeLists.ts"
 import { functionSettings as settings } from "./settings.ts"
 
@@ -21,8 +21,9 @@ const list = `create or replace function sluice_list(
     end $$`
 
 /**
- * Returns a run's store as it was when visit `before` began. If the caller passes `stamps` for the lists it has cached,
- * only their new items are returned, in `lists`. The query jumps from key to key instead of reading every old value.
+ * Returns a run's store as it was when step number `before` began. `stamps` says which version of each list the caller
+ * has cached. For those lists, only the items appended since are returned, in `lists`. The query jumps from one store
+ * key to the next instead of reading every old value.
  */
 const store = `create or replace function sluice_store(of_run bigint, before integer, is_bare boolean, stamps jsonb)
     returns jsonb language plpgsql stable ${settings} as $$
@@ -57,8 +58,8 @@ const store = `create or replace function sluice_store(of_run bigint, before int
     end $$`
 
 /**
- * Also used by processes that opened the tables before they were upgraded, so it must return lists complete with their
- * appends.
+ * Returns a run's store values. Each list must include its appended items, because processes that connected before the
+ * last table upgrade call this too, and cannot fetch those items separately.
  */
 const storeValues = `create or replace function sluice_cells(of_run bigint, before integer) returns jsonb language sql stable set search_path from current as $$
       select sluice_store(of_run, before, false, null)->'cells'

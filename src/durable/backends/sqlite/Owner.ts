@@ -5,9 +5,9 @@
  * releases the lock, and another process takes over immediately. A suspended owner keeps its lock but stops touching
  * the file, so it is replaced when its lease expires.
  *
- * Each change of owner increases an epoch number in the database, which is how a former owner notices. Even and odd
- * epochs use different lock files, so a new owner can skip an epoch to avoid the file that a suspended process holds.
- * If both are held, it replaces one with a new file.
+ * Each change of owner increases a counter in the database (the epoch), from which a former owner learns that it was
+ * replaced. Even and odd epochs use different lock files, so a new owner can skip an epoch to avoid a file that a
+ * suspended process has locked. If both files are locked, the new owner deletes and recreates one.
  *
  * All timing uses the real clock, not the application's `Clock`.
  */
@@ -22,14 +22,13 @@ const pollIntervalMillis = 100
 
 const heartbeatsPerLease = 5
 
-/** Node fires a timer every millisecond if its delay is longer than this. */
+/** The longest delay that Node's timers support. A longer one is treated as one millisecond. */
 const maxTimerMillis = 2 ** 31 - 1
 
 interface Term {
   readonly epoch: number
   readonly file: OwnerFile
   readonly timer: NodeJS.Timeout
-  /** The keys of the runs that this process is executing. */
   readonly held: Set<number>
 }
 
@@ -50,7 +49,10 @@ export class Owner {
     this.operations = operations
   }
 
-  /** The keys of the runs that this process is executing, or `undefined` while it is not the owner. */
+  /**
+   * The keys of the runs that this process is executing, or `undefined` while it is not the process in charge of
+   * executing runs.
+   */
   get held(): Set<number> | undefined {
     return this.term?.held
   }
@@ -73,8 +75,8 @@ export class Owner {
   }
 
   /**
-   * Waits until this process is the owner, and keeps it so until the scope closes. If another process takes over, calls
-   * `onLost`, waits to become the owner again, and then calls `onRegained`.
+   * Waits until this process is the one that executes the runs (the owner), and holds that role until the scope closes.
+   * If another process takes over, calls `onLost`, waits to become the owner again, and then calls `onRegained`.
    */
   own(onRegained: () => void, onLost: () => void): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
     this.onLost = onLost
@@ -106,8 +108,8 @@ export class Owner {
   private awaitOwnerGone(file: OwnerFile): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
       let touchedAt = file.lastHeartbeatAt()
-      // Count polls rather than elapsed time. If this process was suspended too, elapsed time would say nothing about
-      // the owner.
+      // Count polls rather than measure elapsed time. If this process was itself suspended, a long gap would not mean
+      // that the lock holder is unresponsive.
       for (let silentMillis = 0; silentMillis < this.leaseMillis; silentMillis += pollIntervalMillis) {
         if (yield* tryFileOperation(file.filename, () => file.lock())) return
         yield* sleepOnePoll
@@ -118,8 +120,9 @@ export class Owner {
   }
 
   /**
-   * Tries to make this process the owner by advancing the database's ownership counter from `previousEpoch` to `epoch`.
-   * Does nothing if another process got there first. Returns `false` only if the lock file for `epoch` is held.
+   * Tries to make this process the one that executes runs, by advancing the database's ownership counter from
+   * `previousEpoch` to `epoch`. Does nothing if another process got there first. Returns `false` only if another
+   * process holds the lock file for `epoch`.
    */
   private tryBeginEpoch(previousEpoch: number, epoch: number): Effect.Effect<boolean, JournalUnavailable> {
     const takeover = this.withLockFile(epoch, (file) =>
@@ -137,8 +140,8 @@ export class Owner {
   }
 
   /**
-   * Takes over by replacing a lock file that a suspended process holds. The transaction ensures that only one process
-   * replaces it.
+   * Takes over the runs from a suspended process by deleting and recreating the lock file that it holds. The
+   * transaction ensures that only one process does this.
    */
   private beginWithNewFile(previousEpoch: number): Effect.Effect<void, JournalUnavailable> {
     const epoch = previousEpoch + 1
@@ -159,8 +162,8 @@ export class Owner {
     const timer = setInterval(
       () => {
         file.touch()
-        // Without this check, a process that was suspended past its lease would not notice the takeover until its next
-        // write.
+        // Without this check, a process that was suspended for a while would not notice that another has taken over its
+        // runs until its next write.
         Effect.runFork(Effect.ignore(this.database.read(() => this.checkStillOwner())))
       },
       Math.min(this.leaseMillis / heartbeatsPerLease, maxTimerMillis)
@@ -182,10 +185,6 @@ export class Owner {
     return `${this.filename}-owner${epoch % 2}`
   }
 
-  /**
-   * Opens an epoch's lock file for `use`. Closes it afterwards, unless this process has become the owner and needs to
-   * keep the lock.
-   */
   private withLockFile<A>(
     epoch: number,
     use: (file: OwnerFile) => Effect.Effect<A, JournalUnavailable>

@@ -14,8 +14,8 @@ export const toBindValues = (sql: string, parameters: ReadonlyArray<unknown>): R
       ? Object.fromEntries(Object.entries(value).map(([name, value]) => [name, toBindValue(value, name)]))
       : toBindValue(value, index + 1)
   )
-  // The cast is sound because `all` does accept named parameters first. Its types just declare that in a separate
-  // overload.
+  // The cast is sound because `StatementSync.all` does accept an object of named parameters as its first argument. Its
+  // types just declare that in a separate overload.
   return values as ReadonlyArray<SQLInputValue | NamedParameters> as ReadonlyArray<SQLInputValue>
 }
 

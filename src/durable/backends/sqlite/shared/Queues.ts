@@ -1,4 +1,7 @@
-/** Enforces concurrency and rate limits in SQLite. Runs with the same values for their limited tags share a queue. */
+/**
+ * Enforces concurrency and rate limits in SQLite. Limits apply per tag value, such as per customer, and runs with the
+ * same values share a queue.
+ */
 import type { Move } from "../../../journal/Journal.ts"
 import { limitsNoteName } from "../../../journal/storedNames.ts"
 import { admitQueuedRuns, type Queue, type QueueLimits, readLimits } from "../../../journal/tagLimits.ts"

@@ -1,6 +1,9 @@
 /** Splits long strings across several rows, because a Durable Object limits each row to 2 MB. */
 
-/** In UTF-16 code units. Each takes at most three bytes in UTF-8, so a chunk stays below 2 MB. */
+/**
+ * Measured in UTF-16 code units. Each takes at most three bytes in UTF-8, so a chunk stays below a Durable Object's row
+ * limit of 2 MB.
+ */
 const maxChunkLength = 600_000
 
 /** Splits a string into chunks that each fit in a row, without breaking a surrogate pair. */
@@ -16,7 +19,10 @@ export interface Chunk {
   readonly text: string
 }
 
-/** Reassembles consecutive chunks. Returns one row per string: its first row, with `text` set to the whole string. */
+/**
+ * Joins rows that hold consecutive chunks of a string. For each string, returns its first row with `text` set to the
+ * whole string.
+ */
 export const joinChunks = <Row extends Chunk>(rows: ReadonlyArray<Row>): ReadonlyArray<Row> => {
   const joined: Array<Row> = []
   for (const row of rows) {

@@ -1,6 +1,6 @@
 /**
- * The SQLite journal logic that is shared by files and Durable Objects. Nothing in this folder depends on Node. Methods
- * that write expect their caller to have started a transaction.
+ * The SQLite journal logic that is used both with a local file and in a Cloudflare Durable Object. Nothing in this
+ * folder depends on Node. Methods that write expect their caller to have started a transaction.
  */
 import { Inboxes } from "./Inboxes.ts"
 import { Ownership } from "./Ownership.ts"
@@ -20,7 +20,6 @@ export interface JournalOperations {
   readonly ownership: Ownership
 }
 
-/** `onAwaitedRunEnded` is called, inside the transaction, when a run ends that another process is waiting for. */
 export const makeOperations = (
   db: Sql,
   onAwaitedRunEnded: () => void,

@@ -33,7 +33,6 @@ export const listKeys = (db: Connection, filter: RunFilter, before: number, limi
   return Effect.runSync(search)
 }
 
-/** Prepares the queries for one index, and returns a function that scans up to `maxRows` rows of a range. */
 const prepareScanner = (
   db: Connection,
   index: Index,

@@ -2,7 +2,6 @@
 import type { Priority, RunStatus } from "../../../../core/base/status.ts"
 import type { LoadedRun, Part, StatusRecord, Visit } from "../../../journal/Journal.ts"
 
-/** A row of `sluice_run`. */
 export interface RunRow {
   readonly n: number
   readonly workflow: string
@@ -45,12 +44,11 @@ export interface ListedRow extends RunRow {
   readonly has_parts: number
 }
 
-/** A run's latest row in `sluice_step`. `stream` is the position of its event stream, as JSON. */
+/** A run's latest row in `sluice_step`. `stream` says where the run's event stream currently ends, as JSON. */
 export interface VisitRow extends Visit, Pick<ListedRow, "has_cells" | "has_parts"> {
   readonly stream: string | null
 }
 
-/** A row of `sluice_part`. */
 export interface PartRow<P extends Part> extends Omit<Part, "undo" | "kind" | "life"> {
   readonly kind: P["kind"]
   readonly life: string | null
@@ -64,8 +62,8 @@ export const toRun = (
   storeValues: LoadedRun["cells"],
   parts: LoadedRun["parts"]
 ): LoadedRun => {
-  // Transitions do not update `sluice_run`, so its checkpoint and recovery count may belong to a state that the run has
-  // already left.
+  // Transitions do not update `sluice_run`, so its saved progress (`notes`) and crash count (`recoveries`) may belong
+  // to a state that the run has already left.
   const isRowCurrent = row.seq === visit.seq
   const { notes, reason, since, status, waitsFor, wakeAt } = toStatusRecord(row)
   return {
