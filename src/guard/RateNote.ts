@@ -4,9 +4,9 @@
  *
  *     [["1x9f2k", 1700000000450, 1700000000000], ["8c01mq", 1700000060000]]
  *
- * The first entry also has the time of writing, which lets every process adopt the fastest clock that it has seen.
- * Otherwise a process whose clock runs ahead would store times that the others must wait for, and so take every turn.
- * Version 0.3 omits and ignores that number.
+ * The first entry's third number is the time of writing, which version 0.3 omits and ignores. It lets every process
+ * adopt the clock that is furthest ahead. Otherwise the process with that clock would always see a limit become free
+ * first, and starve the others.
  */
 import { Clock, Effect } from "effect"
 import type { Journal } from "../durable/journal/Journal.ts"
@@ -22,7 +22,9 @@ interface Storage {
   replace(before: string | undefined, text: string): Effect.Effect<boolean>
 }
 
-/** A snapshot of the shared limits. Times are epoch milliseconds on the fastest process's clock. */
+/**
+ * A snapshot of the shared limits. Times are epoch milliseconds on the clock of whichever process is furthest ahead.
+ */
 interface Usage {
   readonly text: string | undefined
   readonly now: number
@@ -30,18 +32,18 @@ interface Usage {
 }
 
 /**
- * A limit stays closed this much longer than the service asked, so that calls which are rejected together need only one
- * write.
+ * When the service asks us to back off, we store a pause this much longer than it asked for. Other calls that are
+ * rejected at about the same time then need no write of their own.
  */
 const closingMarginMillis = 100
 
 export class RateNote {
   private readonly storage: Storage
-  /** How far the fastest clock is ahead of this process's clock. */
+  /** How far this process's clock is behind the clock of the process that is furthest ahead. */
   private skewMillis = 0
   /**
-   * Limits that this process has closed after a `Retry-After`. They apply locally right away, even if the journal write
-   * is slow or interrupted.
+   * Limits under which this process has paused calls because of a `Retry-After`. The pause applies here immediately,
+   * even if writing it to the journal is slow or interrupted.
    */
   private readonly closed = new Map<string, { readonly reopensAt: number; readonly usedUntil: number }>()
 
@@ -53,11 +55,12 @@ export class RateNote {
     const name = rateNoteName(service)
     const read = Effect.suspend(() => journal.note(name))
     return new RateNote({
-      // Yielding lets calls that arrive together share one reservation, and so one write.
+      // Yield before reading, so that calls which arrive together get their start times in a single journal write.
       read: Effect.andThen(Effect.yieldNow, retryWhileUnavailable(journal, name, read)),
       replace: (before, text) => {
         const replace = Effect.suspend(() => journal.replaceNote(name, before, text))
-        // A reservation that had to wait out an outage is stale, so it counts as a conflict.
+        // After a journal outage, the start times that we wanted to reserve are stale. Report a conflict, so that the
+        // caller computes new ones.
         return Effect.catch(replace, (error) => Effect.as(retryAfterFailure(journal, name, replace, error, {}), false))
       }
     })
@@ -97,8 +100,8 @@ export class RateNote {
   })
 
   /**
-   * Writes back a modified snapshot. Returns the stored JSON, or `undefined` if someone else has written since it was
-   * read.
+   * Writes back a modified snapshot of the limits. Returns the stored JSON, or `undefined` if the record has changed
+   * since the snapshot was read.
    */
   write({ now, text: before, usedUntil }: Usage): Effect.Effect<string | undefined> {
     const current = [...usedUntil].filter(([, until]) => until > now)
@@ -111,13 +114,13 @@ export class RateNote {
   }
 
   /**
-   * Stops calls under this limit from starting for `millis`. Other processes still use the turns that they have already
-   * reserved.
+   * Stops calls under this limit from starting for `millis`. Other processes still use any start times that they have
+   * already reserved.
    */
   close({ burstMillis, name }: Charge, millis: number): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const reopensAt = (yield* Clock.currentTimeMillis) + this.skewMillis + millis
-      // A call may start `burstMillis` before its limit is free.
+      // Calls may start up to `burstMillis` before `usedUntil`, so add that much to keep them from starting early.
       const usedUntil = reopensAt + burstMillis
       if (reopensAt > (this.closed.get(name)?.reopensAt ?? 0)) this.closed.set(name, { reopensAt, usedUntil })
       while (true) {
@@ -129,7 +132,10 @@ export class RateNote {
     })
   }
 
-  /** Whether this process has since closed one of the limits of a call that is due to start at `at`. */
+  /**
+   * Whether a call with the reserved start time `at` must not start after all, because this process has since paused
+   * one of the call's limits.
+   */
   isClosed(charges: () => ReadonlyArray<Charge>, at: number): boolean {
     return this.closed.size > 0 && charges().some(({ name }) => at < (this.closed.get(name)?.reopensAt ?? 0))
   }

@@ -1,4 +1,7 @@
-/** Turns the options of a shared rate into what one call costs under each limit, and keeps that up to date while the call waits. */
+/**
+ * Computes what one call costs under each limit of a `Guard.sharedRate`, and keeps the cost up to date while the call
+ * waits.
+ */
 import { type Clock, Duration, Record, Result } from "effect"
 import { bindAsyncContext } from "../core/base/asyncHooks.ts"
 import { InvalidOptions } from "../core/base/Errors.ts"
@@ -10,11 +13,11 @@ type Limits = SharedRateOptions["limits"]
 
 /** What one call costs under one limit. */
 export interface Charge {
-  /** The limit's key in the shared `RateNote`. */
+  /** The name under which the limit is stored in the record that all processes share. */
   readonly name: string
-  /** How many milliseconds of the limit's capacity the call consumes. */
+  /** The call's cost, as time. With a limit of 10 calls per second, each call costs about 100 milliseconds. */
   readonly millis: number
-  /** How far calls may get ahead of an even pace. */
+  /** Allows short bursts: a call may start this many milliseconds earlier than it would if calls were evenly spaced. */
   readonly burstMillis: number
   /** Whether all tenants share the limit. */
   readonly isCommon: boolean
@@ -24,10 +27,11 @@ export interface Charge {
 const rereadIntervalMillis = 1000
 
 /**
- * Reads the options of a call, and throws `InvalidOptions` if they are invalid.
+ * Reads the options of a rate-limited call, and throws `InvalidOptions` if they are invalid.
  *
- * A backlog can wait for hours, so `charges` rereads each `limit` and `window` once they are a second old. The pacer calls it from its own
- * fiber. We therefore restore the caller's async context, or a plan read from an `AsyncLocalStorage` would be another tenant's.
+ * A call can wait for hours, so the returned `charges` function rereads each `limit` and `window` once they are a
+ * second old. That happens on a shared background fiber, so we restore the caller's async context first. Otherwise
+ * options that come from an `AsyncLocalStorage` could be another tenant's.
  */
 export const readCall = (
   readOptions: () => SharedRateOptions,
@@ -72,9 +76,10 @@ const computeCharges = (limits: Limits, tenant: string): ReadonlyArray<Charge> =
     const windowMillis = Duration.toMillis(window)
     const burstMillis = windowMillis / 20
     return {
-      // Names are hashed to hide tenant names, because a journal's codec does not encrypt this record.
+      // Hash the name, because it may contain a tenant's name, and the journal does not encrypt the rate limit record.
       name: hash(JSON.stringify(perTenant ? [name, tenant] : [name])),
-      // The pace is slowed by the size of a burst, so that no window exceeds the limit.
+      // Spread the calls over a slightly longer window, so that the limit holds even when a burst of calls starts
+      // early.
       millis: ((windowMillis + burstMillis) * tokens) / limit,
       burstMillis,
       isCommon: !perTenant,

@@ -37,7 +37,8 @@ export class Backoff {
 
   /**
    * Returns the milliseconds to wait after the `n`th consecutive failure. Once the schedule ends or dies, its last
-   * delay is reused. Failures that only another process saw are replayed to the schedule with an empty cause.
+   * delay is reused. If earlier failures happened in another process, the schedule is first advanced once for each,
+   * with an empty cause.
    */
   delayAfter(n: number, failure: Cause.Cause<unknown>): Effect.Effect<number> {
     return Effect.gen({ self: this }, function* () {

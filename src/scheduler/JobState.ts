@@ -14,8 +14,8 @@ export interface StartedRun {
   /** Whether the run came from a `trigger` call rather than a scheduled tick. */
   readonly triggered: boolean
   /**
-   * Set once the run has been written to the journal. If it is missing later, it was deleted and must not be started
-   * again.
+   * Set once the run has been written to the journal. If the journal later lacks the run, it was deleted and must not
+   * be started again.
    */
   readonly isStored?: true
 }
@@ -30,20 +30,23 @@ export interface JobState {
   /** The backoff after the last failure, in milliseconds. It ends at `backoffUntil`. */
   readonly delay: number
   readonly backoffUntil: number
-  /** Every tick up to this time has already been queued or skipped. */
+  /** Every scheduled run that was due up to this time has already been queued or skipped. */
   readonly last: number
   /** The job's `Trigger` as JSON, stored to detect that a deploy has changed the schedule. */
   readonly of?: string | undefined
   readonly run: StartedRun | undefined
-  /** The times of the ticks that are waiting to start their runs. */
+  /** The due times of the scheduled runs that are waiting to start. */
   readonly queued?: ReadonlyArray<number> | undefined
   /** The ids of manually triggered runs that are still queued in some process. */
   readonly triggers?: ReadonlyArray<string> | undefined
-  /** Set while a job with `missed: "all"` catches up. Ticks after `last` then stay due until the queue has room. */
+  /**
+   * Set while a job with `missed: "all"` is catching up on missed runs. Runs due after `last` then wait for room in the
+   * queue instead of being skipped.
+   */
   readonly behind?: true | undefined
-  /** How many ticks have been skipped in total. */
+  /** How many scheduled runs have been skipped in total. */
   readonly missed?: number | undefined
-  /** The ids of recently ended runs, so that a slow process does not start one of their ticks again. */
+  /** The ids of recently ended runs, so that a slow process does not start one of them again. */
   readonly ended: ReadonlyArray<string>
 }
 
@@ -68,8 +71,9 @@ export const initialJobState = (now: number): JobState => ({
 export const hasStarted = ({ ended, run }: JobState, id: string): boolean => run?.id === id || ended.includes(id)
 
 /**
- * Returns the state unchanged if the run may not start: another is in progress, the job has stopped after too many
- * failures, or this run has already ended. A pause or a backoff only holds back ticks, not manual triggers.
+ * Records that `run` has started. Returns the state unchanged if another run is in progress, the job has stopped after
+ * too many failures, or `run` has already ended. A pause or a backoff also holds back a scheduled run, but not a
+ * manually triggered one.
  */
 export const recordRunStart = (state: JobState, run: StartedRun): JobState => {
   const { backoffUntil, ended, paused, tripped } = state
@@ -79,7 +83,6 @@ export const recordRunStart = (state: JobState, run: StartedRun): JobState => {
     : state
 }
 
-/** Removes these ids from the list of queued manual runs. */
 export const withoutTriggers = (state: JobState, ids: ReadonlyArray<string>): JobState => {
   const rest = state.triggers?.filter((id) => !ids.includes(id))
   return rest?.length === state.triggers?.length ? state : { ...state, triggers: rest?.length ? rest : undefined }

@@ -1,6 +1,6 @@
 /**
- * Decides which of a job's due runs starts next, and applies the `overlap` policy to manual triggers. Queued ticks live
- * in the shared job state, but manually triggered runs exist only in this process.
+ * Decides which of a job's due runs starts next, and applies the `overlap` policy to manual triggers. Scheduled runs
+ * are queued in the shared job state, but manually triggered runs exist only in this process.
  */
 import { Array, DateTime, Deferred, Exit, Latch, Result } from "effect"
 import { type CurrentRun, cancelRun, type DueRun, makeDueRun, type Running } from "./DueRun.ts"
@@ -23,8 +23,8 @@ export class RunQueue {
   /** The run that this process is currently executing or waiting for. */
   running: Running | undefined
   /**
-   * Wakes the `Executor` when the queue changes. Opening the latch may resume its fiber immediately, so it must be the
-   * last step of any change.
+   * Wakes the `Executor` when the queue changes. Opening the latch may resume the executor's fiber immediately, so only
+   * open it once a change is complete.
    */
   readonly changed: Latch.Latch = Latch.makeUnsafe()
 
@@ -34,7 +34,10 @@ export class RunQueue {
     this.triggers = triggers
   }
 
-  /** The run that may start next. Scheduled ticks must wait out the failure backoff, but manual triggers need not. */
+  /**
+   * The run that may start next. Scheduled runs must wait for the backoff after a failure, but manually triggered runs
+   * need not.
+   */
   get next(): DueRun | undefined {
     const { job, shared } = this
     const [due] = this.waiting
@@ -48,7 +51,7 @@ export class RunQueue {
     return this.running ?? this.waiting.find(({ isStartedElsewhere }) => isStartedElsewhere)
   }
 
-  /** Whether a scheduled tick is queued, and the job is not paused or stopped. */
+  /** Whether a scheduled run is queued, and the job is not paused or stopped. */
   get hasTicks(): boolean {
     return this.shared.isTicking() && this.shared.state.queued !== undefined
   }
@@ -65,7 +68,7 @@ export class RunQueue {
     return this.pendingTriggerCount + (this.shared.state.queued?.length ?? 0)
   }
 
-  /** Removes and returns the next run. A tick stays in the shared job state until its run has started. */
+  /** Removes and returns the next run. A scheduled run stays queued in the shared job state until it has started. */
   take(): DueRun | undefined {
     const due = this.next
     this.waiting = this.waiting.filter((other) => other !== due)
@@ -83,8 +86,8 @@ export class RunQueue {
   }
 
   /**
-   * Updates the queue from a new job state. If another process has started a run, it is queued so that we wait for it
-   * too.
+   * Updates the queue from a new job state. If another process has started a run, adds that run to the queue, so that
+   * this process also waits for it to end.
    */
   syncWith({ run, tripped }: JobState): void {
     if (tripped) this.drop("tripped")
@@ -95,8 +98,8 @@ export class RunQueue {
   }
 
   /**
-   * Skips the queued ticks that a manual trigger is about to replace. A job that is catching up on missed ticks keeps
-   * them.
+   * Drops the queued scheduled runs that a manually triggered run is about to replace. Nothing is dropped while the job
+   * is catching up on missed runs.
    */
   readonly beforeTrigger: JobChange = (state, skips) => {
     const { overlap = "skip" } = this.job.options
@@ -123,7 +126,10 @@ export class RunQueue {
     if (!hasRoom) abandon(due)
   }
 
-  /** With `overlap: "cancel"`, cancels or drops the runs that were due before a queued tick. */
+  /**
+   * With `overlap: "cancel"`, a queued scheduled run replaces the runs that were due before it. This cancels or drops
+   * those runs.
+   */
   cancelSuperseded(): void {
     const tick = findSupersedingTick(this.job, this.shared.state)
     if (tick === undefined || this.shared.isStopped) return
@@ -132,7 +138,6 @@ export class RunQueue {
     if (current !== undefined && scheduledMillis(current) < tick) cancelRun(this.job, current)
   }
 
-  /** Drops and logs the manually triggered runs that match `predicate`. */
   drop(reason: DropReason, predicate: (due: DueRun) => boolean = () => true): void {
     this.triggers.reportDroppedInBackground(this.remove(predicate), reason)
   }
@@ -154,14 +159,16 @@ export class RunQueue {
       return true
     }
     const { backoffUntil, run } = this.shared.state
-    // A tick that is waiting out the backoff does not prevent a manual run.
+    // A scheduled run that is only waiting for the backoff to end does not prevent a manual run.
     if (overlap === "skip")
       return run === undefined && (backoffUntil > this.job.now() ? this.pendingTriggerCount : this.length) === 0
-    // A run that was already accepted keeps its place, and one that can start immediately needs no place.
+    // The queue's length limit does not apply to a run that was accepted earlier, or to one that can start immediately.
     return Deferred.isDoneUnsafe(due.accepted) || this.length < queueOf(overlap) + Number(run === undefined)
   }
 
-  /** An in-memory job does not remember its ended runs, so we also check the run that this process is executing. */
+  /**
+   * Whether the run has started. An in-memory job does not remember its ended runs, so we also check `this.running`.
+   */
   private hasBegun(id: string): boolean {
     return hasStarted(this.shared.state, id) || (this.job.durable === undefined && id === this.running?.id)
   }

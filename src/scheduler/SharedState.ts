@@ -24,8 +24,8 @@ export class SharedState {
   }
 
   /**
-   * Applies a change and returns whether the state changed. For an in-memory job, it is applied synchronously, before
-   * the Effect runs. For a durable job, it also picks up changes made by other processes.
+   * Applies a change and returns whether the state changed. For an in-memory job, the change happens during this call,
+   * before the returned Effect runs. A durable job also picks up changes made by other processes.
    */
   change(change: JobChange): Effect.Effect<boolean> {
     const { durable } = this.job
@@ -40,7 +40,7 @@ export class SharedState {
   /** Reloads a durable job's state, to pick up changes made by other processes. */
   readonly refresh: Effect.Effect<unknown> = Effect.suspend(() => this.change(Function.identity))
 
-  /** Whether scheduled ticks currently start runs. */
+  /** Whether the job currently starts runs at its scheduled times. */
   isTicking(): boolean {
     return !(this.state.paused || this.state.tripped || this.isStopped)
   }

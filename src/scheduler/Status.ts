@@ -3,9 +3,12 @@ import type { DateTime, Effect, Exit, Option } from "effect"
 import type { RunTimeout } from "../core/base/Errors.ts"
 import type { AnyDefinition, Failure, Outcome } from "../core/types/Table.ts"
 
-/** Run in progress. */
+/** A run that is in progress. */
 export interface RunInProgress {
-  /** Id of the run: `<scheduler>/<job>/<due time>` if a tick started it, otherwise `<scheduler>/<job>/<UUID>`. */
+  /**
+   * The id of the run: `<scheduler>/<job>/<due time>` for a scheduled run, or `<scheduler>/<job>/<UUID>` for a manually
+   * triggered one.
+   */
   readonly id: string
   /** When the run was due, in the cron expression's time zone or in UTC. */
   readonly scheduled: DateTime.DateTime
@@ -13,7 +16,7 @@ export interface RunInProgress {
   readonly started: DateTime.Utc
 }
 
-/** Run that has ended. */
+/** A run that has ended. */
 export interface CompletedRun<out D extends AnyDefinition> extends RunInProgress {
   /** When the run ended, including its finalizers. */
   readonly ended: DateTime.Utc
@@ -27,28 +30,29 @@ export interface Status<out Id extends string, out D extends AnyDefinition> {
   readonly id: Id
   /** The name of the workflow. */
   readonly workflow: string
-  /** Whether ticks are ignored until `resume`. */
+  /** Whether scheduled runs are skipped until `resume` is called. */
   readonly paused: boolean
   /** Whether the job has stopped after too many consecutive failures. `reset` restarts it. */
   readonly tripped: boolean
   /**
-   * When the job is next due. There is no such time if it has no schedule, or while it is paused, tripped or stopped.
+   * When the job is next due. It is `None` if the job has no schedule, is paused or has stopped after too many
+   * failures, or if the scheduler has stopped.
    */
   readonly next: Option.Option<DateTime.DateTime>
   /** The run in progress. */
   readonly running: Option.Option<RunInProgress>
   /**
-   * The number of runs that are due but have not started. It includes at most 1,000 missed ticks that are not queued
-   * yet.
+   * The number of runs that are due but have not started. Missed runs that are not queued yet are only counted up to
+   * 1,000.
    */
   readonly waiting: number
-  /** When the backoff after a failure ends. Until then, no tick starts a run. */
+  /** When the backoff after a failure ends. Until then, no scheduled run starts. */
   readonly backoffUntil: Option.Option<DateTime.Utc>
   /** Number of failed runs in a row. */
   readonly failures: number
   /**
-   * Number of skipped ticks, each of which is logged with its reason. A durable job counts them for all processes. Ticks that come while
-   * the job is paused, tripped or stopped do not count.
+   * How many scheduled runs were skipped. Each skip is logged with its reason. A durable job counts the skips of all
+   * processes. Runs that become due while the job is paused, tripped or stopped do not count.
    */
   readonly missed: number
   /** The last run that ended. */
@@ -64,7 +68,7 @@ export interface TriggerOptions<Input> {
   readonly input?: Input | undefined
 }
 
-/** Run that `trigger` has requested. */
+/** A run that was requested with `trigger`. */
 export interface TriggeredRun<out D extends AnyDefinition> {
   /** Id of the run, known before the run begins. */
   readonly id: string

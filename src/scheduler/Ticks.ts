@@ -1,6 +1,6 @@
 /**
- * Remembers which of a job's ticks have already happened, so that setting the system clock back does not run them
- * twice.
+ * Remembers which of a job's scheduled times (ticks) have already passed, so that setting the system clock back does
+ * not run the job twice for the same time.
  */
 import type { Timetable } from "./Trigger.ts"
 
@@ -11,8 +11,8 @@ interface Interval {
 }
 
 /**
- * After the clock is set back, ticks that come round again are skipped for at most this long. After a larger jump they
- * run again, because the job would otherwise be silent for too long.
+ * If the clock is set back by up to this much, scheduled times that come round again are skipped. After a larger jump
+ * they run again, because the job would otherwise not run for too long.
  */
 const maxSkipMillis = 3_600_000
 

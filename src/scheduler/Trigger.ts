@@ -1,4 +1,7 @@
-/** Turns a job's trigger (a cron expression, an interval, or manual only) into a timetable of ticks. */
+/**
+ * Turns a job's trigger (a cron expression, an interval, or manual only) into a timetable, which computes the times at
+ * which the job is due.
+ */
 import { DateTime, Duration, Result } from "effect"
 import { match } from "ts-pattern"
 import { periodProblems } from "../core/base/numericValidation.ts"
@@ -21,7 +24,9 @@ export const storedTrigger = (text: string): Trigger =>
 
 /** Computes the times at which a trigger fires. */
 export interface Timetable {
-  /** Returns the first tick after an instant, both in milliseconds since the epoch; `undefined` if there is no further tick. */
+  /**
+   * Returns the first scheduled time after `millis`, or `undefined` if there is none. Times are in epoch milliseconds.
+   */
   readonly after: (millis: number) => number | undefined
   /** Returns an instant as a date in the time zone of the trigger. */
   readonly date: (millis: number) => DateTime.DateTime

@@ -18,8 +18,8 @@ export class SchedulerDefinitionError extends Data.TaggedError("SchedulerDefinit
 }
 
 /**
- * A trigger was rejected because the job's overlap policy has no room for another run. `running` is the id of the run
- * in progress, and is absent if runs are only queued.
+ * A call of `trigger` was rejected because the job's `overlap` policy has no room for another run. `running` is the id
+ * of the run in progress, and is absent if runs are only queued.
  */
 export class EntryBusy extends Schema.TaggedError<EntryBusy>()("EntryBusy", {
   scheduler: Schema.String,
@@ -32,7 +32,9 @@ export class EntryBusy extends Schema.TaggedError<EntryBusy>()("EntryBusy", {
   }
 }
 
-/** A trigger was rejected because the job has stopped after too many consecutive failures. Call `reset` first. */
+/**
+ * A call of `trigger` was rejected because the job has stopped after too many consecutive failures. Call `reset` first.
+ */
 export class EntryTripped extends Schema.TaggedError<EntryTripped>()("EntryTripped", {
   scheduler: Schema.String,
   entry: Schema.String,
@@ -44,7 +46,7 @@ export class EntryTripped extends Schema.TaggedError<EntryTripped>()("EntryTripp
   }
 }
 
-/** A trigger was rejected because the scheduler has been stopped. */
+/** A call of `trigger` was rejected because the scheduler has been stopped. */
 export class SchedulerStopped extends Schema.TaggedError<SchedulerStopped>()("SchedulerStopped", {
   scheduler: Schema.String
 }) {

@@ -1,8 +1,8 @@
 /**
  * Applies a job's `missed` and `overlap` policies to its ticks (the times at which it is due).
  *
- * One atomic change to the job's state moves `last` past a tick and queues or skips it. Another removes it from the
- * queue and starts its run. So neither a shutdown nor a crash can lose a tick.
+ * One atomic change to the job's state marks a tick as processed, and queues or skips it. A second atomic change takes
+ * the tick out of the queue and marks its run as started. So neither a shutdown nor a crash can lose a tick.
  */
 import { Result } from "effect"
 import { tickRunId } from "./DueRun.ts"
@@ -12,34 +12,37 @@ import { hasStarted, type JobState, recordRunStart } from "./JobState.ts"
 import type { SkippedTicks, SkipReason } from "./SkippedTicks.ts"
 import { storedTrigger, type Timetable, timetable } from "./Trigger.ts"
 
-/** A tick counts as missed once it is this late. */
+/** A scheduled run counts as missed once it is this late. */
 const missedAfterMillis = 60_000
 
-/** Limits the work of one state change, because millions of ticks may be due after a long downtime. */
+/**
+ * Limits how many scheduled times one update of the job's state processes, because millions may be due after a long
+ * downtime.
+ */
 const maxTicksPerChange = 5_000
 
 const startupGraceMillis = 5_000
 
 /**
- * Returns when a starting process should handle its first tick if the job has a run in progress. The short delay lets
- * that run finish, since it may only be late because no process was up.
+ * If a job still has a run in progress when a process starts, the process waits until the returned time before handling
+ * newly due runs. This lets the old run finish, since it may only be late because no process was up.
  */
 export const startupGraceEnd = ({ timetable }: JobSetup, now: number): number =>
   Math.min(now + startupGraceMillis, (timetable.after(now) ?? Number.POSITIVE_INFINITY) - 1)
 
 interface TakeOptions {
   readonly now: number
-  /** Where the ticks come from. Default: the job's timetable. */
+  /** Computes the job's scheduled times. Default: the job's timetable. */
   readonly ticks?: Pick<Timetable, "after">
   /** How many manually triggered runs are queued in this process. */
   readonly triggered?: number
-  /** Whether all due ticks must be handled now, because a deploy is replacing their timetable. */
+  /** Whether all due runs must be queued or skipped now, because a deploy is replacing the job's schedule. */
   readonly isFinal?: boolean
 }
 
 /**
- * Queues or skips each due tick. With `missed: "all"`, a missed tick that does not fit in the queue stays due, and the
- * job is marked `behind`. Call this repeatedly until the state stops changing.
+ * Queues or skips each scheduled run that is due. With `missed: "all"`, a missed run that does not fit in the queue is
+ * left for later, and the job is marked `behind`. Call this repeatedly until the state stops changing.
  */
 export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, options: TakeOptions): JobState => {
   const { isFinal = false, now, ticks = job.timetable, triggered = 0 } = options
@@ -47,7 +50,7 @@ export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, o
   const { backoffUntil, paused, run, tripped } = state
   if (paused || tripped) {
     const dropped = dropTicks(job, state, skips, tripped ? "tripped" : "paused", now)
-    // Ticks that pass while the job is paused or tripped are not counted as skipped.
+    // Runs that become due while the job is paused, or stopped after too many failures, are not counted as skipped.
     return (ticks.after(dropped.last) ?? Number.POSITIVE_INFINITY) <= now ? { ...dropped, last: now } : dropped
   }
   const isFree = run === undefined
@@ -58,14 +61,14 @@ export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, o
   const mayStartNext = isFree || overdue <= now
   const places =
     (overlap === "cancel" || overlap === "skip" ? Number(mayStartNext) : queueOf(overlap) + immediatePlaces) - triggered
-  // If even a catch-up run takes longer than the job's interval, the job would never catch up. In that case, stop
-  // catching up and let newer ticks replace older ones.
+  // If a run that was started to catch up takes longer than the job's interval, the job will never catch up. In that
+  // case, give up on the missed runs, and let newer runs replace older ones.
   const isReplacing =
     overdue <= now &&
     now - overdue < missedAfterMillis &&
     !hasTick(overdue, now) &&
     hasTick(run!.scheduled, run!.started)
-  // Older releases start a tick's run without removing the tick from the queue.
+  // Older releases start a scheduled run without removing it from the queue, so filter out runs that have started.
   const isNew = (tick: number) => !hasStarted(state, tickRunId(job, tick))
   const queued = (state.queued ?? []).filter(isNew)
   let { last } = state
@@ -96,13 +99,13 @@ export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, o
   return isSame ? state : withQueue({ ...state, last, behind: behind || undefined }, queued)
 }
 
-/** Yields the missed ticks that a job which is catching up has not queued yet. */
+/** While a job is catching up, yields the due times of the missed runs that it has not queued yet. */
 export function* ticksBehind({ timetable }: JobSetup, { behind, last }: JobState, now: number): Generator<number> {
   if (behind !== true) return
   for (let tick = timetable.after(last); tick !== undefined && tick <= now; tick = timetable.after(tick)) yield tick
 }
 
-/** Skips all queued ticks, and any missed ticks that the job has yet to catch up on. */
+/** Skips all queued scheduled runs, and any missed runs that the job has yet to catch up on. */
 export const dropTicks = (
   job: JobSetup,
   state: JobState,
@@ -117,7 +120,10 @@ export const dropTicks = (
   return { ...state, last, queued: undefined, behind: undefined }
 }
 
-/** Marks a queued tick's run as started, or returns the state unchanged if it may not start yet. */
+/**
+ * Marks the queued run that is due at `scheduled` as started, or returns the state unchanged if the run may not start
+ * yet.
+ */
 export const beginTick = (job: JobSetup, state: JobState, scheduled: number, now: number): JobState => {
   const { queued = [] } = state
   if (!queued.includes(scheduled)) return state
@@ -128,8 +134,8 @@ export const beginTick = (job: JobSetup, state: JobState, scheduled: number, now
 }
 
 /**
- * With `overlap: "cancel"`, returns the queued tick that cancels earlier runs. While the job is catching up, that only
- * happens once the current run is overdue.
+ * With `overlap: "cancel"`, returns the due time of the queued run that should cancel earlier runs. While the job is
+ * catching up on missed runs, returns `undefined` until the current run has had its time (see `overdueAt`).
  */
 export const findSupersedingTick = (job: JobSetup, state: JobState): number | undefined => {
   if (job.options.overlap !== "cancel") return undefined
@@ -138,8 +144,8 @@ export const findSupersedingTick = (job: JobSetup, state: JobState): number | un
 }
 
 /**
- * Returns when the current run may be cancelled in favour of a missed tick: at the second tick after it started, so
- * that it gets at least one full interval.
+ * Returns when the current run may be cancelled to make way for a missed run. That is the second scheduled time after
+ * the current run started, so that it gets at least one full interval.
  */
 const overdueAt = ({ options, timetable }: JobSetup, { run }: JobState): number => {
   const nextTick =
@@ -148,8 +154,8 @@ const overdueAt = ({ options, timetable }: JobSetup, { run }: JobState): number 
 }
 
 /**
- * Switches a job to a new trigger after a deploy. Ticks up to `now` are first processed with the old trigger, so that
- * none is lost.
+ * Switches a job to a new schedule after a deploy. Runs that were due up to `now` under the old schedule are queued or
+ * skipped first, so that no run is silently lost.
  */
 export const switchTimetable = (
   job: JobSetup,

@@ -1,9 +1,9 @@
 /**
- * Encodes and validates the values of a start or a signal, without breaking idempotent retries.
+ * Encodes and validates a run's input or a signal's payload, without breaking idempotent retries.
  *
- * A refinement such as "the date is in the future" can accept a request today and reject the same request tomorrow. A
- * client that repeats the request must still succeed. So validation errors are held back, and only raised if the
- * journal does not already have the request.
+ * A schema refinement such as "the date is in the future" can accept a request today and reject the same request
+ * tomorrow. A client that repeats the request must still succeed. So validation errors are held back, and only raised
+ * if the journal does not already have the request.
  */
 import { Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
@@ -20,8 +20,8 @@ export class InputEncoder {
   }
 
   /**
-   * Encodes a value. Throws immediately if its structure is wrong, but saves a failed refinement for `continueIfValid`
-   * to report.
+   * Encodes a value. Throws immediately if the value has the wrong structure. If it only fails a schema refinement, the
+   * error is saved for `continueIfValid` to report.
    */
   readonly write: EncodeMode = (codec, value) => {
     try {
@@ -33,8 +33,8 @@ export class InputEncoder {
   }
 
   /**
-   * Throws if no journal can store the id. An empty id, which may mean "no id", is only rejected later by
-   * `continueIfValid`.
+   * Throws if the run id contains characters that a database cannot store. An empty id is invalid too, but that error
+   * is saved for `continueIfValid` to report.
    */
   checkId(id: string): void {
     const invalid = (problem: string): InvalidOptions => new InvalidOptions({ of: "a run", problems: [problem] })
@@ -47,7 +47,8 @@ export class InputEncoder {
   }
 
   /**
-   * Dies with the first validation error, unless the request is a duplicate of a stored one. Otherwise calls `next`.
+   * Calls `next` if all values were valid, or if the journal already has this request. Otherwise dies with the first
+   * validation error.
    */
   continueIfValid<A, E, E2>(
     checkDuplicate: () => Effect.Effect<boolean, E2>,

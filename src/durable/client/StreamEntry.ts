@@ -5,8 +5,8 @@ import type { AnyDefinition, StreamedEvents } from "../../core/types/Table.ts"
 /** Options of `Durable.stream`. By default, all entries are read. */
 export interface StreamOptions {
   /**
-   * Skips the entries of steps before this step number, which is at least 0. For example, pass the `seq` of a run that
-   * `get` returned.
+   * Skips stream entries from steps before this step number, which is at least 0. For example, to start at the run's
+   * current step, pass the `seq` that `Durable.get` returns.
    */
   readonly from?: number | undefined
   /**
@@ -16,14 +16,14 @@ export interface StreamOptions {
 }
 
 /**
- * An entry in a run's event stream. The events emitted by one call of a function form a group, which ends with exactly
- * one `Kept` or `Discarded` entry. An event that the current definition cannot decode has `stored` in place of `event`
- * and `payload`.
+ * An entry in a run's event stream. The events emitted by one call of a handler form a group. Each group ends with
+ * exactly one entry that says whether its events count: `Kept` or `Discarded`. An event that the current definition
+ * cannot decode has `stored` in place of `event` and `payload`.
  */
 export type StreamEntry<D extends AnyDefinition> = {
   /** The entry's sequence number in the stream. */
   readonly n: number
-  /** Identifies the function call that the entry belongs to. It is the `n` of the first event that the call emitted. */
+  /** Identifies the handler call that this entry belongs to. It is the `n` of the first event that the call emitted. */
   readonly group: number
 } & (
   | {

@@ -26,9 +26,9 @@ export interface SkippedRun extends Pick<LoadedRun, "workflow" | "id"> {
 }
 
 /**
- * Selects a run for an operation that applies to `statuses`. If these include `running`, the status may change before
- * the operation: `cancel` still applies to a queued run that has since started. Otherwise it must not: `retry` skips a
- * blocked run that has since been cancelled.
+ * Selects a run for an operation that applies to `statuses`. If the run's status changes before the operation, the run
+ * is normally skipped: `retry` skips a blocked run that has since been cancelled. If `statuses` includes `running`, a
+ * change is allowed: `cancel` still applies to a queued run that has since started.
  */
 export const selectRun = (statuses: ReadonlyArray<RunStatus>, run: LoadedRun): SelectedRun => {
   const { id, key, origin, since, status, workflow } = run
@@ -68,7 +68,7 @@ type EndedRun = Pick<LoadedRun, "key" | "since" | "status" | "workflow">
 
 /**
  * Returns the runs that are safe to delete in bulk. A failed run with steps left to undo must stay, because it is the
- * only record of those steps. So must a run that may still count towards a rate limit.
+ * only record of those steps. A run that may still count towards a rate limit must stay too.
  */
 export const filterRemovable = <R extends EndedRun>(
   journal: Journal,

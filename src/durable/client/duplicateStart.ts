@@ -16,7 +16,10 @@ import type { Journal, LoadedRun, NewRun } from "../journal/Journal.ts"
 import { startRequestEntryName } from "../journal/storedNames.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
-/** The parts of a `Client` needed to read stored runs. Its definition may be older or newer than the run's. */
+/**
+ * The properties of a `Client` that are needed to read stored runs. The client's definition may be older or newer than
+ * a run's.
+ */
 export interface RunReader {
   readonly graph: Graph
   readonly journal: Journal
@@ -25,9 +28,9 @@ export interface RunReader {
 }
 
 /**
- * Returns a store entry with a hash of the request before schema defaults were applied, or `undefined` if none were. A
- * default such as the current time differs on every start, so the input alone cannot identify a repeat. `inputJson` is
- * the stored form of the input.
+ * Returns a store entry with a hash of the input as the caller wrote it, before schema defaults were applied. Returns
+ * `undefined` if no defaults were applied. The hash lets us recognize a repeated start even if a default, such as the
+ * current time, differs each time. `inputJson` is the stored form of the input.
  */
 export const makeRequestEntry = (input: unknown, inputJson: string): NewRun["cells"] => {
   const request = getRawRequest(input)
@@ -35,8 +38,8 @@ export const makeRequestEntry = (input: unknown, inputJson: string): NewRun["cel
   const stored: unknown = JSON.parse(inputJson)
   const explicitInput = withoutDefaults(stored, request)
   if (JSON.stringify(explicitInput) === JSON.stringify(stored)) return undefined
-  // Hash both, because the request's JSON lacks the contents of a Map or a `Redacted` value, and the stored form has
-  // them.
+  // The raw request is not enough: as JSON, it loses the contents of a Map or a `Redacted` value. So also hash the
+  // encoded input, which keeps them.
   return { [startRequestEntryName]: JSON.stringify(hash(identityOf([request, explicitInput]))) }
 }
 
@@ -51,8 +54,8 @@ const withoutDefaults = (stored: unknown, request: unknown): unknown => {
 }
 
 /**
- * Whether `run` was started with the same input, or the same raw request, as a new start. The new input is JSON,
- * encoded with the client's version of the definition.
+ * Whether `run` was started with the same input as a new start request, either before or after schema defaults were
+ * applied. The new input is JSON, encoded with the client's version of the definition.
  */
 export const wasStartedWith = (
   { codecs, graph, journal, migrations }: RunReader,

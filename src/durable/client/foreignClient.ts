@@ -1,6 +1,6 @@
 /**
- * Creates a client for a workflow whose definition may not be available here, such as a grandchild, or the child of a
- * state that a deploy has removed.
+ * Creates a client for a workflow whose definition this process may not have. Examples are a child workflow's own
+ * child, or a workflow that was called from a state which a deploy has since removed.
  */
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Journal } from "../journal/Journal.ts"

@@ -1,7 +1,7 @@
 /**
  * Handles ids that arrive as numbers, from plain JavaScript or a parsed request body. The id 42 normally means "42".
- * But older releases passed the number to the journal unchanged, and SQLite stored it as "42.0". We look for such a
- * record first, so that it keeps its id.
+ * But older releases passed the number to the journal unchanged, and SQLite stored it as "42.0". So we first look for a
+ * record stored that way, and use its id if there is one.
  */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"

@@ -1,6 +1,7 @@
 /**
- * Finds the earlier holders of a run id. A signal with `start` can give an ended run's id to a new run, which continues
- * the same event stream. Stream readers and repeated requests may therefore need data from the earlier runs.
+ * Finds earlier runs that had the same id as a given run. A signal with the `start` option can give an ended run's id
+ * to a new run, which continues the same event stream. Stream readers and repeated requests may therefore need data
+ * from the earlier runs.
  */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
@@ -10,8 +11,8 @@ import { formerId, hasGivenUpId } from "../journal/signalWithStart.ts"
 const pageSize = 20
 
 /**
- * Returns the earlier holders of `run`'s id that wrote the stream entries from number `first` up to `end`, oldest
- * first. `end` is where the entries of `run` itself begin.
+ * Returns the earlier runs that had the same id as `run` and wrote the stream entries from number `first` up to `end`,
+ * oldest first. `end` is the number at which `run`'s own entries begin.
  */
 export const findPreviousRuns = Effect.fnUntraced(function* (
   journal: Journal,
@@ -22,8 +23,8 @@ export const findPreviousRuns = Effect.fnUntraced(function* (
   const previousRuns: Array<LoadedRun> = []
   for (let begin = end; begin > first; ) {
     const previous = yield* findPreviousRun(journal, run, (previousRuns.at(-1) ?? run).key)
-    // A gap means that retention has deleted the entries in between. Numbering may have restarted since, so older runs
-    // cannot be trusted.
+    // If the entry numbers have a gap, the runs in between were deleted. Numbering may have restarted after that, so
+    // the numbers of older runs cannot be trusted.
     if (previous?.stream?.next !== begin) break
     previousRuns.push(previous)
     // The previous run has a stream, so this journal must implement `batches`.
@@ -32,7 +33,7 @@ export const findPreviousRuns = Effect.fnUntraced(function* (
   return previousRuns.reverse()
 })
 
-/** Looks for a request with this signal name and message id in the runs that held `run`'s id before it. */
+/** Looks for a request with this signal name and message id in the earlier runs that had the same id as `run`. */
 export const findRequestInPreviousRuns = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun,
@@ -55,7 +56,7 @@ const findPreviousRun = (
 ): Effect.Effect<LoadedRun | undefined, JournalUnavailable> =>
   Effect.flatMap(journal.list({ workflow, idPrefix: `${id}~` }, key, pageSize, true), (runs) => {
     const previous = runs.find((run) => run.id === formerId(id, run.key) && hasGivenUpId(run))
-    // Read the run again, because `list` may omit the position at which its stream ends.
+    // Read the run again, because `journal.list` may omit the position at which the run's event stream ends.
     if (previous !== undefined) return journal.find(workflow, previous.id, true)
     return runs.length < pageSize ? Effect.undefined : findPreviousRun(journal, { id, workflow }, runs.at(-1)!.key)
   })

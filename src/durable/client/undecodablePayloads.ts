@@ -10,9 +10,9 @@ import { type Fingerprint, readFingerprint } from "../versions/fingerprint.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
 /**
- * Returns a function that reads a step's payload as JSON, hiding whatever is secret in either the step's version or the
- * current one. Without a migration we lack the old schemas, and the journal only records whether a payload has any
- * secrets. In that case all of it is hidden.
+ * Returns a function that reads a step's payload as JSON, hiding whatever is secret in either the step's version of the
+ * definition or the current version. Without a migration from the step's version, we only know whether the payload has
+ * secrets, not where. A payload with secrets is then hidden entirely.
  */
 export const makeRawPayloadReader = (
   journal: Journal,

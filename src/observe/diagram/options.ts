@@ -13,14 +13,14 @@ export interface DiagramOptions {
   /** The direction in which the diagram flows. Default: `down`. */
   readonly direction?: "down" | "right" | undefined
   /**
-   * Definitions or workflows to draw inside the states that call them as children, at any depth. They are matched by
-   * name. Any other child workflow is only named.
+   * Child workflows (or their definitions) to draw in full inside the states that call them, at any depth. They are
+   * matched by name. For any other child workflow, the diagram only shows the name.
    */
   readonly callees?: ReadonlyArray<Drawable> | undefined
   /**
    * The events of a run, finished or not, to draw over the diagram. This shows the run's path, and its current state or
    * its end. Each state shows the number and duration of its steps, and its failures, interruptions, waits, retries and
-   * compensations. Child runs are drawn over the `callees`.
+   * compensations. Child runs are shown too, if their workflows are in `callees`.
    */
   readonly run?: ReadonlyArray<RunEvent> | undefined
   /**
@@ -28,7 +28,10 @@ export interface DiagramOptions {
    * its last event, even if the run has been waiting since then.
    */
   readonly now?: number | undefined
-  /** An extra line for states and exits, by name, such as their number of runs. It does not apply to `callees`. */
+  /**
+   * Extra text to show below states and exits, keyed by their names. It could be the number of runs in each state, for
+   * example. It does not apply to child workflows.
+   */
   readonly notes?: Readonly<Record<string, string>> | undefined
 }
 

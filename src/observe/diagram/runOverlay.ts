@@ -27,7 +27,10 @@ export const overlayRun = (
   return overlay(diagram, findRunsOf(diagram.title, runs), end)
 }
 
-/** Finds the outermost runs of `workflow`, searching through child runs but skipping its recursive calls. */
+/**
+ * Finds the runs of `workflow` among `runs` and their descendants. Runs nested inside another run of `workflow` are
+ * left out.
+ */
 const findRunsOf = (workflow: string, runs: ReadonlyArray<RecordedRun>): ReadonlyArray<RecordedRun> =>
   runs.flatMap((run) => (run.workflow === workflow ? [run] : findRunsOf(workflow, childRunsOf(run))))
 
@@ -90,7 +93,8 @@ const markEdges = (
   )
   const transitions = visits.map(({ state, target }) => ({ key: keyOf(state, target), target }))
   const taken = new Set(transitions.map(({ key }) => key))
-  // A transition with no declared edge must have used a fallback.
+  // If a run took a transition that its state does not declare, it must have used one of the workflow's fallback
+  // targets.
   const fallbackTargets = new Set<string | undefined>(
     transitions.filter(({ key }) => !declared.has(key)).map(({ target }) => target)
   )
@@ -110,7 +114,6 @@ const markEdges = (
 
 type Description = readonly [NodeStatus, ReadonlyArray<string>]
 
-/** Labels an exit, given the runs that ended there and the number of transitions into it. */
 const describeExit = (runs: ReadonlyArray<RecordedRun>, arrivals: number): Description => {
   if (runs.length === 0 && arrivals === 0) return ["missed", []]
   const several = arrivals > 1 ? [count(arrivals, "run")] : []
@@ -124,7 +127,6 @@ const statusOf = (runs: ReadonlyArray<RecordedRun>): NodeStatus => {
   return runs.some(({ ending }) => ending === "interrupted") ? "interrupted" : "visited"
 }
 
-/** Labels a state, given the steps taken in it and the runs that are in it or ended there. */
 const describeState = (
   runs: ReadonlyArray<RecordedRun>,
   visits: ReadonlyArray<RecordedVisit>,
@@ -171,7 +173,8 @@ const describeTime = (visits: ReadonlyArray<RecordedVisit>, waits: ReadonlyArray
 }
 
 /**
- * Names the failure that a `catch` handled. Events do not say why work was interrupted, so that is just "interruption".
+ * Names the failure that a `catch` handled. Events do not say why work was interrupted, so interrupted work is just
+ * labelled "interruption".
  */
 const nameCaught = ({ cause, ending }: Period): ReadonlyArray<string> => {
   if (ending === "succeeded") return []

@@ -18,8 +18,8 @@ export interface History {
 export interface Period {
   start: number
   /**
-   * The time of the event that announced the start, if we have it. If the run has parked and resumed since, it is the
-   * time of the latest such event.
+   * The time of the event that announced the start, if we have that event. If the run was unloaded from memory and
+   * resumed, the start is announced again, and this is the latest time.
    */
   reportedAt?: number
   end?: number | undefined
@@ -44,7 +44,7 @@ export interface RecordedRun extends Period {
   readonly clock: EventClock
   /** The run's current state, or the state or exit at which it ended. */
   place: string
-  /** Whether the run has just resumed after parking, and has not re-entered its state yet. */
+  /** Whether the run has just been loaded back into memory, and has not re-entered its state yet. */
   isResumed: boolean
   /** The states that the run visited and the compensations that it ran, in order. */
   readonly steps: Array<RecordedVisit | RecordedUndo>
@@ -71,7 +71,7 @@ export interface RecordedVisit extends Period {
 
 export interface RecordedAttempt extends Period {
   readonly number: number
-  /** Branches by name, and items of a forEach by index. */
+  /** The attempt's branches, keyed by name. The items of a forEach are keyed by index. */
   readonly branches: Map<BranchName, RecordedBranch>
   joined?: Joined<string>
 }
@@ -92,8 +92,8 @@ export interface RecordedBranch extends Period {
 export type Hold = "blocked" | "paused" | "queued"
 
 /**
- * The engine only emits an event for a blocked run. The dashboard makes up this event for paused and queued runs, from
- * what the journal shows.
+ * An event saying that a run is blocked, paused or queued. The engine only reports blocked runs, so the dashboard
+ * creates this event for paused and queued runs, based on the journal.
  */
 export interface RunHeld extends RunParked {
   readonly hold: Hold

@@ -56,7 +56,8 @@ class Recorder {
     const event = correctClock(rawEvent, clock, existingRun && this.findReportedStart(existingRun, rawEvent))
     this.end = Math.max(this.end, event.time)
     const run = existingRun ?? this.addRun(event, clock)
-    // If the run's first events are missing, an event with a duration still reveals an earlier start time.
+    // If the run's first events are missing, estimate its start time: an event with a duration shows that the run was
+    // already going that long before.
     if (run.entry === undefined) run.start = Math.min(run.start, startTimeOf(event))
     switch (event._tag) {
       case "RunStarted":
@@ -162,13 +163,19 @@ class Recorder {
     return runs.findLast(({ end }) => end === undefined) ?? runs.at(-1)
   }
 
-  /** A child run inherits its parent's clock correction. */
+  /**
+   * Creates the record that corrects a run's event times if the system clock was set back. A child run starts with its
+   * parent's correction.
+   */
   private makeClock(event: RunEvent): EventClock {
     const parent = event._tag === "RunStarted" && event.caller !== undefined ? this.findRun(event.caller) : undefined
     return { lastEventTime: Number.NEGATIVE_INFINITY, setBackMillis: parent?.clock.setBackMillis ?? 0 }
   }
 
-  /** For an event that reports the end of something, returns when an earlier event reported its start, if one did. */
+  /**
+   * If `event` reports the end of something, such as an attempt, returns the time of the event that reported its start,
+   * if there was one.
+   */
   private findReportedStart(run: RecordedRun, event: RunEvent): number | undefined {
     const visit = run.steps.findLast(isVisit)
     switch (event._tag) {
@@ -261,7 +268,7 @@ const makeUndo = ({ branch, state, target, unfinished }: UndoEvent, start: numbe
   start
 })
 
-/** Finds the step or branch that an `unfinished` compensation is undoing. */
+/** Finds the interrupted step or branch that a compensation for unfinished work is undoing. */
 const findUnfinishedWork = (run: RecordedRun, { branch, state }: UndoEvent): Undoable | undefined => {
   const visit = run.steps.findLast((step) => isVisit(step) && step.state === state)
   if (visit?.kind !== "visit") return undefined
@@ -276,9 +283,9 @@ const findUnfinishedWork = (run: RecordedRun, { branch, state }: UndoEvent): Und
 const clockToleranceMillis = 1000
 
 /**
- * Corrects an event's time as if the system clock had never been set back. A jump shows up as an event that is older
- * than the previous one, or older than its start plus its duration. Durations are reliable, because they come from a
- * monotonic clock.
+ * Corrects an event's time as if the system clock had never been set back. We notice that it was set back when an
+ * event's time is before the previous event's, or before the start of the work (`beginning`) plus its duration.
+ * Durations are reliable, because they come from a monotonic clock.
  */
 const correctClock = (event: RunEvent, clock: EventClock, beginning: number | undefined): RunEvent => {
   const time = event.time + clock.setBackMillis
@@ -314,7 +321,7 @@ const causeOf = (event: RunEvent): Period["cause"] => {
 
 const recordStateEntered = (run: RecordedRun, { state, time }: EventOf<"StateEntered">): void => {
   const last = run.steps.findLast(isVisit)
-  // A parked run re-enters its state when it resumes, which must not count as a new step.
+  // A run that was unloaded from memory re-enters its state when it resumes. That must not count as a new step.
   const isSame = run.isResumed && last?.state === state && last.target === undefined
   run.isResumed = false
   if (last !== undefined && !isSame) {
@@ -353,7 +360,8 @@ const recordJoin = (run: RecordedRun, event: EventOf<"Joined">): void => {
 
 const recordWait = (run: RecordedRun, event: EventOf<"Waiting">): void => {
   const last = run.steps.findLast(isVisit)
-  // A delayed transition is reported before its wait, so the wait reopens the step that has just ended.
+  // If a transition has a delay, the transition is reported first and the wait afterwards. So the wait reopens the step
+  // that has just ended.
   const visit = last?.state === event.state ? last : getOrAddVisit(run, event)
   endWait(visit, event.time)
   visit.end = undefined
@@ -395,8 +403,8 @@ const recordEnd = (run: RecordedRun, event: EventOf<"RunFinished">): void => {
 }
 
 /**
- * Ends the run's last step if it chose no transition. It takes the end time of its last attempt, so that it does not
- * include the rollback.
+ * Ends the run's last step if that step chose no transition. The step ends when its last attempt did, so that its
+ * duration does not include the rollback.
  */
 const endLastVisit = (visit: RecordedVisit, run: RecordedRun, time: number): void => {
   const attempt = visit.attempts.at(-1)
@@ -459,16 +467,13 @@ const closeOpenAttempts = ({ attempts, end }: RecordedVisit): void => {
   }
 }
 
-/** Ends an open wait whose deadline has passed. */
 const expireWait = (visit: RecordedVisit | undefined, now: number): void => {
   const wait = visit?.waits.at(-1)
   if (wait?.until !== undefined && wait.until <= now) wait.end ??= wait.until
 }
 
-/** Returns the event's time minus its duration, if it has one. */
 const startTimeOf = (event: RunEvent): number => ("duration" in event ? event.time - event.duration : event.time)
 
-/** Whether `ancestor` is the run itself or one of its ancestors. */
 const isSelfOrDescendant = (
   run: RecordedRun,
   ancestor: RecordedRun,
@@ -482,7 +487,10 @@ const isSelfOrDescendant = (
 
 const isVisit = (step: RecordedVisit | RecordedUndo): step is RecordedVisit => step.kind === "visit"
 
-/** Returns a key that matches a compensation's events to the event that completed the same step. */
+/**
+ * Returns a string that identifies a step or branch, so that a compensation's events can be matched to the work that it
+ * undoes.
+ */
 const stepId = (event: BranchEvent | UndoEvent | EventOf<"TransitionTaken">): string => {
   const { branch, runId, state, target, unfinished, workflow } = {
     branch: undefined,

@@ -36,7 +36,10 @@ export const branchRetries = counter("workflow.branch.retries", "Retries of sing
 /** Durable runs that continued after their process had died, by workflow. */
 export const recoveries = counter("workflow.recoveries", "Durable runs that continued after their process had crashed")
 
-/** Decided joins, by workflow, state, join rule (`strategy`) and status (`proceeded`, `failed`). */
+/**
+ * Counts how often the results of parallel branches were joined, by workflow, state, join rule (`strategy`) and status
+ * (`proceeded`, `failed`).
+ */
 export const joins = counter("workflow.joins", "Decided joins")
 
 /** Ended compensations, by workflow, state and status (`completed`, `failed`). */

@@ -11,8 +11,8 @@ export interface ObserverOptions {
    */
   readonly capacity?: number | undefined
   /**
-   * How long closing the Layer waits for the observer to receive the remaining events, zero or more. Default: 3
-   * seconds.
+   * When the Layer closes, how long it waits for the observer to receive the remaining events. It must not be negative.
+   * Default: 3 seconds.
    */
   readonly shutdownTimeout?: Duration.Input | undefined
 }

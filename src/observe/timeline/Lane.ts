@@ -18,11 +18,11 @@ export interface Lane {
   readonly start: number
   /** Whether the lane's work has no known end yet. */
   readonly isOpen: boolean
-  /** Duration in milliseconds, so far if the lane is open. */
+  /** The duration in milliseconds. For unfinished work, it is the time so far. */
   readonly duration: number
   /** The periods of working, waiting or undoing that make up the lane's bar, in order. */
   readonly spans: ReadonlyArray<Span>
-  /** Point markers: the signals that a step received or, for a run, operator actions. */
+  /** Moments to mark on the bar: the signals that a step received, or the operator actions on a run. */
   readonly marks: ReadonlyArray<Mark>
   /** Short labels shown after the bar, such as the result. */
   readonly notes: ReadonlyArray<string>
@@ -63,6 +63,5 @@ export interface Row {
   readonly depth: number
 }
 
-/** Flattens nested lanes into rows, depth first. */
 export const flattenLanes = (lanes: ReadonlyArray<Lane>, depth = 0): ReadonlyArray<Row> =>
   lanes.flatMap((lane) => [{ lane, depth }, ...flattenLanes(lane.lanes, depth + 1)])

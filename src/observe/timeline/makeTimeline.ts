@@ -20,8 +20,8 @@ import { type OpenEnd, spanKindOf, spansOfAttempt, spansOfVisit } from "./spans.
 import { findIdlePeriods } from "./timeScale.ts"
 
 /**
- * With `cutsWaits`, periods in which everything waits are drawn compressed. `marks` within the timeline's range go on
- * the first lane.
+ * With `cutsWaits`, periods in which everything waits are drawn compressed. `marks` are moments to mark on the first
+ * row. Those outside the timeline's range are dropped.
  */
 export const makeTimeline = (
   { end, runs, start }: History,
@@ -70,8 +70,8 @@ const childUndoLanes = (run: RecordedRun, now: OpenEnd): ReadonlyArray<Lane> =>
   ])
 
 /**
- * Shortens a UUID to its last 8 characters, because its start may be a timestamp. A child id that only repeats its
- * parent's id and state is omitted.
+ * Shortens a run id for display. A UUID keeps its last 8 characters, because its first ones may be a timestamp. A child
+ * run's id is omitted if it only repeats the parent's id and state.
  */
 const shortId = ({ caller, runId }: RecordedRun): string => {
   if (caller !== undefined && runId === `${caller.runId}/${caller.state}`) return ""

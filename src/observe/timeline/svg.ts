@@ -45,7 +45,10 @@ const minLabelWidth = 190
 /** Below this width in pixels, a lane's label, bar and notes are stacked vertically. */
 const minUnstackedWidth = 600
 
-/** Horizontal measurements in pixels. `label` and `width` are widths, and `bars` and `notes` are left edges. */
+/**
+ * Horizontal measurements in pixels. `label` is the width of the label column, and `width` is the total width. `bars`
+ * and `notes` are the left edges of those columns.
+ */
 interface Layout {
   readonly label: number
   readonly bars: number

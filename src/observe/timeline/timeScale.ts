@@ -35,7 +35,7 @@ export const findIdlePeriods = (
   return work.some(({ end, start }) => end > start) ? pauses : []
 }
 
-/** Adjacent columns that show the same span. */
+/** One bar of the drawing: a range of adjacent columns that all show the same period of work or waiting. */
 export interface Bar {
   readonly span: Span
   readonly from: number
@@ -47,8 +47,9 @@ export interface Bar {
 const rank: Readonly<Record<SpanKind, number>> = { failed: 2, interrupted: 1, undone: 1, ran: 0, waited: 0 }
 
 /**
- * Converts spans to bars. Each span gets at least one column, unless a higher-ranked span is there. Between spans of
- * equal rank, the one that covers more of the column wins.
+ * Converts periods of work or waiting (spans) into bars. Each span gets at least one column, unless it shares that
+ * column with a span of higher `rank`, such as a failure. If the ranks are equal, the span that covers more of the
+ * column is shown.
  */
 export const layOutBars = (spans: ReadonlyArray<Span>, { columns, position }: Scale): ReadonlyArray<Bar> => {
   const shown: Array<{ readonly span: Span; readonly share: number } | undefined> = Array.from({ length: columns })
@@ -84,7 +85,7 @@ const minute = 60 * second
 const hour = 60 * minute
 const day = 24 * hour
 
-/** Intervals between axis labels that are easy to read. */
+/** Round intervals to use between axis labels. */
 const steps = [
   ...[1, 2, 5, 10, 15, 30].map((n) => n * second),
   ...[1, 2, 5, 10, 15, 30].map((n) => n * minute),
@@ -102,7 +103,7 @@ const roundStep = (millis: number): number => {
 
 /**
  * Returns evenly spaced axis labels, at least `distance` columns apart, that show the time since the start. If idle
- * periods are compressed, the labels mark their starts and ends instead.
+ * periods are compressed, the labels mark the start and end of each idle period instead.
  */
 export const makeAxisLabels = (
   { cuts, end, start }: Timeline,
