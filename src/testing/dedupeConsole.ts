@@ -6,8 +6,9 @@ import { Cause, Effect, Formatter, Logger, LogLevel } from "effect"
 type DedupeLogs = <A>(simulation: Effect.Effect<A>, isRepeat: boolean) => Effect.Effect<A>
 
 /**
- * The first run prints its whole log, and repeats print only new warnings and errors. Only the default logger is
- * filtered, because the test may use its own logger to record the side effects that it compares.
+ * Returns a wrapper for each simulation in a crash test. The first simulation prints its whole log, and later ones
+ * print only new warnings and errors. Only the default logger is filtered, because a test may record side effects
+ * through a logger of its own.
  */
 export const dedupeConsole = (): DedupeLogs => {
   const printed = new Set<string>()

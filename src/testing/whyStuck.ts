@@ -19,7 +19,9 @@ export interface RunPosition {
   readonly attempt: number
   /** The branches that are still running. Items of a forEach are identified by index. */
   readonly branches: ReadonlyArray<readonly [BranchName, RecordedBranch]>
-  /** What the state is doing if no branch is running, worded for use in the message. */
+  /**
+   * What the state is doing if no branch is running, as a phrase for the message that explains why the run is stuck.
+   */
   readonly doing: "its work" | "its join" | "the handling of its failure"
   readonly waiting: RecordedWait | undefined
   readonly compensating: string | undefined

@@ -18,7 +18,6 @@ export const invalidJsonMessage = (text: string): string =>
 export const decodePayload = ({ places }: Graph, place: string, json: string): unknown =>
   rememberRawRequest(JSON.parse(json), textCodec(places.find(({ name }) => name === place)!.payload).decodeStrict(json))
 
-/** Formats a schema's decoding error as one line. */
 export const formatSchemaError = (error: unknown): string => {
   const message = getErrorMessage(error)
   return formatErrorLine(message === undefined ? error : describeFormats(message))

@@ -12,7 +12,6 @@ import { loadModule, type ModuleSource } from "./loadModule.ts"
 import { findShadowedHandlers, getWorkflowParts } from "./shadowedHandlers.ts"
 import { cliErrors, type UserError } from "./userErrors.ts"
 
-/** A definition or workflow that the user's module exports. */
 export interface ExportedWorkflow {
   /** The export name to use in messages. It is `default` only if the value has no named export. */
   readonly name: string
@@ -104,7 +103,7 @@ export const formatExportName = ({ graph, kind, name }: ExportedWorkflow): strin
  */
 export const extractGraph = (value: unknown): Option.Option<Graph> => Option.filter(tryReadGraph(value), isGraph)
 
-/** A module can export anything, including an object that throws when `graph` is read, so errors become `None`. */
+/** Reading `graph` from an arbitrary export may throw, so errors become `None`. */
 const tryReadGraph = Option.liftThrowable((value: unknown) => Predicate.hasProperty(value, "graph") && value.graph)
 
 /** An export that throws when its properties are read does not count as a migration. */

@@ -40,8 +40,8 @@ export const disambiguateSchema = Effect.fnUntraced(function* (
 })
 
 /**
- * Whether the journal in this schema has ever had a run or a worker process. Deleted ones are detected through the id
- * sequences, so a database role that cannot read sequences only sees those that still exist.
+ * Whether the journal in this schema has ever had a run or a worker process. The id sequences reveal even deleted runs
+ * and processes, provided that the database role may read sequences.
  */
 const hasBeenUsed = (sql: PgClient, schema: string): Effect.Effect<boolean, SqlError> => {
   const tables = quoteIdentifier(schema)

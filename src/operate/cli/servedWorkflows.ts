@@ -6,8 +6,8 @@ import type { ModuleExports } from "./moduleExports.ts"
 import { cliErrors, type UserError } from "./userErrors.ts"
 
 /**
- * Returns every exported workflow with its migrations. For a name that only has definitions, the latest version stands
- * in for the workflow.
+ * Returns every exported workflow with its migrations. If a module exports only the definitions of a workflow and no
+ * implementation, the latest definition is used.
  */
 export const findDeployedWorkflows = ({
   found,
@@ -21,8 +21,8 @@ export const findDeployedWorkflows = ({
       )
   )
   return Effect.forEach(deployed, ({ graph, shared, specs }) => {
-    // A module may export an old version alongside the new one. The old version keeps executing its own runs, so it
-    // must not get later migrations.
+    // A module may export an old version alongside the new one. The old version keeps executing its own runs, so leave
+    // out migrations to later versions.
     const applicableMigrations = migrations.filter(({ to }) => to.name === graph.name && to.version <= graph.version)
     const problems = migrationProblems(graph, applicableMigrations)
     return problems.length > 0

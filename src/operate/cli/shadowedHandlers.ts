@@ -81,7 +81,7 @@ const handlerRecordEntries = (value: unknown, { places }: Graph): ReadonlyArray<
     : []
 }
 
-/** A module can export anything, including an object whose getters throw, so errors become `None`. */
+/** An exported object's getters may throw, so errors become `None`. */
 const tryGetEntries = Option.liftThrowable((value: unknown) => (Predicate.isObject(value) ? Object.entries(value) : []))
 
 /**

@@ -1,9 +1,9 @@
 /**
  * Checks the `format` of strings in a signal, for a CLI that has no access to the application's schemas.
  *
- * The journal's description of a schema names the format, such as `date`, but not the library's pattern for it. The
- * libraries disagree on the details, so each pattern here accepts everything that any of them accepts. That is enough
- * to catch `04.03.2027` for a date.
+ * The journal records a format's name, such as `date`, but not how the application's schema library checks it. Schema
+ * libraries disagree on the details, so each pattern here accepts whatever any library accepts. That is enough to catch
+ * `04.03.2027` for a date.
  */
 import type { JsonSchema } from "effect"
 

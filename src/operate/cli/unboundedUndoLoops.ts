@@ -39,8 +39,8 @@ const findReachable = (graph: Graph, from: GraphPlace): ReadonlySet<GraphPlace> 
 }
 
 /**
- * Whether leaving this state for one of `targets` can leave a completed step to undo. `ancestors` names the enclosing
- * workflows, so that recursive workflows are not followed forever.
+ * Whether a transition from this state to one of `targets` can add a step that a rollback would have to undo.
+ * `ancestors` names the enclosing workflows, so that recursive workflows are not followed forever.
  */
 const mayLeaveUndoableStep = (
   { work }: GraphPlace,

@@ -6,8 +6,8 @@ import { Effect } from "effect"
 import type { ObjectStorage } from "../../durable/backends/cloudflare/storage.ts"
 
 /**
- * How long one alarm invocation waits for the work. Cloudflare's limits apply per invocation, so longer work is carried
- * over to a new alarm.
+ * How long one alarm invocation waits for runs to execute. Cloudflare's limits apply per invocation, so longer work
+ * continues under a new alarm.
  */
 const maxAlarmMillis = 5000
 
@@ -19,8 +19,8 @@ export class Alarm {
   private readonly work: Effect.Effect<number | undefined>
   private readonly isDeleted: () => boolean
   /**
-   * Whether a client has written something since the last round of work began. If so, either an alarm is set or the
-   * work loop will go around again.
+   * Whether a client has written to the journal since the object last began executing due runs. If so, either an alarm
+   * is set, or `workLoop` will execute them again.
    */
   private hasPendingWrites = false
   /** Whether the current alarm is only a watchdog, set to restart the work in case the object crashes. */
@@ -46,9 +46,10 @@ export class Alarm {
   }
 
   /**
-   * Handles an alarm. If the object crashes during one, Cloudflare retries it, but only six times, which is fewer than
-   * `maxRecoveries`. A run that keeps crashing would then leave all the object's runs without an alarm. So each retry
-   * sets a fresh alarm first. The first attempt does not, because setting an alarm is a billed write.
+   * Handles an alarm. If the object crashes meanwhile, Cloudflare retries the alarm only six times, but it takes more
+   * crashes than that (`maxRecoveries`) to block the run that causes them. The object would be left without an alarm,
+   * and all its runs would stop. So each retry first sets a new alarm. The first attempt skips this, because setting an
+   * alarm is billed.
    */
   async handleAlarm(isRetry: boolean): Promise<void> {
     if (this.isDeleted()) return

@@ -13,7 +13,8 @@ type PlatformState = DurableObjectState
 type PlatformEnv = Cloudflare.Env
 
 /**
- * Picks `Otherwise` if `Platform` is not installed. An unresolved type acts like `any`, whose keys include `symbol`.
+ * Resolves to `Platform` if Cloudflare's types are installed, and to `Otherwise` if not. A missing type acts like
+ * `any`, which we detect because its keys include `symbol`.
  */
 type IfKnown<Platform, Otherwise> = symbol extends keyof Platform ? Otherwise : Platform
 
@@ -39,7 +40,7 @@ declare class WithContext<Env> {
 export interface JournalObject<Env> extends WithContext<Env> {
   /** The brand by which Cloudflare's types recognize a Durable Object class. */
   readonly __DURABLE_OBJECT_BRAND: never
-  /** Handles a remote call from a journal created with `layer`. */
+  /** Handles a remote call from a client that connected with `ObjectJournal.layer`. */
   journal(call: never): Promise<unknown>
   /** Executes the runs that are due. Cloudflare calls this when the object's alarm fires. */
   alarm(info?: { readonly isRetry: boolean }): Promise<void>

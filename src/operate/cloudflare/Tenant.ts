@@ -80,7 +80,7 @@ export class Tenant {
     const problems = [...codecProblems(codecs), ...storageProblems(storage)]
     if (problems.length > 0) throw new InvalidOptions({ of: "ObjectJournal.make", problems })
     this.openedStorage = openStorage(storage, codecs, subscribers)
-    // Wake a brand-new object once, because scheduled jobs are only registered during the first round of work.
+    // Wake a brand-new object once, because its scheduled jobs are only registered when its alarm first fires.
     if (this.openedStorage.isNew) this.alarm.wake()
     return this.openedStorage
   }

@@ -14,8 +14,8 @@ export interface PossibleIncompatibility {
   /** How deeply the mismatch is nested in objects and arrays. The top level is 0. */
   readonly depth: number
   /**
-   * The old schema, narrowed as far as possible to the suspect values, so that samples generated from it are likely to
-   * expose the problem.
+   * The old schema, narrowed as far as possible to the values that the new schema might reject. Samples generated from
+   * it are likely to expose the problem.
    */
   readonly narrowed: AST
 }
@@ -35,7 +35,8 @@ class Comparison {
   private readonly inProgress = new Map<AST, Set<AST>>()
 
   /**
-   * `isChecked` means that the caller has already compared the refinements of `now`, so they are not reported twice.
+   * Compares two schemas. Pass `isChecked` if the refinements of `now` have already been compared, so that they are not
+   * reported twice.
    */
   compare(before: AST, now: AST, depth: number, isChecked = false): ReadonlyArray<PossibleIncompatibility> {
     const partners = this.inProgress.get(before) ?? new Set()
@@ -54,8 +55,8 @@ class Comparison {
   ): ReadonlyArray<PossibleIncompatibility> {
     if (SchemaAST.isSuspend(before)) return this.compare(before.thunk(), now, depth)
     if (SchemaAST.isSuspend(now)) return this.compare(before, now.thunk(), depth)
-    // A `oneOf` union rejects values that match more than one member, so even widening a member can break it. Require
-    // identical members.
+    // A `oneOf` union rejects a value that matches several members, so even making a member more lenient can cause
+    // rejections. We therefore require identical members.
     if (SchemaAST.isUnion(now) && now.options?.mode === "oneOf") {
       const members = SchemaAST.isUnion(before) && before.options?.mode === "oneOf" ? before.types : []
       const isSame =
@@ -222,14 +223,18 @@ class Comparison {
         : [...before.elements.slice(now.elements.length), ...before.rest].flatMap((type) =>
             this.compare(type, rest, depth).map((incompatibility) => ({
               ...incompatibility,
-              // Make the suspect value a required first item, so that every generated sample contains one.
+              // Make the possibly incompatible item a required first element, so that every generated sample array
+              // contains one.
               narrowed: new SchemaAST.Arrays(false, [incompatibility.narrowed], before.rest, undefined, before.checks)
             }))
           ))
     ]
   }
 
-  /** Attributes nested mismatches to the enclosing schema, for cases where we cannot build a narrower one. */
+  /**
+   * Makes each mismatch use the whole enclosing schema for generating samples, for when we cannot narrow that schema to
+   * the failing values.
+   */
   private attributeTo(
     narrowed: AST,
     incompatibilities: ReadonlyArray<PossibleIncompatibility>

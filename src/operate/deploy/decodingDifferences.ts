@@ -22,8 +22,8 @@ export const findLostFields = (now: PayloadSchema, samples: ReadonlyArray<string
 }
 
 /**
- * Generated records can contain these keys, but schema libraries always strip them, so losing them does not indicate a
- * change.
+ * Generated samples can contain these property names, but schema libraries always strip them, so their loss does not
+ * mean that the schema changed.
  */
 const unsafeKeys: ReadonlySet<string> = new Set(["__proto__", "constructor", "prototype"])
 

@@ -1,6 +1,7 @@
 /**
- * Detects custom codecs whose input and output have the same type, such as cents to dollars. A published definition
- * cannot include the codec, so a migration would receive the encoded value, and the compiler would not notice.
+ * Detects custom codecs whose encoded and decoded values have the same type, such as one that stores dollars as cents.
+ * The snapshot that `sluice publish` writes cannot include custom code. A migration would therefore receive cents where
+ * it expects dollars, and the compiler would not notice.
  */
 import { Function, Result, Schema } from "effect"
 import type { PayloadSchema } from "../../core/types/Place.ts"

@@ -30,8 +30,8 @@ export const writeMigration = (
   const namesOfKind = (kind: Problem["kind"]) =>
     problems.filter((problem) => problem.kind === kind).map(({ name }) => name)
   const states = [...namesOfKind("state"), ...statesOf(before).filter((name) => !statesOf(now).includes(name))]
-  // A migration's function for a state also converts the payloads of completed steps that led to that state, so those
-  // need no stub of their own.
+  // Migrating a state's payload also migrates the completed steps that passed a payload to that state, so those steps
+  // need no separate stub.
   const steps = problems.filter(
     ({ kind, lacksCompensation, part = "" }) => kind === "step" && (lacksCompensation || !states.includes(part))
   )

@@ -26,8 +26,8 @@ export interface SchemaCode {
 const codecId = "sluice/codec/"
 
 /**
- * Replaces each built-in Effect codec with a string schema whose first check carries the codec's name, so that the
- * writer can emit that name.
+ * Replaces each built-in Effect codec, such as `DateFromString`, with a placeholder that carries the codec's name, so
+ * that the generated code can refer to the codec by name.
  */
 const withNamedCodecs = makeStoredForm((ast, codec) => {
   const name = Schema.makeFilter(() => true, { representation: { id: codecId + codec.name, payload: null } })
@@ -104,7 +104,10 @@ class SchemaWriter {
   hasCustomCheck = false
   isWidened = false
 
-  /** Whether to include details that file format 1 omitted, such as `oneOf` unions and limits on dates. */
+  /**
+   * Whether to include details that the oldest format of published files omitted, such as `oneOf` unions and limits on
+   * dates.
+   */
   private readonly isExact: boolean
 
   constructor(isTyped: boolean, isExact: boolean) {
@@ -173,8 +176,8 @@ class SchemaWriter {
   }
 
   /**
-   * Writes an opaque type by its name in Effect. One that cannot be rebuilt from a name and type parameters is written
-   * as `Schema.Unknown`.
+   * Writes the code for an opaque type such as `Schema.Option(…)`. If its name and type parameters are not enough to
+   * rebuild it, writes `Schema.Unknown`.
    */
   private writeDeclaration({ representation, typeParameters }: SchemaRepresentation.Declaration): string {
     const { id = "", payload = null } = representation ?? {}
@@ -198,7 +201,10 @@ class SchemaWriter {
     return isOptional ? `Schema.optionalKey(${this.write(type)})` : this.write(type)
   }
 
-  /** Writes a refinement. Custom ones cannot be written as code, so they become the placeholder `own`. */
+  /**
+   * Writes the code for a refinement. A custom refinement cannot be turned back into code, so it is written as a
+   * placeholder named `own`.
+   */
   private writeCheck(check: SchemaRepresentation.Check): string | ReadonlyArray<string> {
     const name = check.representation?.id.split("/").at(-1) ?? ""
     const { payload, schemas = [] } = check.representation ?? {}
@@ -231,7 +237,6 @@ const writeArguments = (name: string, payload: unknown): string | undefined => {
   return name === "isBetween" ? JSON.stringify(payload) : values.map((value) => JSON.stringify(value)).join(", ")
 }
 
-/** Writes the arguments of a check that sets a minimum or maximum for a `Date` or `bigint`. */
 const writeBoundArguments = (name: string, payload: unknown): string | undefined => {
   if (!Predicate.isObject(payload) || !/Date$|BigInt$/.test(name)) return undefined
   const make = name.endsWith("Date") ? "new Date" : "BigInt"

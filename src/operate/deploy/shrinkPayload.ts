@@ -118,11 +118,11 @@ const findStrings = (json: unknown, path: string, withKeys: boolean): ReadonlyAr
 }
 
 /**
- * Builds a pattern that matches the same error for different data, by replacing each string from `data` that the
- * message quotes with a wildcard.
+ * Builds a regular expression that matches the same error with different data. Each string from `data` that appears in
+ * the message becomes a wildcard.
  */
 const makeErrorPattern = (error: string, data: unknown): RegExp => {
-  // Ignore very short strings, which are more likely to match part of a word than to be quoted.
+  // Ignore very short strings, because they may appear in the message by coincidence.
   const strings = findStrings(data, "", false).flatMap(({ text }) => (text.length > 2 ? text : []))
   const sortedByLength = strings.toSorted((a, b) => b.length - a.length)
   const fragments = sortedByLength.reduce((parts, text) => parts.flatMap((part) => part.split(text)), [error])

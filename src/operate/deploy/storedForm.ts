@@ -17,8 +17,8 @@ export interface NamedCodec {
 }
 
 /**
- * All of Effect's built-in codecs. Several can share one transformation, so those with more checks come first and the
- * most specific one matches.
+ * All of Effect's built-in codecs. Several codecs can share one transformation, so the list is sorted by number of
+ * checks, most first. A lookup then finds the most specific match.
  */
 const builtInCodecs: ReadonlyArray<NamedCodec> = Object.entries<unknown>(Schema)
   .flatMap(([name, value]) => (Schema.isSchema(value) && value.ast.encoding ? [{ name, ast: value.ast }] : []))
@@ -40,8 +40,9 @@ const findBuiltInCodec = ({ _tag, checks, encoding }: AST): NamedCodec | undefin
 const customFunctionMarker = placeholderCheck()
 
 /**
- * Returns a memoized function that converts a schema to its stored form. A custom transformation is replaced by its
- * encoded side plus a marker check. Built-in codecs are passed to `convertCodec`.
+ * Returns a memoized function that strips the application's own code from a schema. Each custom transformation is
+ * replaced by the schema of its encoded value, plus a check that marks the spot. Built-in codecs are passed to
+ * `convertCodec`.
  */
 export const makeStoredForm = (convertCodec: (ast: AST, codec: NamedCodec) => AST): ((ast: AST) => AST) => {
   const cache = new WeakMap<AST, AST>()

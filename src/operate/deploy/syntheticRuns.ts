@@ -24,32 +24,35 @@ import { generateSamples } from "./sampleValues.ts"
 export interface ElementId {
   readonly kind: "input" | "state" | "exit" | "signal" | "event" | "cell" | "step" | "branch" | "unfinished"
   readonly name: string
-  /** For a `step`, the state that it led to. For a branch, the branch name. */
+  /** For a completed step, the state that the step led to. For a branch, the branch name. */
   readonly part?: string
 }
 
-/** One element of a stored run, with its published schema (`before`) and a way to test it against the new code. */
+/**
+ * One kind of data that a run stores, such as a state's payload, with its old schema (`before`) and a way to test it
+ * against the new code.
+ */
 export interface StoredElement {
   readonly at: ElementId
   readonly before: PayloadSchema
-  /** The new code's schema for this element, or `undefined` if the element no longer exists. */
+  /** The new code's schema for this data, or `undefined` if the new code no longer has it. */
   readonly now: PayloadSchema | undefined
-  /** Whether a migration has a function that converts this element. */
+  /** Whether a migration has a function that converts this data. */
   readonly isConverted: boolean
-  /** Whether this element has a compensation, so that a rollback must be able to read it. */
+  /** Whether this data belongs to work that has a compensation, in which case a rollback must be able to read it. */
   readonly isCompensated: boolean
-  /** Whether this element is a signal that a waiting branch has already consumed. */
+  /** Whether this data is the payload of a signal that a waiting branch has already consumed. */
   readonly isConsumedSignal?: boolean
   /**
-   * Passes the new code a fake run in which this element has the given JSON. Returns the error, or `undefined` if the
+   * Has the new code load a fake run that stores the given JSON as this data. Returns the error, or `undefined` if the
    * run could continue.
    */
   readonly tryLoad: (text: string) => Pick<Obstacle, "error"> | undefined
 }
 
 /**
- * The name of a dummy state that accepts any payload. Fake runs sit in this state while some other element is being
- * tested.
+ * The name of a dummy state that accepts any payload. A fake run is put in this state when the test is about other
+ * data, such as a signal.
  */
 const dummyState = "\0"
 
@@ -60,8 +63,8 @@ export class SyntheticRuns {
   private readonly withoutInput: DryRun
 
   /**
-   * If there is no migration from the published version, we add an empty one. It then fails for exactly the elements
-   * that need converting.
+   * If there is no migration from the published version, we add an empty one. Loading a run through the empty migration
+   * then fails for exactly the data that needs converting.
    */
   constructor(published: Published, deployed: DeployedWorkflow) {
     const { graph: from } = published
@@ -179,15 +182,16 @@ export class SyntheticRuns {
   }
 
   /**
-   * Builds the element for a branch result, a `forEach` item or unfinished work. The fake run is still in the state
-   * that the work belongs to.
+   * Builds the test for a stored branch result, `forEach` item, or record of unfinished work. The fake run is placed in
+   * the state that started the work.
    */
   private workElement(state: string, [kind, name]: CompensatedWork, isCompensated: boolean): StoredElement {
     const { before, tryLoad } = this.placeElement("state", state)
     const payload = generateSamples(before, [astOf(before)]).find((text) => tryLoad(text) === undefined)
     const visit = this.makeVisit(state, payload ?? "null")
-    // If no sample payload is readable, we let the state accept anything so that its branches can still be tested. That
-    // does not work if a migration converts the payload, and then only the state itself is reported.
+    // If the new code cannot read any sample of the state's payload, let the state accept any payload, so that its
+    // branches can still be tested. If a migration converts the payload, that does not help, so we skip the branches
+    // and report only the payload.
     const isMasked = payload === undefined && this.converts("states", state)
     const dryRun = payload === undefined ? new DryRun(withDummyState(this.deployed, false, state)) : this.withoutInput
     const isDone = kind === "branch" && name !== undefined
@@ -279,8 +283,9 @@ const payloadOf = ({ places }: Graph, name: string): PayloadSchema | undefined =
   places.find((place) => place.name === name)?.payload
 
 /**
- * Adds the dummy state to the workflow and all its migrations. If `hasInput` is false, it also becomes the start state,
- * so that any input is accepted. `relaxedState` optionally names a real state that should accept any payload too.
+ * Adds a dummy state that accepts any payload to the workflow and all its migrations. If `hasInput` is false, the dummy
+ * also becomes the start state, so that any input is accepted. `relaxedState` optionally names a real state that should
+ * accept any payload too.
  */
 const withDummyState = (
   { graph, migrations, specs }: DeployedWorkflow,

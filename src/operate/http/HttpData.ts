@@ -48,7 +48,10 @@ export interface RunPage<D extends AnyDefinition> {
   readonly next?: string
 }
 
-/** A run as it appears in a list, without payloads. `state` is `undefined` if the definition cannot read the run. */
+/**
+ * A run as it appears in a list, without payloads. `state` is `undefined` if the current definition cannot decode the
+ * stored run.
+ */
 export interface ListedRun<D extends AnyDefinition> extends AnyRun<D> {
   readonly status: RunStatus
   readonly state: PlaceName<D> | undefined

@@ -50,7 +50,8 @@ const firstLine = (error: unknown): string =>
   formatErrorLine({ _tag: getErrorName(error), message: getErrorMessage(error)?.split("\n", 1)[0] })
 
 const findWrappedErrors = (schema: Schema.Top, error: unknown): ReadonlyArray<unknown> => {
-  // With other schema libraries we cannot see what `cause` may hold, so treat any untagged object as a wrapped error.
+  // With a non-Effect schema we cannot tell whether `cause` is declared as a nested error, so assume that it is if it
+  // is an object without a `_tag`.
   const cause = readProperty(error, "cause")
   const wrappedErrors: Array<unknown> = Predicate.isObject(cause) && !("_tag" in cause) ? [cause] : []
   withStoredErrors(schema, error, (wrapped) => wrappedErrors.push(wrapped))
@@ -60,8 +61,8 @@ const findWrappedErrors = (schema: Schema.Top, error: unknown): ReadonlyArray<un
 const minQuoteLength = 12
 
 /**
- * Whether `message` quotes any string from the serialized error, either whole or for at least `minQuoteLength`
- * characters.
+ * Whether `message` contains any string from the serialized error, or at least `minQuoteLength` consecutive characters
+ * of one.
  */
 const quotes = (message: string, json: Schema.Json): boolean => {
   if (Array.isArray(json)) return json.some((entry) => quotes(message, entry))

@@ -7,7 +7,7 @@ interface Route {
   readonly path: string
 }
 
-/** Acts only after the router has found no match, so that the application's own routes take precedence. */
+/** Responds with 405 only after the router has found no match, so that the application's own routes take precedence. */
 export const rejectWrongMethods = (routes: ReadonlyArray<Route>): Layer.Layer<never, never, HttpRouter.HttpRouter> =>
   HttpRouter.middleware(
     (app) =>

@@ -32,7 +32,7 @@ const payloadSchemasByPlace = Function.memoize(({ name: workflow, places }: Grap
   return new Map(payloads)
 })
 
-/** Masks a schema's `Redacted` values. If that changes the schema, it needs its own OpenAPI name. */
+/** Returns a schema that masks `Redacted` values. If it differs from the original, it gets its own OpenAPI name. */
 const toResponseSchema = (schema: Schema.Top): Schema.Top => {
   const masked = maskRedacted(schema)
   const name = SchemaAST.resolveIdentifier(schema.ast)
@@ -47,7 +47,8 @@ export const dataFields = ({ cells, events, name }: Graph) => {
 }
 
 /**
- * Builds a struct whose keys are all optional. It defaults to `{}`, because servers on older releases do not send it.
+ * Builds the schema of a response field whose properties are all optional. A missing field decodes to `{}`, because
+ * older servers do not send it.
  */
 const makeOptionalStruct = (name: string, schemas: ReadonlyArray<readonly [name: string, schema: PayloadSchema]>) => {
   // The cast is safe because `Http.group` only accepts definitions with schemas.

@@ -1,7 +1,7 @@
 /**
  * Checks schema refinements, such as "the date is in the future", on incoming payloads. The endpoints' own schemas skip
- * refinements, because responses share those schemas, and because a repeated request must still find its run after the
- * date has passed.
+ * refinements for two reasons. Responses use the same schemas, and a client that resends a request must get the
+ * original run back, even if the date has passed by then.
  */
 
 import { Effect, Function, Predicate, Result, Schema, SchemaIssue } from "effect"
@@ -22,9 +22,9 @@ interface RequestValue {
 }
 
 /**
- * Validates a request's value and passes it to `use`. Even an invalid value is passed on, because the request may
- * repeat one that was valid earlier. If it does not, `use` dies with a schema error, which becomes a validation error
- * response.
+ * Validates a value from a request and passes it to `use`. An invalid value is passed on too, because the request may
+ * be a duplicate of one that was valid earlier. For a new request, `use` dies with a schema error, which we turn into a
+ * validation error response.
  */
 export const withValidatedValue = <A, E, R>(
   { key, request, schema, value }: RequestValue,
@@ -35,7 +35,8 @@ export const withValidatedValue = <A, E, R>(
     const json = key === undefined ? body : Predicate.hasProperty(body, key) ? body[key] : null
     if (!Schema.isSchema(schema) || !hasRefinements(schema)) return use(rememberRawRequest(json, value))
     const decoded = decodeExactly(schema, json)
-    // Use our decoded value, because refinements may select a different union member than the endpoint did.
+    // Use the value decoded here, because with refinements a different union member may match than in the endpoint's
+    // schema.
     if (Result.isSuccess(decoded)) return use(rememberRawRequest(json, decoded.success))
     const { issue } = decoded.failure
     const cause = new Schema.SchemaError(key === undefined ? issue : new SchemaIssue.Pointer([key], issue))

@@ -35,13 +35,14 @@ export const respondWithStream = (
       const entries = Stream.unwrap(
         Effect.map(loadRun, (run) => streamEntries(client, run, { ...options, unlessBlocked }))
       )
-      // Detects a browser's `EventSource`. The typed client sends neither header, and always expects a stream.
+      // A browser's `EventSource` sends at least one of these headers. Effect's typed HTTP client sends neither, and
+      // always expects a stream.
       const isEventSource = lastEventId !== undefined || accept?.includes("text/event-stream")
       const hasSeenEverything = Effect.flatMap(loadRun, ({ status }) =>
         isEnded(status) && isEventSource ? Effect.map(Stream.runHead(entries), Option.isNone) : Effect.succeed(false)
       )
-      // Browsers keep reconnecting until they get a 204 or an error, so a temporary outage must not produce an error
-      // status.
+      // A 204 tells the browser to stop reconnecting. So does an error status, so a temporary outage must not produce
+      // one.
       if (yield* Effect.catchTag(hasSeenEverything, ["JournalUnavailable", "RunNotReady"], () => Effect.succeed(false)))
         return HttpServerResponse.empty({ status: 204 })
       const write = makeEntryWriter(definition.graph)
@@ -61,8 +62,8 @@ export const respondWithStream = (
   )
 
 /**
- * Tells the client which run is blocked, but not why, since the reason may quote private data. The typed client gets an
- * SSE comment, because it would try to decode an event as a stream entry.
+ * Tells the client which run is blocked, but not why, since the reason may quote private data. Effect's typed HTTP
+ * client gets an SSE comment instead of an event, because it would try to decode the event as one that the run emitted.
  */
 const formatBlockedEvent = ({ runId, workflow }: RunNotReady, isBrowser: boolean | undefined): string => {
   const data = JSON.stringify({ workflow, runId })
@@ -70,8 +71,9 @@ const formatBlockedEvent = ({ runId, workflow }: RunNotReady, isBrowser: boolean
 }
 
 /**
- * Sends a browser an id without data while it waits for its first event. It then reconnects from that position, rather
- * than applying `from` to a later run that reuses the run id.
+ * Sends an event id without data to a browser that is still waiting for its first event. If the browser reconnects, it
+ * resumes from that id. Otherwise it would send `from` again, which could be applied to a newer run with the same run
+ * id.
  */
 const initialPosition = ({ stream, visit }: LoadedRun, { after, from = 0 }: StreamOptions): Stream.Stream<string> =>
   after === undefined && stream !== undefined && stream.next > 0 && stream.seq < from && from <= visit.seq

@@ -18,7 +18,9 @@ const heartbeats = Stream.map(Stream.tick("15 seconds"), () => ":\n\n").pipe(
   Stream.interruptWhen(Effect.flatMap(StreamShutdown, (shutdown) => shutdown?.await ?? Effect.never))
 )
 
-/** During shutdown, a stream may read from the closed journal before it notices that it should end. */
+/**
+ * Ignores errors during shutdown, when a stream may still try to read from the journal after the journal has closed.
+ */
 const ignoreErrorsOnShutdown = <E>(chunks: Stream.Stream<string, E>): Stream.Stream<string, E> =>
   Stream.catchCause(chunks, (cause) =>
     Stream.unwrap(

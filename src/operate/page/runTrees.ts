@@ -21,14 +21,17 @@ export interface ListEntry {
 export interface Family {
   readonly head: ListEntry | undefined
   readonly children: ReadonlyArray<ListEntry>
-  /** Whether the top-level run belongs to an older page, which may list more of its children. */
+  /** Whether the top-level run is on an older page of the list, where more of its children may appear. */
   readonly isContinued?: boolean
 }
 
 export const rootOrigin = ({ caller, id, origin = id }: LoadedRun): string =>
   caller === undefined ? origin : (possibleRootIds(id)[0] ?? id)
 
-/** Groups runs, newest first, into at most `maxFamilies` families. `taken` lists the runs that made it into one. */
+/**
+ * Groups runs, newest first, into at most `maxFamilies` groups of a top-level run and its descendants. `taken` lists
+ * the runs that were included.
+ */
 export const groupIntoFamilies = (
   runs: ReadonlyArray<ListEntry>,
   maxFamilies: number

@@ -1,9 +1,9 @@
 /**
- * The search for a tag value, such as `customer:c-7`.
+ * Writes and parses searches for a tag value, such as `customer:c-7`.
  *
- * Bulk actions apply to whatever a search finds, so the link for a value must find exactly that value. In particular, `"acme "` and
- * `"acme"` are different customers. A form field cannot hold a line break, nor a URL half of a surrogate pair, so such a value is
- * written as a JSON string.
+ * Bulk actions apply to whatever a search finds, so a search must match its value exactly: `"acme "` and `"acme"` are
+ * different customers. Values with line breaks or lone surrogates would not survive a form field or URL, so they are
+ * written as JSON strings.
  */
 import { Option, Predicate, Schema } from "effect"
 import { tryOr } from "../../core/base/tryOr.ts"
@@ -22,7 +22,10 @@ const unquote = (text: string): string => {
   return Predicate.isString(parsed) && needsQuotes(parsed) ? parsed : text
 }
 
-/** Returns the search string for a tag value, or `undefined` if there is none, as for runs that lack the tag. */
+/**
+ * Returns the search string for a tag value, such as `customer:c-7`. Returns `undefined` if the value cannot be
+ * searched for, as when a run lacks the tag.
+ */
 export const writeTagSearch = ({ tags }: Graph, name: string, value: unknown): string | undefined => {
   const tag = tags.find((tag) => tag.name === name)
   const text = tag && Option.getOrUndefined(Schema.encodeUnknownOption(codecOf(tag))(value))
@@ -30,8 +33,8 @@ export const writeTagSearch = ({ tags }: Graph, name: string, value: unknown): s
 }
 
 /**
- * Returns `undefined` if the search does not name one of the workflow's tags. `value` is `None` if it is invalid for
- * that tag.
+ * Parses a search such as `customer:c-7`. Returns `undefined` if it names none of the workflow's tags. `value` is
+ * `None` if the text after the colon is invalid for the tag.
  */
 export const readTagSearch = (
   { tags }: Graph,

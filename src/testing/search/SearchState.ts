@@ -44,7 +44,7 @@ type StoredRun = MemoryDatabase["runs"] extends Map<number, infer K> ? K : never
 /** Copies an in-memory journal's data, but not the record of which process is executing its runs. */
 export const copyDatabase = (memory: MemoryDatabase): MemoryDatabase => {
   const copy = new MemoryDatabase()
-  // Copy the private counter too, so that the copy never reuses a number that the original has issued.
+  // Also copy the private counter that generates ids, so that the copy never hands out an id that is already in use.
   Object.assign(copy, { count: (memory as unknown as { readonly count: number }).count })
   for (const [key, run] of memory.runs) copy.runs.set(key, copyRun(run))
   for (const [name, value] of Object.entries(memory))
@@ -70,8 +70,8 @@ export const toEndedRun = ({ record, standing, visits, writes }: StoredRun): End
 }
 
 /**
- * Returns a key that is equal for states with the same possible futures. To that end, timestamps are made relative to
- * `now`, and the random parts of ids are removed.
+ * Returns a string that is equal for equivalent snapshots, so that the search explores only one of them. Timestamps are
+ * made relative to `now`, and the random parts of ids are removed.
  */
 export const stateKey = <W>({ deaths, events, memory, now, release, world }: SearchState<W>): string => {
   const runs = [...memory.runs.values()].map(
@@ -104,7 +104,8 @@ export const stateKey = <W>({ deaths, events, memory, now, release, world }: Sea
 }
 
 /**
- * A `JSON.stringify` replacer for values that JSON would lose or reject, so that different states get different keys.
+ * A `JSON.stringify` replacer that preserves values such as Maps and bigints. Without it, different snapshots could
+ * serialize to the same string.
  */
 const losslessReplacer = (_: string, value: unknown): unknown => {
   if (isMap(value) || isSet(value)) return { [value.constructor.name]: [...value] }
