@@ -2,7 +2,8 @@
  * A workflow as one state of another: M26.
  */
 import { Context, Effect, type Layer, Schema } from "effect"
-import { CompensationFailed, type Handler, type StateTimeout, Workflow } from "sluice"
+import { CompensationFailed, type StateTimeout, Workflow } from "sluice"
+import type { AnyHandler, BranchContext, CallContext, HandlerTypes } from "sluice/types"
 import { expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import { Billing, type Busy, type Declined, type OutOfStock, Sale, Shelves, Shop } from "./shop.js"
@@ -10,12 +11,9 @@ import { Billing, type Busy, type Declined, type OutOfStock, Sale, Shelves, Shop
 class Desk extends Context.Service<Desk, { open(): Effect.Effect<number, Busy> }>()("Desk") {}
 
 /** The targets, errors and services of a handler, exactly. */
-declare const has: <Taken, E, R>() => <Is extends Handler.AnyHandler>(
+declare const has: <Taken, E, R>() => <Is extends AnyHandler>(
   handler: Is
-) => IsEqual<
-  [Is[Handler.HandlerTypes]["taken"], Is[Handler.HandlerTypes]["error"], Is[Handler.HandlerTypes]["services"]],
-  [Taken, E, R]
->
+) => IsEqual<[Is[HandlerTypes]["taken"], Is[HandlerTypes]["error"], Is[HandlerTypes]["services"]], [Taken, E, R]>
 declare const same: <A>() => <B>(value: B) => IsEqual<A, B>
 
 // It goes where the functions of the exits go, fails with what the callee declares, and needs its Layer.
@@ -23,12 +21,12 @@ const calling = Sale.call(
   "Pay",
   Billing,
   (context) => {
-    expectType<true>(same<Workflow.BranchContext<typeof Sale, "Pay">>()(context))
+    expectType<true>(same<BranchContext<typeof Sale, "Pay">>()(context))
     return { sum: context.payload }
   },
   {
     Paid: (context) => {
-      expectType<true>(same<Workflow.CallContext<typeof Sale, "Pay", { readonly receipt: string }>>()(context))
+      expectType<true>(same<CallContext<typeof Sale, "Pay", { readonly receipt: string }>>()(context))
       expectType<true>({} as IsEqual<keyof typeof context.to, "Sold" | "Cool">)
       return context.to.Sold(context.result.receipt)
     },
@@ -76,7 +74,7 @@ class Tree extends Workflow.define("Tree")
   .start("Walk") {}
 const Walk = Tree.call("Walk", Tree, ({ payload }) => payload - 1, { Leaf: ({ result, to }) => to.Leaf(result) })
 expectType<true>(has<"Leaf", string, Tree>()(Walk))
-expectType<Layer.Layer<Tree>>(Tree.layer({ Walk }))
+expectType<Layer.Layer<Tree>>(Workflow.layer(Tree.implement({ Walk })))
 
 // A callee hands over what it has completed: undoing it can fail whatever the caller has caught.
 class Undoing extends Workflow.define("Undoing")
@@ -89,7 +87,7 @@ expectType<true>(has<"Cool", CompensationFailed, Undoing>()(handed))
 expectType<true>(has<"Cool", CompensationFailed, Undoing>()(handed.catch(({ to }) => to.Cool())))
 
 // M26: exits, input, results and callees.
-const input = ({ payload }: Workflow.BranchContext<typeof Sale, "Pay">) => ({ sum: payload })
+const input = ({ payload }: BranchContext<typeof Sale, "Pay">) => ({ sum: payload })
 expectError(Sale.call("Pay", Billing, input, { Paid: ({ to }) => to.Cool() }))
 expectError(
   Sale.call("Pay", Billing, input, {
@@ -126,5 +124,5 @@ const Go = Plain.call("Go", Billing, () => ({ sum: 1 }), {
   Refused: ({ to }) => to.Done()
 })
 expectError(Plain.layer({ Go }))
-expectType<Layer.Layer<Plain, never, Billing>>(Plain.layer({ Go: Go.catch(({ to }) => to.Done()) }))
+expectType<Layer.Layer<Plain, never, Billing>>(Workflow.layer(Plain.implement({ Go: Go.catch(({ to }) => to.Done()) })))
 expectError(Effect.runPromise(Plain.implement({ Go: Go.catch(({ to }) => to.Done()) }).run(undefined)))

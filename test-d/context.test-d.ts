@@ -1,7 +1,7 @@
 /** Contexts of the functions of handlers, the store, and the helper types: M1, M2, M4, M19. */
 import { Effect, type Option, Schema } from "effect"
 import { Join, type StoreKeyMissing, Workflow } from "sluice"
-import type { Awaitable } from "sluice/types"
+import type { Awaitable, BranchContext, CatchContext, Transition } from "sluice/types"
 import { expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import { Busy, type Order, Shop, type Stock } from "./shop.js"
@@ -22,7 +22,7 @@ expectType<true>({} as Is<keyof Pack["to"], "Shipped" | "Rejected" | "Check">)
 expectType<true>({} as Is<Parameters<Pack["to"]["Check"]>, [payload: Order]>)
 expectType<true>({} as Is<Parameters<Pack["to"]["Rejected"]>, [payload: string]>)
 expectType<true>({} as Is<Parameters<Pack["to"]["Shipped"]>, []>)
-expectType<true>({} as Is<ReturnType<Pack["to"]["Check"]>, Workflow.Transition<typeof Shop, "Check">>)
+expectType<true>({} as Is<ReturnType<Pack["to"]["Check"]>, Transition<typeof Shop, "Check">>)
 declare const pack: Pack
 expectError(pack.to.Pack)
 expectError(pack.results)
@@ -32,7 +32,7 @@ expectError(() => {
 })
 
 // A branch chooses no transition; a join has its results, a catch its error.
-type Branch = Workflow.BranchContext<typeof Shop, "Check">
+type Branch = BranchContext<typeof Shop, "Check">
 expectType<true>(
   {} as Is<keyof Branch, "abortSignal" | "input" | "state" | "payload" | "store" | "attempt" | "emit" | "run">
 )
@@ -47,7 +47,7 @@ Shop.split("Check", {
   return context.to.Rejected("")
 })
 Shop.task("Check", () => Effect.fail(new Busy())).catch((context) => {
-  expectType<true>({} as Is<typeof context, Workflow.CatchContext<typeof Shop, "Check", Busy>>)
+  expectType<true>({} as Is<typeof context, CatchContext<typeof Shop, "Check", Busy>>)
   return context.to.Rejected("")
 })
 
@@ -68,11 +68,11 @@ class Twin extends Workflow.define("Twin")
   .state("Check", Schema.Void, ["Rejected"])
   .exit("Rejected", Schema.String)
   .start("Check") {}
-declare const mine: Workflow.Transition<typeof Shop, "Rejected">
-declare const twins: Workflow.Transition<typeof Twin, "Rejected">
-expectError<Workflow.Transition<typeof Twin, "Rejected">>(mine)
-expectError<Workflow.Transition<typeof Shop, "Rejected">>(twins)
-expectError<Workflow.Transition<typeof Shop, "Rejected">>({ _tag: "Rejected", payload: "" })
+declare const mine: Transition<typeof Shop, "Rejected">
+declare const twins: Transition<typeof Twin, "Rejected">
+expectError<Transition<typeof Twin, "Rejected">>(mine)
+expectError<Transition<typeof Shop, "Rejected">>(twins)
+expectError<Transition<typeof Shop, "Rejected">>({ _tag: "Rejected", payload: "" })
 
 // Payloads of every sort are the input, the payload and the argument as they are declared.
 class Sorts extends Workflow.define("Sorts")

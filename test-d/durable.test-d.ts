@@ -4,6 +4,7 @@
 import { Context, type Effect, type Layer, Schema } from "effect"
 import { type RunNotFound, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { Migration } from "sluice/types"
 import { match } from "ts-pattern"
 import { expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
@@ -97,8 +98,8 @@ const fromGone = Durable.migrate(Gone, Parcel, {
   states: { Shelve: ({ payload, to }) => to.Weigh(payload) },
   undo: { Shelve: ({ target }) => Depot.use((depot) => depot.free(target)) }
 })
-expectType<Durable.Migration<"Parcel", 1, 2, never>>(fromKept)
-expectType<Durable.Migration<"Parcel", 1, 2, Depot>>(fromGone)
+expectType<Migration<"Parcel", 1, 2, never>>(fromKept)
+expectType<Migration<"Parcel", 1, 2, Depot>>(fromGone)
 expectType<Layer.Layer<Parcel, never, Durable.Journal | Depot>>(Durable.layer(parcel, { tags, migrations: [fromGone] }))
 expectError(Durable.migrate(Gone, Parcel))
 expectError(Durable.migrate(Gone, Parcel, { states: { Shelve: ({ payload, to }) => to.Approve(payload) } }))

@@ -1,7 +1,16 @@
 /** Types that turn names into keys give the same for a definition by `.state` and for one by `.places`. */
 import { type Effect, Schema } from "effect"
 import { Workflow } from "sluice"
-import type { AnsweringTargets, CallerContext, Emit, EventKey, Payloads, PlaceKey } from "sluice/types"
+import type {
+  AnsweringTargets,
+  CallerContext,
+  Emit,
+  EventKey,
+  Payloads,
+  PlaceKey,
+  Targets,
+  Transition
+} from "sluice/types"
 import { expectType } from "tsd"
 
 class Chained extends Workflow.define("Shop")
@@ -17,12 +26,8 @@ class Recorded extends Workflow.define("Shop")
 
 declare const of: <T>() => T
 
-expectType<Workflow.Transition<typeof Chained, "Declined">>(
-  of<Workflow.Targets<typeof Chained, "Declined">>().Declined("no")
-)
-expectType<Workflow.Transition<typeof Recorded, "Declined">>(
-  of<Workflow.Targets<typeof Recorded, "Declined">>().Declined("no")
-)
+expectType<Transition<typeof Chained, "Declined">>(of<Targets<typeof Chained, "Declined">>().Declined("no"))
+expectType<Transition<typeof Recorded, "Declined">>(of<Targets<typeof Recorded, "Declined">>().Declined("no"))
 
 expectType<string>(of<AnsweringTargets<typeof Chained, "Declined", number>>().Declined("no").reply(1).payload)
 expectType<string>(of<AnsweringTargets<typeof Recorded, "Declined", number>>().Declined("no").reply(1).payload)
@@ -40,10 +45,10 @@ expectType<"Progress">(of<EventKey<typeof Chained>>())
 expectType<"Progress">(of<EventKey<typeof Recorded>>())
 
 // A helper may be generic in the names, in the definition, or in the context of a call.
-export type OfChained<Names extends string> = Workflow.Targets<typeof Chained, Names>
-export type OfRecorded<Names extends string> = Workflow.Targets<typeof Recorded, Names>
-export type OfAny<D extends Workflow.AnyDefinition, Names extends string> = Workflow.Targets<D, Names>
-export type OfKeys<D extends Workflow.AnyDefinition, Names extends PlaceKey<D>> = Workflow.Targets<D, Names>
+export type OfChained<Names extends string> = Targets<typeof Chained, Names>
+export type OfRecorded<Names extends string> = Targets<typeof Recorded, Names>
+export type OfAny<D extends Workflow.AnyDefinition, Names extends string> = Targets<D, Names>
+export type OfKeys<D extends Workflow.AnyDefinition, Names extends PlaceKey<D>> = Targets<D, Names>
 export type OfEvents<D extends Workflow.AnyDefinition, Names extends EventKey<D>> = Emit<D, Names>
 export const calling = <Context extends CallerContext>(input: (context: Context) => number) =>
   Workflow.call(Chained, input, { Declined: ({ to }) => to })

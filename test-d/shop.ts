@@ -15,7 +15,7 @@ export class Shelves extends Context.Service<Shelves, { find(id: string): Effect
 ) {}
 
 export class Shop extends Workflow.define("Shop")
-  .store({ seen: Workflow.cell(Schema.Number, { initial: 0 }), notes: Schema.Array(Schema.String) })
+  .store({ seen: Schema.Number, notes: Schema.Array(Schema.String) }, { seen: 0 })
   .state("Check", Order, ["Pack", "Rejected"])
   .state("Pack", Stock, ["Shipped", "Rejected", "Check"])
   .exit("Shipped", Schema.Void)
@@ -39,7 +39,7 @@ export class Billing extends Workflow.define("Billing")
 
 /** A machine with signals, whose steps are worth undoing. */
 export class Sale extends Workflow.define("Sale")
-  .store({ seen: Workflow.cell(Schema.Number, { initial: 0 }) })
+  .store({ seen: Schema.Number }, { seen: 0 })
   .failure(Schema.Union([Declined, CompensationFailed]))
   .signal("Approve", Schema.Struct({ by: Schema.String }))
   .signal("Withdraw", Schema.Void)

@@ -3,9 +3,9 @@
  * compensations of what may be unfinished, and calls in place of a function.
  */
 import { Effect, Schema } from "effect"
-import { type Handler, Join, type RunIdInUse, type RunNotFound, Workflow } from "sluice"
+import { Join, type RunIdInUse, type RunNotFound, Workflow } from "sluice"
 import type { JournalUnavailable } from "sluice/durable"
-import type { Awaitable } from "sluice/types"
+import type { AnyHandler, Awaitable, HandlerTypes, SignalPayload } from "sluice/types"
 import { expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import {
@@ -20,9 +20,7 @@ import {
   type Stock
 } from "./shop.js"
 
-declare const errorOf: <E>() => <Is extends Handler.AnyHandler>(
-  handler: Is
-) => IsEqual<Is[Handler.HandlerTypes]["error"], E>
+declare const errorOf: <E>() => <Is extends AnyHandler>(handler: Is) => IsEqual<Is[HandlerTypes]["error"], E>
 
 // Declarations without a payload.
 class Ping extends Workflow.define("Ping")
@@ -38,7 +36,7 @@ class Ping extends Workflow.define("Ping")
   .start("Wait") {}
 declare const isVoid: <A>() => IsEqual<A, void>
 expectType<true>(isVoid<Workflow.Payload<typeof Ping, "Stopped">>())
-expectType<true>(isVoid<Workflow.SignalPayload<typeof Ping, "Stop">>())
+expectType<true>(isVoid<SignalPayload<typeof Ping, "Stop">>())
 expectType<Effect.Effect<void, RunNotFound, Ping>>(Ping.signal("1", "Stop"))
 expectError(Workflow.define("A").exit("Undone", undefined, { rollback: true }))
 expectError(Workflow.define("A").tag("customer", Schema.String, { concurency: 2 }))

@@ -2,8 +2,9 @@
  * The test kit: what may be a stub for what, and what a run under test gives and needs: M35, M36.
  */
 import { Context, Data, Effect, Exit, type Layer } from "effect"
-import { type CompensationFailed, Join, type RunTimeout, type Workflow } from "sluice"
+import { type CompensationFailed, Join, type RunTimeout, Workflow } from "sluice"
 import * as Testing from "sluice/testing"
+import type { Coverage, Stub } from "sluice/types"
 import { expectAssignable, expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import {
@@ -39,18 +40,21 @@ const Reserve = Sale.task("Reserve", ({ payload, to }) =>
 const Review = Sale.split("Review", {
   kind: (): "small" | "large" => "small",
   found: ({ payload }) => Shelves.use((shelves) => shelves.find(payload.shelf))
-}).join(Join.settled, ({ results, to }) => (results.successes.length > 0 ? to.Ask("") : to.Gone()))
+}).join(Join.allSettled, ({ results, to }) => (results.successes.length > 0 ? to.Ask("") : to.Gone()))
 const Ask = Sale.forEach(
   "Ask",
   ({ payload }) => [...payload],
   ({ item }) => (item === "" ? Effect.fail(new Declined({ reason: "" })) : Effect.succeed({ size: item.length }))
-).join(Join.settled, ({ payload, results, to }) =>
+).join(Join.allSettled, ({ payload, results, to }) =>
   results.failures.length > 0 ? (payload === "" ? to.Gone() : to.Ask("")) : to.Pay(1)
 )
-const Pay = Sale.call("Pay", Billing, ({ payload }) => ({ sum: payload }), {
-  Paid: ({ result, to }) => to.Sold(result.receipt),
-  Refused: ({ to }) => to.Cool()
-})
+const Pay = Sale.task(
+  "Pay",
+  Workflow.call(Billing, ({ payload }) => ({ sum: payload }), {
+    Paid: ({ result, to }) => to.Sold(result.receipt),
+    Refused: ({ to }) => to.Cool()
+  })
+)
 const Cool = Sale.route("Cool", ({ to }) => to.Gone())
 const sale = Sale.implement({ Reserve, Review, Ask, Pay, Cool })
 expectType<true>(same<Workflow.Workflow<typeof Sale, Busy | Declined | CompensationFailed, Shelves | Billing>>()(sale))
@@ -83,7 +87,7 @@ expectType<true>(
 declare const shop: Workflow.Workflow<typeof Shop, never, never>
 expectType<true>(
   same<Effect.Effect<Testing.Report<typeof Shop, never>>>()(
-    Testing.runFrom(shop, "Pack", stock, order, { stubs: { Pack: ({ to }) => to.Shipped() } })
+    Testing.run(shop, order, { from: { Pack: stock }, stubs: { Pack: ({ to }) => to.Shipped() } })
   )
 )
 
@@ -126,21 +130,19 @@ expectError(Testing.runFrom(sale, "Pay", 1, order))
 
 // Stubs for the work of a handler, which may fail with what its policies take.
 expectType<true>(
-  same<Testing.Stub<typeof Sale, "Reserve", never>>()(
+  same<Stub<typeof Sale, "Reserve", never>>()(
     Testing.stub(Reserve, ({ to }) => (order.total > 1 ? Effect.fail(new OutOfStock({ shelf: "" })) : to.Gone()))
   )
 )
 expectType<true>(
-  same<Testing.Stub<typeof Sale, "Reserve", Extra>>()(
+  same<Stub<typeof Sale, "Reserve", Extra>>()(
     Testing.stub(Reserve, ({ to }) => Extra.use(({ stock }) => Effect.succeed(to.Review(stock))))
   )
 )
+expectType<true>(same<Stub<typeof Sale, "Pay", never>>()(Testing.stub(Pay, Effect.fail(new Declined({ reason: "" })))))
+expectType<true>(same<Stub<typeof Sale, "Cool", never>>()(Testing.stub(Cool, ({ to }) => to.Gone())))
 expectType<true>(
-  same<Testing.Stub<typeof Sale, "Pay", never>>()(Testing.stub(Pay, Effect.fail(new Declined({ reason: "" }))))
-)
-expectType<true>(same<Testing.Stub<typeof Sale, "Cool", never>>()(Testing.stub(Cool, ({ to }) => to.Gone())))
-expectType<true>(
-  same<Testing.Stub<typeof Sale, "Reserve", never>>()(
+  same<Stub<typeof Sale, "Reserve", never>>()(
     Testing.stub(Reserve.timeout("1 second").retry({ times: 1 }), Effect.fail(new OutOfStock({ shelf: "" })))
   )
 )
@@ -153,10 +155,10 @@ expectError(Testing.stub(sale, Effect.never))
 
 // Stubs for branches: literals keep their types, as the branch's own.
 expectType<true>(
-  same<Testing.Stub<typeof Sale, "Review", never>>()(Testing.branches(Review, { kind: Effect.succeed("large") }))
+  same<Stub<typeof Sale, "Review", never>>()(Testing.branches(Review, { kind: Effect.succeed("large") }))
 )
 expectType<true>(
-  same<Testing.Stub<typeof Sale, "Review", Extra>>()(
+  same<Stub<typeof Sale, "Review", Extra>>()(
     Testing.branches(Review, {
       kind: ({ payload }) => (payload.shelf === "" ? "large" : "small"),
       found: () => Extra.use(({ stock }) => Effect.succeed(stock))
@@ -179,13 +181,13 @@ expectError(Testing.branches(Reserve, { kind: Effect.never }))
 
 // Stubs for items.
 expectType<true>(
-  same<Testing.Stub<typeof Sale, "Ask", never>>()(
+  same<Stub<typeof Sale, "Ask", never>>()(
     Testing.items(Ask, ({ index, item }) =>
       item === "a" ? Effect.fail(new Declined({ reason: item })) : { size: index }
     )
   )
 )
-expectType<true>(same<Testing.Stub<typeof Sale, "Ask", never>>()(Testing.items(Ask, Effect.never)))
+expectType<true>(same<Stub<typeof Sale, "Ask", never>>()(Testing.items(Ask, Effect.never)))
 expectError(Testing.items(Ask, () => 1))
 expectError(Testing.items(Ask, Effect.fail(new Rare())))
 expectError(Testing.items(Review, Effect.never))
@@ -250,8 +252,8 @@ expectError<Testing.Report<typeof Other, unknown>>(report)
 
 // Coverage: of a workflow or a definition, with its parts by name.
 const coverage = Testing.coverage(sale)
-expectType<true>(same<Testing.Coverage<typeof Sale>>()(coverage))
-expectType<true>(same<Testing.Coverage<typeof Billing>>()(Testing.coverage(Billing)))
+expectType<true>(same<Coverage<typeof Sale>>()(coverage))
+expectType<true>(same<Coverage<typeof Billing>>()(Testing.coverage(Billing)))
 expectType<Layer.Layer<never>>(coverage.layer)
 coverage.add(report)
 coverage.add(Testing.coverage(Billing).toJSON())

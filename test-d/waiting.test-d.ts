@@ -3,7 +3,6 @@
  */
 import { Context, DateTime, Duration, Effect, Schedule, Schema } from "effect"
 import {
-  type Handler,
   type NotWaiting,
   type PollExhausted,
   type RunIdInUse,
@@ -12,6 +11,18 @@ import {
   type StateTimeout,
   Workflow
 } from "sluice"
+import type {
+  AnyHandler,
+  BranchContext,
+  HandlerTypes,
+  Pending,
+  PollContext,
+  RunOptions,
+  SignalName,
+  SignalPayload,
+  SignalReply,
+  Transition
+} from "sluice/types"
 import { expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import {
@@ -30,22 +41,19 @@ class Desk extends Context.Service<Desk, { open(): Effect.Effect<number, Busy> }
 class Rhythm extends Context.Service<Rhythm, { readonly pause: Duration.Duration }>()("Rhythm") {}
 
 /** The targets, errors and services of a handler, exactly. */
-declare const has: <Taken, E, R>() => <Is extends Handler.AnyHandler>(
+declare const has: <Taken, E, R>() => <Is extends AnyHandler>(
   handler: Is
-) => IsEqual<
-  [Is[Handler.HandlerTypes]["taken"], Is[Handler.HandlerTypes]["error"], Is[Handler.HandlerTypes]["services"]],
-  [Taken, E, R]
->
+) => IsEqual<[Is[HandlerTypes]["taken"], Is[HandlerTypes]["error"], Is[HandlerTypes]["services"]], [Taken, E, R]>
 declare const same: <A>() => <B>(value: B) => IsEqual<A, B>
 
 const order: Order = { id: "a", total: 1 }
 declare const stock: Stock
 
 // Signals are part of the definition.
-expectType<true>({} as IsEqual<Workflow.SignalName<typeof Sale>, "Approve" | "Withdraw">)
-expectType<true>({} as IsEqual<Workflow.SignalName<typeof Shop>, never>)
-expectType<true>({} as IsEqual<Workflow.SignalPayload<typeof Sale, "Approve">, { readonly by: string }>)
-expectType<true>({} as IsEqual<Workflow.SignalPayload<typeof Sale, "Withdraw">, void>)
+expectType<true>({} as IsEqual<SignalName<typeof Sale>, "Approve" | "Withdraw">)
+expectType<true>({} as IsEqual<SignalName<typeof Shop>, never>)
+expectType<true>({} as IsEqual<SignalPayload<typeof Sale, "Approve">, { readonly by: string }>)
+expectType<true>({} as IsEqual<SignalPayload<typeof Sale, "Withdraw">, void>)
 expectError(Workflow.define("Twice").signal("Go", Schema.Void).signal("Go", Schema.String))
 expectError(Workflow.define("NoSchema").signal("Go", "text"))
 
@@ -114,8 +122,8 @@ expectType<true>(
     })
   )
 )
-expectType<true>({} as IsEqual<Workflow.SignalReply<typeof Onboarding, "Confirm">, "welcome" | "wrong">)
-expectType<true>({} as IsEqual<Workflow.SignalReply<typeof Onboarding, "Withdraw">, never>)
+expectType<true>({} as IsEqual<SignalReply<typeof Onboarding, "Confirm">, "welcome" | "wrong">)
+expectType<true>({} as IsEqual<SignalReply<typeof Onboarding, "Withdraw">, never>)
 expectType<true>(
   same<Effect.Effect<"welcome" | "wrong", RunNotFound | NotWaiting>>()(onboarding.signal("ada", "Confirm", "t"))
 )
@@ -134,7 +142,7 @@ expectType<true>(
   has<"Ask" | "Gone", Busy, Desk>()(
     waiting.after(
       (context) => {
-        expectType<true>(same<Workflow.BranchContext<typeof Sale, "Review">>()(context))
+        expectType<true>(same<BranchContext<typeof Sale, "Review">>()(context))
         return context.input.total > 9 ? Duration.days(1) : DateTime.makeUnsafe(0)
       },
       function* ({ to }) {
@@ -212,8 +220,8 @@ const schedule = Schedule.spaced("10 seconds")
 const polling = Sale.poll(
   "Ask",
   (context) => {
-    expectType<true>(same<Workflow.PollContext<typeof Sale, "Ask">>()(context))
-    expectType<true>(same<Workflow.Pending>()(context.pending))
+    expectType<true>(same<PollContext<typeof Sale, "Ask">>()(context))
+    expectType<true>(same<Pending>()(context.pending))
     return context.payload === "" ? context.pending : context.to.Pay(1)
   },
   { schedule }
@@ -284,7 +292,7 @@ expectType<true>(
 )
 expectType<true>(has<"Ask", never, never>()(Sale.route("Ask", ({ to }) => to.Ask.after(Duration.seconds(1), ""))))
 declare const to: Workflow.Context<typeof Sale, "Pay">["to"]
-expectType<true>(same<Workflow.Transition<typeof Sale, "Sold">>()(to.Sold.after("1 second", "")))
+expectType<true>(same<Transition<typeof Sale, "Sold">>()(to.Sold.after("1 second", "")))
 expectType<Duration.Duration | DateTime.DateTime | undefined>(to.Cool().after)
 expectType<true>(
   {} as IsEqual<Parameters<typeof to.Sold.after>, [limit: Duration.Input | DateTime.DateTime | Date, payload: string]>
@@ -315,10 +323,10 @@ const perhaps = sale.run(order, times > 1 ? { timeout: "1 minute" } : undefined)
 expectType<true>({} as IsEqual<Effect.Error<typeof perhaps>, Busy | RunTimeout>)
 const none = sale.run(order, { timeout: undefined })
 expectType<true>({} as IsEqual<Effect.Error<typeof none>, Busy>)
-declare const options: Workflow.RunOptions
+declare const options: RunOptions
 const given = sale.run(order, options)
 expectType<true>({} as IsEqual<Effect.Error<typeof given>, Busy | RunIdInUse | RunTimeout>)
-const entered = sale.runFrom("Reserve", order, order, { timeout: Duration.minutes(1) })
+const entered = sale.run(order, { from: { Reserve: order }, timeout: Duration.minutes(1) })
 expectType<true>({} as IsEqual<Effect.Error<typeof entered>, Busy | RunTimeout>)
 const forked = sale.fork(order, { timeout: 1000 })
 expectType<true>({} as IsEqual<Effect.Success<typeof forked>, Workflow.RunHandle<typeof Sale, Busy | RunTimeout>>)

@@ -4,6 +4,7 @@ import { type AddressInfo, connect as connectTo, createServer, type Socket } fro
 import { PgClient } from "@effect/sql-pg"
 import { Context, Effect, Layer, Redacted } from "effect"
 import * as PostgresJournal from "sluice/durable/postgres"
+import type { PostgresOptions } from "sluice/types"
 import { afterAll, beforeAll } from "vitest"
 import { quoteIdentifier, quoteLiteral } from "../../src/durable/backends/postgres/quoting.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
@@ -27,14 +28,14 @@ export const connect = (url: string) =>
   )
 
 /** Opens the journal in a schema. */
-export const openWith = (client: PgClient.PgClient, options: PostgresJournal.Options) =>
+export const openWith = (client: PgClient.PgClient, options: PostgresOptions) =>
   Layer.build(PostgresJournal.layer(options)).pipe(
     Effect.map((services) => Context.get(services, Journal)),
     Effect.provideService(PgClient.PgClient, client)
   )
 
 /** Opens it as another process would. */
-export const openIn = (url: string, options: PostgresJournal.Options) =>
+export const openIn = (url: string, options: PostgresOptions) =>
   Effect.flatMap(connect(url), (client) => openWith(client, options))
 
 let schemas = 0

@@ -4,12 +4,11 @@ import { once } from "node:events"
 import { join } from "node:path"
 import { Effect, Latch, type Scope } from "effect"
 import { JournalUnavailable } from "sluice/durable"
-import type * as PostgresJournal from "sluice/durable/postgres"
-import type * as SqliteJournal from "sluice/durable/sqlite"
+import type { PostgresOptions, SqliteOptions } from "sluice/types"
 import type { Journal } from "../../src/durable/journal/Journal.ts"
 
 /** The journal that a process opens: one in a file, or in the server of a URL. */
-export type Options = SqliteJournal.Options | (PostgresJournal.Options & { readonly url: string })
+export type Options = SqliteOptions | (PostgresOptions & { readonly url: string })
 
 /** What a process is to do with its journal. */
 export interface Call {

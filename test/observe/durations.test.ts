@@ -2,7 +2,10 @@
 import { expect, it } from "@effect/vitest"
 import { Duration, Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { Diagram, Join, Observer, Timeline, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
+import * as Observer from "sluice/observer"
+import * as Timeline from "sluice/timeline"
 import type { RunEvent } from "./timeline/Script.ts"
 
 class Order extends Workflow.define("Order")

@@ -204,7 +204,10 @@ it("a retry that tests the name of an error gives up at a declined child, althou
     }
   })
   const sale = Sale.implement({
-    Pay: Sale.call("Pay", Card, () => 9000, { Paid: ({ to }) => to.Ended() })
+    Pay: Sale.task(
+      "Pay",
+      Workflow.call(Card, () => 9000, { Paid: ({ to }) => to.Ended() })
+    )
       .retry(unlessDeclined)
       .catch(({ error, to }) => {
         hadClass.add(error.cause instanceof CardDeclined)

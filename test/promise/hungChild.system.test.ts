@@ -25,7 +25,7 @@ class Order extends Workflow.define("Order")
   .failure(CompensationFailed)
   .start("Call") {}
 
-const order = Order.implement({ Call: Order.call("Call", Payment, () => 5, { Paid: ({ to }) => to.Done() }) })
+const order = Order.implement({ Call: Workflow.call(Payment, () => 5, { Paid: ({ to }) => to.Done() }) })
 
 const hanging = () => {
   const ledger: Array<number> = []

@@ -2,15 +2,16 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Context, DateTime, Effect, Exit, Fiber, Layer, Option, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import { CompensationFailed, Scheduler, Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 import { ended } from "../support/runs.ts"
 import { Timeline } from "../support/timeline.ts"
 import { Broken, brief, briefly, dueAt, fail, running, Work, workFor, working } from "./work.ts"
 
 class Jobs extends Scheduler.define("Jobs", {
-  regular: Scheduler.entry(Work, Scheduler.interval("10 minutes"), { input: dueAt }),
-  queue: Scheduler.entry(Work, Scheduler.manual, { input: "default", overlap: "queue" }),
-  other: Scheduler.entry(Work, Scheduler.manual, { input: ({ id, time }) => `${id} ${brief(time)}` })
+  regular: Scheduler.job(Work, { every: "10 minutes", input: dueAt }),
+  queue: Scheduler.job(Work, { input: "default", overlap: "queue" }),
+  other: Scheduler.job(Work, { input: ({ id, time }) => `${id} ${brief(time)}` })
 }) {}
 
 const isInterrupted = (exit: Exit.Exit<unknown, unknown>) => Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause)
@@ -250,7 +251,7 @@ describe("cancel", () => {
 const stopping = (within?: number) =>
   Effect.forkChild(
     Effect.andThen(
-      Jobs.stop(within === undefined ? {} : { within }),
+      Jobs.stop(within === undefined ? {} : { shutdownTimeout: within }),
       Effect.map(DateTime.now, (now) => brief(now))
     )
   )
@@ -324,13 +325,15 @@ describe("stop", () => {
       .state("Pay", Schema.String, ["Done"])
       .exit("Done", Schema.Void)
       .start("Reserve") {}
-    const booking = Booking.layer({
-      Reserve: Booking.task("Reserve", ({ to }) => Effect.as(time.mark("reserved"), to.Pay("seat 7"))).compensate({
-        Pay: ({ payload }) => Effect.andThen(Effect.sleep("2 minutes"), time.mark(`released ${payload}`))
-      }),
-      Pay: ({ to }) => Effect.as(Effect.never, to.Done())
-    })
-    class Bookings extends Scheduler.define("Bookings", { book: Scheduler.entry(Booking, Scheduler.manual) }) {}
+    const booking = Workflow.layer(
+      Booking.implement({
+        Reserve: Booking.task("Reserve", ({ to }) => Effect.as(time.mark("reserved"), to.Pay("seat 7"))).compensate({
+          Pay: ({ payload }) => Effect.andThen(Effect.sleep("2 minutes"), time.mark(`released ${payload}`))
+        }),
+        Pay: ({ to }) => Effect.as(Effect.never, to.Done())
+      })
+    )
+    class Bookings extends Scheduler.define("Bookings", { book: Scheduler.job(Booking, {}) }) {}
     return Effect.gen(function* () {
       const scope = yield* Scope.make()
       const context = yield* Layer.buildWithScope(Layer.provide(Bookings.layer(), booking), scope)
@@ -354,7 +357,7 @@ describe("stop", () => {
       expect(ended(stopped)).toEqual(Exit.succeed("00:01:00"))
     }).pipe(
       running(
-        Jobs.layer({ stopWithin: "1 minute" }),
+        Jobs.layer({ shutdownTimeout: "1 minute" }),
         working(() => Effect.never)
       )
     )
@@ -379,10 +382,7 @@ describe("stop", () => {
 
   it.effect("drops a tick that waits for the end of a backoff", () => {
     class Failing extends Scheduler.define("Failing", {
-      job: Scheduler.entry(Work, Scheduler.interval("10 minutes"), {
-        input: dueAt,
-        backoff: Schedule.spaced("15 minutes")
-      })
+      job: Scheduler.job(Work, { every: "10 minutes", input: dueAt, backoff: Schedule.spaced("15 minutes") })
     }) {}
     return Effect.gen(function* () {
       yield* TestClock.adjust("21 minutes")
@@ -405,7 +405,7 @@ describe("the Layer", () => {
     const time = new Timeline()
     return Effect.gen(function* () {
       const scope = yield* Scope.make()
-      const layer = Jobs.layer({ stopWithin: "30 seconds" }).pipe(
+      const layer = Jobs.layer({ shutdownTimeout: "30 seconds" }).pipe(
         Layer.provide(
           working((input) =>
             input === "slow" ? time.track(input, Effect.never, 60_000) : time.track(input, Effect.sleep("20 seconds"))
@@ -453,14 +453,16 @@ describe("the Layer", () => {
         .exit("Is", Schema.Number)
         .start("Ask") {}
       class Market extends Scheduler.define("Market", {
-        price: Scheduler.entry(Price, Scheduler.manual),
-        work: Scheduler.entry(Work, Scheduler.manual, { input: "x" })
+        price: Scheduler.job(Price, {}),
+        work: Scheduler.job(Work, { input: "x" })
       }) {}
-      const price = Price.layer({
-        *Ask({ to }) {
-          return to.Is(yield* Rate)
-        }
-      })
+      const price = Workflow.layer(
+        Price.implement({
+          *Ask({ to }) {
+            return to.Is(yield* Rate)
+          }
+        })
+      )
       const needs: Layer.Layer<Market, never, Price | Work> = Market.layer()
       const workflows = Layer.merge(
         price.pipe(Layer.provide(Layer.succeed(Rate, 3))),

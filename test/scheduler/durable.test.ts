@@ -2,7 +2,8 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Array, DateTime, Effect, Exit, Layer, Option, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import { Scheduler, Workflow } from "sluice"
+import { Workflow } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 
@@ -93,7 +94,7 @@ describe("a scheduler over durable workflows", () => {
   it.effect("has missed nothing of a timetable that it did not have", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
-        report: Scheduler.entry(Report, Scheduler.cron("0 12 * * *"), { input: day })
+        report: Scheduler.job(Report, { cron: "0 12 * * *", input: day })
       }) {}
       const memory = new MemoryDatabase()
       yield* TestClock.adjust("37 hours").pipe(process(memory, report("1 minute")))
@@ -169,7 +170,7 @@ describe("a scheduler in two processes", () => {
   it.effect("begins one run a tick, at the same times in both", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
-        report: Scheduler.entry(Report, Scheduler.interval("1 hour"), { input: ({ time }) => DateTime.formatIso(time) })
+        report: Scheduler.job(Report, { every: "1 hour", input: ({ time }) => DateTime.formatIso(time) })
       }) {}
       const { endFirst, inFirst, inSecond } = yield* twice(Jobs.layer(), report("1 minute"))
       yield* TestClock.adjust("3 hours")
@@ -207,8 +208,8 @@ describe("a scheduler in two processes", () => {
   )
 
   class Queue extends Scheduler.define("Queue", {
-    queue: Scheduler.entry(Report, Scheduler.manual, { input: "queue", overlap: { queue: 1 } }),
-    skip: Scheduler.entry(Report, Scheduler.manual, { input: "skip" })
+    queue: Scheduler.job(Report, { input: "queue", overlap: { queue: 1 } }),
+    skip: Scheduler.job(Report, { input: "skip" })
   }) {}
 
   it.effect("begins one of two runs that are triggered in both at once, and queues or refuses the other", () =>
@@ -315,10 +316,10 @@ describe("the input of a trigger", () => {
   const texts = Report.implement({ Write: ({ payload, to }) => to.Sent(payload) })
 
   class Jobs extends Scheduler.define("Jobs", {
-    any: Scheduler.entry(Any, Scheduler.manual, { input: "of the entry" }),
-    null: Scheduler.entry(Null, Scheduler.manual, { input: "of the entry" }),
-    text: Scheduler.entry(Report, Scheduler.manual, { input: "of the entry" }),
-    broken: Scheduler.entry(Report, Scheduler.manual, {
+    any: Scheduler.job(Any, { input: "of the entry" }),
+    null: Scheduler.job(Null, { input: "of the entry" }),
+    text: Scheduler.job(Report, { input: "of the entry" }),
+    broken: Scheduler.job(Report, {
       input: () => {
         throw new Error("no input today")
       }

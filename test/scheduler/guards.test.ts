@@ -2,19 +2,22 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Duration, Effect, Exit, Logger, Option, References, Schedule } from "effect"
 import { TestClock } from "effect/testing"
-import { RunTimeout, Scheduler } from "sluice"
+import { RunTimeout } from "sluice"
+import * as Scheduler from "sluice/scheduler"
+import type { CompletedRun } from "sluice/types"
 import { Broken, brief, briefly, dueAt, fail, inTurn, running, Work, workFor, working } from "./work.ts"
 
-const every10 = Scheduler.interval("10 minutes")
+const every10 = { every: "10 minutes" } as const
 const fails = working(() => fail)
 
 /** When the runs of an entry began. */
-const starts = (runs: ReadonlyArray<Scheduler.CompletedRun<typeof Work>>) => runs.map(({ started }) => brief(started))
+const starts = (runs: ReadonlyArray<CompletedRun<typeof Work>>) => runs.map(({ started }) => brief(started))
 
 describe("a run that fails", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    job: Scheduler.entry(Work, every10, { input: dueAt }),
-    broken: Scheduler.entry(Work, every10, {
+    job: Scheduler.job(Work, { ...every10, input: dueAt }),
+    broken: Scheduler.job(Work, {
+      ...every10,
       input: () => {
         throw new Error("no input")
       }
@@ -42,7 +45,7 @@ describe("a run that fails", () => {
     // As a run that has failed ends when it is interrupted while it undoes what it has done.
     const both = Cause.combine(Cause.fail(new Broken({ why: "test" })), Cause.interrupt())
     class Tripping extends Scheduler.define("Tripping", {
-      job: Scheduler.entry(Work, every10, { input: dueAt, trip: 2, backoff: Schedule.spaced("1 minute") })
+      job: Scheduler.job(Work, { ...every10, input: dueAt, trip: 2, backoff: Schedule.spaced("1 minute") })
     }) {}
     return Effect.gen(function* () {
       yield* TestClock.adjust("10 minutes")
@@ -76,7 +79,7 @@ describe("a run that fails", () => {
       lines.push(`${scheduler} ${entry} ${run}: ${message}: ${Cause.squash(cause)}`)
     })
     class Logged extends Scheduler.define("Logged", {
-      job: Scheduler.entry(Work, every10, { input: dueAt, trip: 2 })
+      job: Scheduler.job(Work, { ...every10, input: dueAt, trip: 2 })
     }) {}
     return Effect.gen(function* () {
       yield* TestClock.adjust("1 hour")
@@ -133,19 +136,27 @@ describe("a run that fails", () => {
 
 describe("backoff", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    skipping: Scheduler.entry(Work, every10, { input: dueAt, backoff: Schedule.exponential("12 minutes") }),
-    queueing: Scheduler.entry(Work, every10, {
+    skipping: Scheduler.job(Work, { ...every10, input: dueAt, backoff: Schedule.exponential("12 minutes") }),
+    queueing: Scheduler.job(Work, {
+      ...every10,
       input: dueAt,
       overlap: "queue",
       backoff: Schedule.spaced("15 minutes")
     }),
-    newest: Scheduler.entry(Work, every10, { input: dueAt, overlap: "cancel", backoff: Schedule.spaced("25 minutes") }),
-    ending: Scheduler.entry(Work, every10, {
+    newest: Scheduler.job(Work, {
+      ...every10,
+      input: dueAt,
+      overlap: "cancel",
+      backoff: Schedule.spaced("25 minutes")
+    }),
+    ending: Scheduler.job(Work, {
+      ...every10,
       input: dueAt,
       backoff: Schedule.upTo(Schedule.exponential("12 minutes"), { times: 2 })
     }),
-    short: Scheduler.entry(Work, every10, { input: dueAt, backoff: Schedule.spaced("1 minute") }),
-    telling: Scheduler.entry(Work, every10, {
+    short: Scheduler.job(Work, { ...every10, input: dueAt, backoff: Schedule.spaced("1 minute") }),
+    telling: Scheduler.job(Work, {
+      ...every10,
       input: dueAt,
       backoff: Schedule.fromStep(
         Effect.succeed((_: number, cause: Cause.Cause<Broken | RunTimeout>) => {
@@ -285,8 +296,8 @@ describe("backoff", () => {
 
 describe("trip", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    job: Scheduler.entry(Work, every10, { input: dueAt, trip: 3 }),
-    queue: Scheduler.entry(Work, Scheduler.manual, { input: "x", overlap: "queue", trip: 1 })
+    job: Scheduler.job(Work, { ...every10, input: dueAt, trip: 3 }),
+    queue: Scheduler.job(Work, { input: "x", overlap: "queue", trip: 1 })
   }) {}
 
   it.effect("stops the entry after so many failures in a row, and nothing else", () =>
@@ -359,8 +370,8 @@ describe("trip", () => {
 
 describe("pause", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    job: Scheduler.entry(Work, every10, { input: dueAt, overlap: "queue", backoff: Schedule.spaced("15 minutes") }),
-    other: Scheduler.entry(Work, every10, { input: dueAt })
+    job: Scheduler.job(Work, { ...every10, input: dueAt, overlap: "queue", backoff: Schedule.spaced("15 minutes") }),
+    other: Scheduler.job(Work, { ...every10, input: dueAt })
   }) {}
 
   it.effect("ignores ticks until it is resumed, and makes up for none", () =>
@@ -409,7 +420,7 @@ describe("pause", () => {
 
 describe("the time limit of an entry", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    job: Scheduler.entry(Work, every10, { input: dueAt, timeout: "2 minutes", trip: 2 })
+    job: Scheduler.job(Work, { ...every10, input: dueAt, timeout: "2 minutes", trip: 2 })
   }) {}
 
   it.effect("ends a run that takes longer, which is a failure", () =>

@@ -2,15 +2,15 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Option, Schedule } from "effect"
 import { TestClock } from "effect/testing"
-import { Scheduler } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 import { ended } from "../support/runs.ts"
 import { Timeline } from "../support/timeline.ts"
 import { briefly, dueAt, fail, running, Work, workFor, working } from "./work.ts"
 
-const every10 = Scheduler.interval("10 minutes")
+const every10 = { every: "10 minutes" } as const
 
 describe("skip", () => {
-  class Jobs extends Scheduler.define("Jobs", { job: Scheduler.entry(Work, every10, { input: dueAt }) }) {}
+  class Jobs extends Scheduler.define("Jobs", { job: Scheduler.job(Work, { ...every10, input: dueAt }) }) {}
 
   it.effect("lets ticks go while a run is in progress, and counts them", () =>
     Effect.gen(function* () {
@@ -55,12 +55,12 @@ describe("skip", () => {
 
 describe("queue", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    job: Scheduler.entry(Work, every10, { input: dueAt, overlap: { queue: 2 } }),
-    more: Scheduler.entry(Work, Scheduler.manual, { input: "x", overlap: "queue" })
+    job: Scheduler.job(Work, { ...every10, input: dueAt, overlap: { queue: 2 } }),
+    more: Scheduler.job(Work, { input: "x", overlap: "queue" })
   }) {}
 
   class Limited extends Scheduler.define("Limited", {
-    job: Scheduler.entry(Work, every10, { input: dueAt, overlap: "queue", timeout: "26 minutes" })
+    job: Scheduler.job(Work, { ...every10, input: dueAt, overlap: "queue", timeout: "26 minutes" })
   }) {}
 
   it.effect("does not count toward the timeout of a run", () =>
@@ -125,7 +125,7 @@ describe("queue", () => {
 
 describe("cancel", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    job: Scheduler.entry(Work, every10, { input: dueAt, overlap: "cancel" })
+    job: Scheduler.job(Work, { ...every10, input: dueAt, overlap: "cancel" })
   }) {}
 
   it.effect("interrupts the run in progress and starts when its finalizers have run", () => {
@@ -180,9 +180,9 @@ describe("cancel", () => {
 
 describe("two triggers at once", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    queue: Scheduler.entry(Work, every10, { input: dueAt, overlap: { queue: 1 } }),
-    skip: Scheduler.entry(Work, Scheduler.manual, { input: "x" }),
-    held: Scheduler.entry(Work, every10, { input: dueAt, overlap: { queue: 1 }, backoff: Schedule.spaced("1 hour") })
+    queue: Scheduler.job(Work, { ...every10, input: dueAt, overlap: { queue: 1 } }),
+    skip: Scheduler.job(Work, { input: "x" }),
+    held: Scheduler.job(Work, { ...every10, input: dueAt, overlap: { queue: 1 }, backoff: Schedule.spaced("1 hour") })
   }) {}
 
   const answers = <A>(...triggers: ReadonlyArray<Effect.Effect<A, { readonly _tag: string }, Jobs>>) =>

@@ -3,7 +3,8 @@ import { expect, it } from "@effect/vitest"
 import { type Context, Effect, Exit, Layer, Logger, Option, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
 import fc from "fast-check"
-import { Scheduler, Workflow } from "sluice"
+import { Workflow } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { patientClock } from "../support/processes.ts"
@@ -49,16 +50,12 @@ const check = ({ overlap, runs, steps }: Scenario) =>
       )
     })
     class Jobs extends Scheduler.define("Jobs", {
-      job: Scheduler.entry(Job, Scheduler.interval("1 minute"), {
-        overlap,
-        trip: 3,
-        backoff: Schedule.spaced("90 seconds")
-      })
+      job: Scheduler.job(Job, { every: "1 minute", overlap, trip: 3, backoff: Schedule.spaced("90 seconds") })
     }) {}
     const memory = new MemoryDatabase()
     const live = Jobs.layer().pipe(
       Layer.provideMerge(
-        Durable.layer(Job.implement({ Work: ({ to }) => Effect.as(work, to.Done()) }), { stopWithin: "5 seconds" })
+        Durable.layer(Job.implement({ Work: ({ to }) => Effect.as(work, to.Done()) }), { shutdownTimeout: "5 seconds" })
       ),
       Layer.provide(Layer.sync(Durable.Journal, () => make(memory))),
       Layer.fresh

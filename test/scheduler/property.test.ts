@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { DateTime, Effect, Exit, Layer, Logger, Schedule, Scope } from "effect"
 import { TestClock } from "effect/testing"
 import fc from "fast-check"
-import { Scheduler } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 import { patientClock } from "../support/processes.ts"
 import { ended } from "../support/runs.ts"
 import { fail, Work, working } from "./work.ts"
@@ -28,7 +28,8 @@ type Scenario = typeof scenario extends fc.Arbitrary<infer A> ? A : never
 const play = ({ asked, backoff, overlap, runs, trip, within }: Scenario) =>
   Effect.gen(function* () {
     class Jobs extends Scheduler.define("Jobs", {
-      job: Scheduler.entry(Work, Scheduler.interval("15 seconds"), {
+      job: Scheduler.job(Work, {
+        every: "15 seconds",
         input: "tick",
         overlap,
         ...(backoff === undefined ? {} : { backoff: Schedule.spaced(`${backoff} seconds`) }),
@@ -59,7 +60,7 @@ const play = ({ asked, backoff, overlap, runs, trip, within }: Scenario) =>
       else if (_tag === "trigger") triggers.push(yield* ask(Effect.flatMap(Jobs.trigger("job"), (run) => run.await)))
       else yield* ask(Jobs[_tag as "cancel"]("job"))
     }
-    const stopping = yield* ask(Jobs.stop({ within: `${within} seconds` }))
+    const stopping = yield* ask(Jobs.stop({ shutdownTimeout: `${within} seconds` }))
     yield* TestClock.adjust("5 minutes")
     expect(ended(stopping)).toEqual(Exit.void)
     const history = yield* Effect.provide(Jobs.history("job"), context)

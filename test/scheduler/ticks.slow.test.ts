@@ -2,12 +2,13 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, DateTime, Duration, Effect, Exit, Layer, Option, Schedule } from "effect"
 import { TestClock } from "effect/testing"
-import { Scheduler } from "sluice"
+import * as Scheduler from "sluice/scheduler"
+import type { Trigger } from "sluice/types"
 import { sleepyClock } from "../support/clock.ts"
 import { brief, briefly, dueAt, fail, Work, workFor, working } from "./work.ts"
 
 /** The times that a cron text ticks at on so many days in Berlin, from New Year unless given another midnight. */
-const daysInBerlin = (trigger: Scheduler.Trigger, days: number, midnight = "2025-12-31T23:00:00Z") =>
+const daysInBerlin = (trigger: Trigger, days: number, midnight = "2025-12-31T23:00:00Z") =>
   Effect.gen(function* () {
     const ticks: Array<DateTime.DateTime> = []
     class Jobs extends Scheduler.define("Jobs", {
@@ -55,7 +56,7 @@ describe("a cron text in Berlin, on the night the clocks go back", () => {
     Effect.gen(function* () {
       const options = onDstOverlap === undefined ? {} : { onDstOverlap }
       class Jobs extends Scheduler.define("Jobs", {
-        job: Scheduler.entry(Work, Scheduler.cron("*/30 * * * *", "Europe/Berlin", options), { input: dueAt })
+        job: Scheduler.job(Work, { cron: "*/30 * * * *", zone: "Europe/Berlin", ...options, input: dueAt })
       }) {}
       yield* TestClock.setTime(Date.parse("2026-10-24T23:10:00Z"))
       const context = yield* Layer.build(Jobs.layer().pipe(Layer.provide(working(() => Effect.void))))
@@ -142,7 +143,7 @@ describe("a cron text", () => {
   it.effect("is read as UTC unless given a time zone", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
-        job: Scheduler.entry(Work, Scheduler.cron("0 2 * * *"), { input: dueAt })
+        job: Scheduler.job(Work, { cron: "0 2 * * *", input: dueAt })
       }) {}
       yield* TestClock.setTime(Date.parse("2026-07-01T00:00:00Z"))
       const context = yield* Layer.build(Jobs.layer().pipe(Layer.provide(working(() => Effect.void))))
@@ -155,7 +156,9 @@ describe("a cron text", () => {
     Effect.gen(function* () {
       const days: Array<string> = []
       class Jobs extends Scheduler.define("Jobs", {
-        job: Scheduler.entry(Work, Scheduler.cron("30 0 * * *", "Europe/Berlin"), {
+        job: Scheduler.job(Work, {
+          cron: "30 0 * * *",
+          zone: "Europe/Berlin",
           input: ({ time }) => DateTime.formatIsoDate(time)
         })
       }) {}
@@ -169,7 +172,7 @@ describe("a cron text", () => {
   it.effect("has seconds when it has six fields", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
-        job: Scheduler.entry(Work, Scheduler.cron("*/20 * * * * *"), { input: dueAt })
+        job: Scheduler.job(Work, { cron: "*/20 * * * * *", input: dueAt })
       }) {}
       const context = yield* Layer.build(Jobs.layer().pipe(Layer.provide(working(() => Effect.void))))
       yield* TestClock.adjust("1 minute")
@@ -184,7 +187,7 @@ describe("a cron text", () => {
 
 describe("an interval", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    job: Scheduler.entry(Work, Scheduler.interval("5 minutes"), { input: dueAt })
+    job: Scheduler.job(Work, { every: "5 minutes", input: dueAt })
   }) {}
 
   it.effect("ticks first after one interval, and then at whole ones however long the runs take", () =>
@@ -202,7 +205,7 @@ describe("an interval", () => {
   it.effect("of a day and more is no matter of how long a timer can be", () =>
     Effect.gen(function* () {
       class Rare extends Scheduler.define("Rare", {
-        job: Scheduler.entry(Work, Scheduler.interval("100 days"), { input: ({ time }) => DateTime.formatIso(time) })
+        job: Scheduler.job(Work, { every: "100 days", input: ({ time }) => DateTime.formatIso(time) })
       }) {}
       const context = yield* Layer.build(Rare.layer().pipe(Layer.provide(working(() => Effect.void))))
       yield* TestClock.adjust("200 days")
@@ -214,7 +217,7 @@ describe("an interval", () => {
   it.effect("never ticks when the first one would be after the end of time", () =>
     Effect.gen(function* () {
       class Never extends Scheduler.define("Never", {
-        job: Scheduler.entry(Work, Scheduler.interval("200000000 days"), { input: dueAt })
+        job: Scheduler.job(Work, { every: "200000000 days", input: dueAt })
       }) {}
       const context = yield* Layer.build(Never.layer().pipe(Layer.provide(working(() => Effect.void))))
       expect((yield* Effect.provide(Never.status("job"), context)).next).toEqual(Option.none())
@@ -226,7 +229,7 @@ describe("a manual entry", () => {
   it.effect("has no tick", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
-        job: Scheduler.entry(Work, Scheduler.manual, { input: "x" })
+        job: Scheduler.job(Work, { input: "x" })
       }) {}
       const context = yield* Layer.build(Jobs.layer().pipe(Layer.provide(working(() => Effect.void))))
       yield* TestClock.adjust("1000 days")
@@ -238,7 +241,7 @@ describe("a manual entry", () => {
 
 describe("on a machine that sleeps", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    job: Scheduler.entry(Work, Scheduler.cron("*/10 * * * *"), { input: dueAt, overlap: "queue" })
+    job: Scheduler.job(Work, { cron: "*/10 * * * *", input: dueAt, overlap: "queue" })
   }) {}
 
   const started = Effect.gen(function* () {
@@ -288,7 +291,7 @@ describe("on a machine that sleeps", () => {
 
 describe("when the clock is set back", () => {
   /** The times of the ticks of a trigger, and the clock they are taken by. */
-  const ticking = (trigger: Scheduler.Trigger) =>
+  const ticking = (trigger: Trigger) =>
     Effect.gen(function* () {
       const { clock, sleep } = yield* sleepyClock
       class Jobs extends Scheduler.define("Jobs", { job: Scheduler.entry(Work, trigger, { input: dueAt }) }) {}
@@ -408,7 +411,7 @@ describe("under the clock of a test", () => {
         return test.sleep(duration)
       }
       class Jobs extends Scheduler.define("Jobs", {
-        job: Scheduler.entry(Work, Scheduler.interval("365 days"), { input: dueAt })
+        job: Scheduler.job(Work, { every: "365 days", input: dueAt })
       }) {}
       const layer = Jobs.layer().pipe(Layer.provide(working(() => Effect.void)))
       const context = yield* Layer.build(layer).pipe(Effect.provideService(Clock.Clock, { ...test, sleep }))
@@ -424,7 +427,7 @@ describe("the id of a run", () => {
     Effect.gen(function* () {
       const ids: Array<string> = []
       class Jobs extends Scheduler.define("Jobs", {
-        report: Scheduler.entry(Work, Scheduler.cron("0 2 * * *", "Europe/Berlin"), { input: ({ id }) => id })
+        report: Scheduler.job(Work, { cron: "0 2 * * *", zone: "Europe/Berlin", input: ({ id }) => id })
       }) {}
       const layer = Jobs.layer().pipe(
         Layer.provide(working((input, id) => Effect.sync(() => void ids.push(input, id))))

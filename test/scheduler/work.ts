@@ -1,6 +1,8 @@
 /** A workflow that does what a test says, and how to read what a scheduler did with it. */
 import { Cause, DateTime, Effect, Exit, Layer, Schema, Scope } from "effect"
-import { type RunTimeout, type Scheduler, Workflow } from "sluice"
+import { type RunTimeout, Workflow } from "sluice"
+import type * as Scheduler from "sluice/scheduler"
+import type { CompletedRun } from "sluice/types"
 
 /** The failure that a run may end with. */
 export class Broken extends Schema.TaggedError<Broken>()("Broken", { why: Schema.String }) {}
@@ -14,12 +16,14 @@ export class Work extends Workflow.define("Work")
 
 /** Provides `Work`: what it does, as a function of its input. */
 export const working = (work: (input: string, id: string) => Effect.Effect<unknown, Broken>) =>
-  Work.layer({
-    *Do({ payload, run, to }) {
-      yield* work(payload, run.id)
-      return to.Done(payload)
-    }
-  })
+  Workflow.layer(
+    Work.implement({
+      *Do({ payload, run, to }) {
+        yield* work(payload, run.id)
+        return to.Done(payload)
+      }
+    })
+  )
 
 /** The input of a run: when it was due. */
 export const dueAt = ({ time }: Scheduler.Tick): string => brief(time)
@@ -35,7 +39,7 @@ export const ending = (exit: Exit.Exit<{ readonly payload: string }, Broken | Ru
 }
 
 /** The runs of an entry: when each was due, began and ended, and how. */
-export const briefly = (runs: ReadonlyArray<Scheduler.CompletedRun<typeof Work>>): ReadonlyArray<string> =>
+export const briefly = (runs: ReadonlyArray<CompletedRun<typeof Work>>): ReadonlyArray<string> =>
   runs.map(
     ({ ended, exit, scheduled, started }) =>
       `${brief(scheduled)}: ${brief(started)} to ${brief(ended)}, ${ending(exit)}`

@@ -81,7 +81,7 @@ export class Basket extends Workflow.define("Basket")
 export const basket = (note: (what: string) => void) =>
   Basket.implement({
     Reserve: Basket.task("Reserve", ({ payload, to }) => to.Pay(payload)).compensate({ Pay: () => note("release") }),
-    Pay: Basket.call("Pay", Payment, ({ payload }) => payload, {
+    Pay: Workflow.call(Payment, ({ payload }) => payload, {
       Paid: ({ payload, to }) => to.Tip(payload),
       Held: ({ payload, to }) => to.Tip(payload)
     }),

@@ -1,6 +1,7 @@
 /** A journey that calls the booking of a stay: a workflow, its callee, and the service that the callee is undone with. */
 import { Context, Effect, Layer, Schema } from "effect"
-import { CompensationFailed, type Handler, Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
+import type { Handler, Transitions } from "sluice/types"
 import type { Ledger } from "./saga.ts"
 
 /** Why a stay cannot be booked. */
@@ -33,18 +34,20 @@ export class Stay extends Workflow.define("Stay")
 /** What the second step of a stay does. */
 export type Table = (
   context: Workflow.Context<typeof Stay, "Table">
-) => Effect.Effect<Workflow.Transitions<typeof Stay, "Table">, NoTable>
+) => Effect.Effect<Transitions<typeof Stay, "Table">, NoTable>
 
 /** A stay whose room and table are cancelled at the desk. */
 export const stay = (table: Table) =>
-  Stay.layer({
-    Room: Stay.task("Room", ({ payload, to }) =>
-      Effect.as(Effect.sleep(10), to.Table(`room in ${payload}`))
-    ).compensate({ Table: ({ payload }) => Desk.use((desk) => desk.cancel(payload)) }),
-    Table: Stay.task("Table", table).compensate({
-      Booked: ({ payload }) => Desk.use((desk) => desk.cancel(payload))
+  Workflow.layer(
+    Stay.implement({
+      Room: Stay.task("Room", ({ payload, to }) =>
+        Effect.as(Effect.sleep(10), to.Table(`room in ${payload}`))
+      ).compensate({ Table: ({ payload }) => Desk.use((desk) => desk.cancel(payload)) }),
+      Table: Stay.task("Table", table).compensate({
+        Booked: ({ payload }) => Desk.use((desk) => desk.cancel(payload))
+      })
     })
-  })
+  )
 
 /** A table that is booked after 10 milliseconds. */
 export const bookedTable: Table = ({ to }) => Effect.as(Effect.sleep(10), to.Booked("table 9"))
@@ -67,20 +70,23 @@ export class Journey extends Workflow.define("Journey")
   .start("Flight") {}
 
 /** The call of a stay. */
-export const sleep = Journey.call("Sleep", Stay, ({ payload }) => payload, {
-  Booked: ({ result, to }) => to.Car(result),
-  Full: ({ result, to }) => to.Home(result)
-})
+export const sleep = Journey.task(
+  "Sleep",
+  Workflow.call(Stay, ({ payload }) => payload, {
+    Booked: ({ result, to }) => to.Car(result),
+    Full: ({ result, to }) => to.Home(result)
+  })
+)
 
 /** What the last step of a journey does. */
 export type Pay<E> = (
   context: Workflow.Context<typeof Journey, "Pay">
-) => Effect.Effect<Workflow.Transitions<typeof Journey, "Pay">, E>
+) => Effect.Effect<Transitions<typeof Journey, "Pay">, E>
 
 /** A journey that calls a stay as given and pays as given; its other steps are written when they are undone. */
 export const journey = <E, R, E2>(
   ledger: Ledger,
-  Sleep: Handler.Handler<typeof Journey, "Sleep", "Car" | "Home", E, R>,
+  Sleep: Handler<typeof Journey, "Sleep", "Car" | "Home", E, R>,
   Pay: Pay<E2>,
   home: Effect.Effect<void, E2> = Effect.void
 ) =>

@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 export class Parcel extends Workflow.define("Parcel")
   .signal("Cancel", Schema.Struct({ why: Schema.NonEmptyString }), { reply: Schema.String })
   .signal("Move", Schema.Struct({ to: Schema.NonEmptyString }))
-  .store({ address: Workflow.cell(Schema.String, { initial: "Paris" }) })
+  .store({ address: Schema.String }, { address: "Paris" })
   .state("Pack", Schema.String, ["Sent"])
   .exit("Sent", Schema.String)
   .exit("Cancelled", Schema.String)

@@ -1,6 +1,7 @@
 /** Runs that are undone: what they did and undid, a typed trip to book, a split between two steps, and chains of any length. */
 import { Cause, Effect, Exit, Schema } from "effect"
-import { type Handler, RunTimeout, Workflow } from "sluice"
+import { RunTimeout, Workflow } from "sluice"
+import type { CompensationContext, Handler, Transitions } from "sluice/types"
 import { causeOf, errorOf, succeedAfter } from "./runs.ts"
 
 /** What was done and what was undone, each in the order it happened. */
@@ -46,12 +47,12 @@ export class Trip extends Workflow.define("Trip")
 /** What the last step of a trip does. */
 export type Car<E, R> = (
   context: Workflow.Context<typeof Trip, "Car">
-) => Effect.Effect<Workflow.Transitions<typeof Trip, "Car">, E, R>
+) => Effect.Effect<Transitions<typeof Trip, "Car">, E, R>
 
 /** How the two bookings of a trip are undone. */
 export interface Undos<R1, R2> {
-  readonly flight: (context: Workflow.CompensationContext<typeof Trip, "Hotel">) => Effect.Effect<unknown, unknown, R1>
-  readonly hotel: (context: Workflow.CompensationContext<typeof Trip, "Car">) => Effect.Effect<unknown, unknown, R2>
+  readonly flight: (context: CompensationContext<typeof Trip, "Hotel">) => Effect.Effect<unknown, unknown, R1>
+  readonly hotel: (context: CompensationContext<typeof Trip, "Car">) => Effect.Effect<unknown, unknown, R2>
 }
 
 /** A trip whose flight and hotel take 10 milliseconds each, and are undone as given. */
@@ -89,7 +90,7 @@ export class Round extends Workflow.define("Round")
 /** A round whose first step is written when it is undone, and which ends as given after its branches. */
 export const round = <E, R, E2 = never>(
   ledger: Ledger,
-  work: Handler.Handler<typeof Round, "Work", "After" | "Recovered", E, R>,
+  work: Handler<typeof Round, "Work", "After" | "Recovered", E, R>,
   end: Effect.Effect<void, E2> = Effect.void
 ) =>
   Round.implement({

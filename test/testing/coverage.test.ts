@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema, Stream } from "effect"
 import { Join, Workflow, WorkflowDefinitionError } from "sluice"
 import * as Testing from "sluice/testing"
+import type { Coverage } from "sluice/types"
 import {
   Check,
   type Checkout,
@@ -19,7 +20,7 @@ const approval = [{ at: "1 hour", signal: "Approval", payload: { by: "Ada" } }] 
 const sending = Testing.run(checkout, order, { signals: approval })
 
 /** The parts of a kind that were exercised. */
-const exercised = (coverage: Testing.Coverage<typeof Checkout>, kind: RegExp) =>
+const exercised = (coverage: Coverage<typeof Checkout>, kind: RegExp) =>
   coverage.toJSON().exercised.filter((part) => kind.test(part))
 
 const edges = / > /
@@ -247,7 +248,7 @@ describe("the assertion", () => {
   const fork = Fork.implement({ Split, Each })
 
   const failure = (
-    coverage: Testing.Coverage<typeof Fork>,
+    coverage: Coverage<typeof Fork>,
     options?: Parameters<typeof Testing.assertCovered<typeof Fork>>[1]
   ) => {
     try {

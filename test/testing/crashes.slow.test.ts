@@ -38,7 +38,7 @@ const Ship = Purchase.task("Ship", ({ payload, to }) => to.Shipped.after("1 day"
 
 const safe = Purchase.implement({
   *Charge({ payload, run, to }) {
-    yield* Bank.use((_) => _.charge(payload, run.key))
+    yield* Bank.use((_) => _.charge(payload, run.idempotencyKey))
     return to.Ship(payload)
   },
   Ship
@@ -108,7 +108,7 @@ describe("crashes", () => {
         .exit("Sold", Schema.Int)
         .start("Buy") {}
       const sale = Sale.implement({
-        Buy: Sale.call("Buy", Purchase, ({ payload }) => payload, { Shipped: ({ result, to }) => to.Sold(result) })
+        Buy: Workflow.call(Purchase, ({ payload }) => payload, { Shipped: ({ result, to }) => to.Sold(result) })
       })
       const report = yield* Testing.crashes(sale, 1200, { world: bank, process: Durable.layer(safe), effects })
       expect(report).toMatchObject({ run: { status: "done", outcome: { _tag: "Sold", payload: 1200 } }, effects: 1200 })

@@ -43,7 +43,7 @@ const make = ({ forgetsKey = false, rollsBack = true }: Mistakes = {}) => {
   return Order.implement(
     {
       Charge: Order.task("Charge", function* ({ run, to }) {
-        const key = forgetsKey ? `charge ${++count}` : run.key
+        const key = forgetsKey ? `charge ${++count}` : run.idempotencyKey
         return (yield* Bank.use((_) => _.charge(key))) ? to.Pick(key) : to.Declined()
       }).compensate(
         { Pick: ({ payload }) => Bank.use((_) => _.refund(payload)) },

@@ -2,6 +2,7 @@
 import { Cause, Effect, Exit, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
+import type { ExploreOptions } from "sluice/types"
 import { describe, expect, it } from "vitest"
 
 class Order extends Workflow.define("Order")
@@ -73,7 +74,7 @@ describe("a search", () => {
     }
   ])("follows a run that $what", async ({ wait, what }) => {
     const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
-    const explore = (invariant: Testing.ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
+    const explore = (invariant: ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
       outcomeOf(Testing.explore(order, undefined, { world, invariant }))
     expect(await explore(({ run }) => (run.status === "done" && run.state === "Paid") || run.status)).toMatchObject({
       answer: { leftOut: what.startsWith("awaits") ? [expect.stringMatching(/while a run awaits a Promise/)] : [] }

@@ -2,7 +2,9 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Effect, Exit, Layer, Schema } from "effect"
 import * as fc from "fast-check"
-import { CompensationFailed, Diagram, Timeline, Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
+import * as Timeline from "sluice/timeline"
 import * as Testing from "sluice/testing"
 import { scenarios } from "sluice/testing/fast-check"
 import { defectsOf } from "../support/runs.ts"
@@ -165,7 +167,7 @@ class Sale extends Workflow.define("Sale")
   .failure(CompensationFailed)
   .signal("Add", Schema.Int, { reply: Schema.Int })
   .signal("Cancel", Schema.Void, { reply: Schema.Int })
-  .store({ sum: Workflow.cell(Schema.Int, { initial: 0 }) })
+  .store({ sum: Schema.Int }, { sum: 0 })
   .state("Charge", Schema.Void, ["Pack"])
   .state("Pack", Schema.Void, ["Sent"])
   .exit("Sent", Schema.Int)

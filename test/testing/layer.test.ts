@@ -28,7 +28,7 @@ describe("a stub for a workflow", () => {
       const outcomes = yield* Effect.all([
         Payment.run(1, { id: "p-1" }),
         Payment.run(10),
-        Payment.runFrom("Pay", "", 3, { id: "p-2" })
+        Payment.run(3, { from: { Pay: "" }, id: "p-2" })
       ]).pipe(Effect.provide(stub))
       expect(outcomes).toEqual([
         { _tag: "Paid", payload: { receipt: "p-1 1" } },
@@ -77,7 +77,8 @@ describe("a stub for a workflow", () => {
     Effect.gen(function* () {
       const shop = openShop()
       const withDelivery = (delivery: Layer.Layer<Delivery>) =>
-        Testing.runFrom(checkout, "Charge", 1, order, {
+        Testing.run(checkout, order, {
+          from: { Charge: 1 },
           stubs: { Approve: ({ payload, to }) => to.Deliver(payload) }
         }).pipe(Effect.provide(delivery), Effect.provide(shop.layer))
       const sent = yield* withDelivery(Testing.layer(Delivery, ({ to }) => to.Handed({ tracking: "T-0" })))

@@ -9,7 +9,7 @@ import { scenarios } from "sluice/testing/fast-check"
 import { expect, it } from "vitest"
 
 class Order extends Workflow.define("Order")
-  .store({ charges: Workflow.cell(Schema.Int, { initial: 0 }) })
+  .store({ charges: Schema.Int }, { charges: 0 })
   .state("Charge", Schema.Void, ["Ship", "Declined"])
   .state("Ship", Schema.Void, ["Shipped", "Declined"])
   .exit("Shipped", Schema.Int)
@@ -69,13 +69,16 @@ it("gives no virtual time to a callee", async () => {
     .state("Sell", Schema.Void, ["Sold"])
     .exit("Sold", Schema.Boolean)
     .start("Sell") {}
-  const Sell = Shop.call("Sell", Order, () => undefined, {
-    Shipped: ({ to }) => to.Sold(true),
-    Declined: ({ to }) => to.Sold(false)
-  })
+  const Sell = Shop.task(
+    "Sell",
+    Workflow.call(Order, () => undefined, {
+      Shipped: ({ to }) => to.Sold(true),
+      Declined: ({ to }) => to.Sold(false)
+    })
+  )
   const { Charge, Ship } = make()
   const test = Testing.run(Shop.implement({ Sell }), undefined, { patience })
-  const orders = Order.layer({ Charge, Ship })
+  const orders = Workflow.layer(Order.implement({ Charge, Ship }))
   const report = await toPromise(test, { provide: [orders] })
   Testing.assertReport(report, { outcome: { _tag: "Sold", payload: true }, duration: 0 })
 })

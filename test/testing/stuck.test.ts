@@ -27,10 +27,13 @@ const Each = Patient.forEach(
   ({ item }) => item
 ).join(Join.all, ({ to }) => to.Wait())
 const Wait = Patient.wait("Wait", { Go: ({ to }) => to.Call(), Stop: ({ to }) => to.Done() })
-const Call = Patient.call("Call", Delivery, () => ({ order: "1" }), {
-  Handed: ({ to }) => to.Done(),
-  NoBox: ({ to }) => to.Done()
-})
+const Call = Patient.task(
+  "Call",
+  Workflow.call(Delivery, () => ({ order: "1" }), {
+    Handed: ({ to }) => to.Done(),
+    NoBox: ({ to }) => to.Done()
+  })
+)
 
 const handlers = { Split, Each, Wait, Call }
 /** The workflow with other handlers, whatever their types. */
@@ -81,13 +84,16 @@ describe("a run that hangs says that it waits", () => {
 
   it.effect("for a workflow that it calls, and where that is", () =>
     Effect.gen(function* () {
-      const hanging = Delivery.layer({
-        Pack: ({ payload, to }) => (payload.order === "" ? to.NoBox() : to.Hand("")),
-        Hand: ({ to }) => Effect.as(Effect.never, to.Handed({ tracking: "" }))
-      })
-      const { stuck } = yield* Testing.runFrom(patient, "Call", undefined, undefined, { patience: "10 millis" }).pipe(
-        Effect.provide(hanging)
+      const hanging = Workflow.layer(
+        Delivery.implement({
+          Pack: ({ payload, to }) => (payload.order === "" ? to.NoBox() : to.Hand("")),
+          Hand: ({ to }) => Effect.as(Effect.never, to.Handed({ tracking: "" }))
+        })
       )
+      const { stuck } = yield* Testing.run(patient, undefined, {
+        from: { Call: undefined },
+        patience: "10 millis"
+      }).pipe(Effect.provide(hanging))
       const detail = "in state 'Call', the workflow 'Delivery' has not ended: in state 'Hand', its work has not ended"
       expect(stuck).toEqual({ reason: "hangs", state: "Call", detail })
     })
@@ -184,7 +190,7 @@ describe("a run that may go on", () => {
         Testing.run(patient, undefined, { stubs: { Split: Effect.never } }),
         Testing.run(patient, undefined, { stubs: { Split: Testing.branches(Split, { one: Effect.never }) } }),
         Testing.run(patient, undefined, { stubs: { Each: Testing.items(Each, Effect.never) } }),
-        Testing.runFrom(patient, "Call", undefined, undefined).pipe(
+        Testing.run(patient, undefined, { from: { Call: undefined } }).pipe(
           Effect.provide(Testing.layer(Delivery, Effect.never))
         )
       ]

@@ -55,10 +55,10 @@ describe("a crash test with functions", () => {
       .failure(Rejected)
       .start("Call") {}
     const wage = Wage.implement({
-      Call: Wage.call("Call", Payout, ({ payload }) => payload, { Paid: ({ to }) => to.Done() })
+      Call: Workflow.call(Payout, ({ payload }) => payload, { Paid: ({ to }) => to.Done() })
     })
     const month = Month.implement({
-      Call: Month.call("Call", Wage, ({ payload }) => payload, { Done: ({ to }) => to.Done() })
+      Call: Workflow.call(Wage, ({ payload }) => payload, { Done: ({ to }) => to.Done() })
     })
     const paid = new Map<string, number>()
     const payout = makePayout((key, cents) => paid.set(key, cents))

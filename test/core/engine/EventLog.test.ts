@@ -2,23 +2,23 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import type { Event } from "sluice"
+import type { RunEvent } from "sluice/types"
 import { EventLog } from "../../../src/core/engine/telemetry/EventLog.ts"
 import { Fan, implement } from "../../support/fan.ts"
 import { heapInUse } from "../../support/memory.ts"
 
 const signature = { workflow: "Work", runId: "w-1", state: "Work", time: 0 }
 
-const numbered = (payload: number): Event.RunEvent => ({ ...signature, _tag: "StateEntered", payload })
+const numbered = (payload: number): RunEvent => ({ ...signature, _tag: "StateEntered", payload })
 
-const finished: Event.RunEvent = { ...signature, _tag: "RunFinished", exit: Exit.void, duration: 0 }
+const finished: RunEvent = { ...signature, _tag: "RunFinished", exit: Exit.void, duration: 0 }
 
 /** Adds events with the numbers from one to another. */
 const add = (log: EventLog, from: number, to: number): void => {
   for (let i = from; i <= to; i++) log.add(numbered(i))
 }
 
-const numbers = (events: ReadonlyArray<Event.RunEvent>) =>
+const numbers = (events: ReadonlyArray<RunEvent>) =>
   events.map((event) => (event._tag === "StateEntered" ? event.payload : event._tag))
 
 const range = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, index) => from + index)

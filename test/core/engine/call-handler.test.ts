@@ -1,7 +1,8 @@
 /** `Workflow.call` where the function of a state stands. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
-import { CompensationFailed, Diagram, Join, Workflow } from "sluice"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
 import { defectsOf, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 
 class Refused extends Schema.TaggedError<Refused>()("Refused", { sum: Schema.Finite }) {}

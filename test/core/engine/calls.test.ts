@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, Context, Effect, Exit, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, RunIdInUse, Workflow } from "sluice"
+import type { CallContext } from "sluice/types"
 import {
   Boom,
   causeOf,
@@ -35,7 +36,7 @@ const Check = Payment.task("Check", ({ payload, to }) => {
 
 const Charge = Payment.task("Charge", ({ payload, run, to }) => succeedAfter(10, to.Paid(`${payload} by ${run.id}`)))
 
-const payment = Payment.layer({ Check, Charge })
+const payment = Workflow.layer(Payment.implement({ Check, Charge }))
 
 class Order extends Workflow.define("Order")
   .state("Pay", Schema.Struct({ price: Schema.Number, pieces: Schema.Number }), ["Shipped", "Kept"])
@@ -43,10 +44,13 @@ class Order extends Workflow.define("Order")
   .exit("Kept", Schema.String)
   .start("Pay") {}
 
-const Pay = Order.call("Pay", Payment, ({ payload }) => payload.price * payload.pieces, {
-  Paid: ({ result, to }) => to.Shipped(result),
-  Declined: ({ payload, result, to }) => to.Kept(`${payload.pieces} pieces for ${result}`)
-})
+const Pay = Order.task(
+  "Pay",
+  Workflow.call(Payment, ({ payload }) => payload.price * payload.pieces, {
+    Paid: ({ result, to }) => to.Shipped(result),
+    Declined: ({ payload, result, to }) => to.Kept(`${payload.pieces} pieces for ${result}`)
+  })
+)
 
 const order = Order.implement({ Pay })
 
@@ -79,14 +83,13 @@ describe("a call", () => {
   it.effect("gives its functions what any function of a handler is given", () =>
     Effect.gen(function* () {
       class Counted extends Workflow.define("Counted")
-        .store({ count: Workflow.cell(Schema.Number, { initial: 3 }) })
+        .store({ count: Schema.Number }, { count: 3 })
         .state("Pay", Schema.String, ["Done"])
         .exit("Done", Workflow.type<unknown>())
         .start("Pay") {}
       const seen: Array<unknown> = []
       const counted = Counted.implement({
-        Pay: Counted.call(
-          "Pay",
+        Pay: Workflow.call(
           Payment,
           ({ attempt, input, payload, run, state }) => {
             seen.push({ attempt, input, payload, id: run.id, state })
@@ -111,10 +114,12 @@ describe("a call", () => {
 
   it.effect("needs the Layer of the callee, which another replaces in a test", () =>
     Effect.gen(function* () {
-      const always = Payment.layer({
-        Check: ({ payload, to }) => (payload < 1_000_000 ? to.Charge(payload) : to.Declined(payload)),
-        Charge: ({ to }) => to.Paid("no money")
-      })
+      const always = Workflow.layer(
+        Payment.implement({
+          Check: ({ payload, to }) => (payload < 1_000_000 ? to.Charge(payload) : to.Declined(payload)),
+          Charge: ({ to }) => to.Paid("no money")
+        })
+      )
       const run: Effect.Effect<Workflow.Outcome<typeof Order>, Refused, Payment> = order.run(dear)
       expect(yield* Effect.provide(run, always)).toEqual({ _tag: "Shipped", payload: "no money" })
     })
@@ -123,14 +128,16 @@ describe("a call", () => {
   it.effect("gives the callee the services of its own Layer, and the caller those of its context", () =>
     Effect.gen(function* () {
       class Currency extends Context.Service<Currency, { readonly name: string }>()("test/Currency") {}
-      const named = Payment.layer({
-        Check,
-        *Charge({ payload, to }) {
-          return to.Paid(`${payload} ${(yield* Currency).name}`)
-        }
-      }).pipe(Layer.provide(Layer.succeed(Currency, Currency.of({ name: "euro" }))))
+      const named = Workflow.layer(
+        Payment.implement({
+          Check,
+          *Charge({ payload, to }) {
+            return to.Paid(`${payload} ${(yield* Currency).name}`)
+          }
+        })
+      ).pipe(Layer.provide(Layer.succeed(Currency, Currency.of({ name: "euro" }))))
       const workflow = Order.implement({
-        Pay: Order.call("Pay", Payment, ({ payload }) => payload.price, {
+        Pay: Workflow.call(Payment, ({ payload }) => payload.price, {
           *Paid({ result, to }) {
             return to.Shipped(`${result}, not ${(yield* Currency).name}`)
           },
@@ -145,24 +152,26 @@ describe("a call", () => {
   it.effect("gives the callee a store and an attempt of its own", () =>
     Effect.gen(function* () {
       class Child extends Workflow.define("Child")
-        .store({ n: Workflow.cell(Schema.Number, { initial: 0 }) })
+        .store({ n: Schema.Number }, { n: 0 })
         .state("Add", Schema.Void, ["Done"])
         .exit("Done", Schema.Tuple([Schema.Number, Schema.Number]))
         .start("Add") {}
       class Parent extends Workflow.define("Parent")
-        .store({ n: Workflow.cell(Schema.Number, { initial: 10 }) })
+        .store({ n: Schema.Number }, { n: 10 })
         .state("First", Schema.Void, ["Second"])
         .state("Second", Workflow.type<readonly [number, number]>(), ["Done"])
         .exit("Done", Workflow.type<unknown>())
         .start("First") {}
-      const child = Child.layer({
-        *Add({ attempt, store, to }) {
-          return to.Done([yield* store.update("n", (n) => n + 1), attempt])
-        }
-      })
+      const child = Workflow.layer(
+        Child.implement({
+          *Add({ attempt, store, to }) {
+            return to.Done([yield* store.update("n", (n) => n + 1), attempt])
+          }
+        })
+      )
       const parent = Parent.implement({
-        First: Parent.call("First", Child, () => undefined, { Done: ({ result, to }) => to.Second(result) }),
-        Second: Parent.call("Second", Child, () => undefined, {
+        First: Workflow.call(Child, () => undefined, { Done: ({ result, to }) => to.Second(result) }),
+        Second: Workflow.call(Child, () => undefined, {
           *Done({ payload, result, store, to }) {
             return to.Done([payload, result, yield* store.get("n")])
           }
@@ -176,24 +185,26 @@ describe("a call", () => {
   it.effect("ends with a defect of the callee, of the input, or of a case, as its own", () =>
     Effect.gen(function* () {
       const bug = new Error("bug")
-      const broken = Payment.layer({
-        Check,
-        Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
-      })
+      const broken = Workflow.layer(
+        Payment.implement({
+          Check,
+          Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
+        })
+      )
       expect(defectsOf(yield* settle(Effect.provide(order.run(cheap), broken)))).toEqual([bug])
       const cases = {
-        Paid: ({ result, to }: Workflow.CallContext<typeof Order, "Pay", string>) => {
+        Paid: ({ result, to }: CallContext<typeof Order, "Pay", string>) => {
           if (result !== "") throw bug
           return to.Shipped("")
         },
-        Declined: ({ to }: Workflow.CallContext<typeof Order, "Pay", number>) => to.Kept("")
+        Declined: ({ to }: CallContext<typeof Order, "Pay", number>) => to.Kept("")
       }
-      const badCase = Order.implement({ Pay: Order.call("Pay", Payment, () => 20, cases) })
+      const badCase = Order.implement({ Pay: Workflow.call(Payment, () => 20, cases) })
       expect(defectsOf(yield* settle(Effect.provide(badCase.run(cheap), payment)))).toEqual([bug])
       const input = (): number => {
         throw bug
       }
-      const badInput = Order.implement({ Pay: Order.call("Pay", Payment, input, cases) })
+      const badInput = Order.implement({ Pay: Workflow.call(Payment, input, cases) })
       expect(defectsOf(yield* settle(Effect.provide(badInput.run(cheap), payment)))).toEqual([bug])
     })
   )
@@ -239,19 +250,24 @@ describe("policies around a call", () => {
   it.effect("retry runs the callee anew, from its start and with the input computed anew", () =>
     Effect.gen(function* () {
       const seen: Array<string> = []
-      const flaky = Payment.layer({
-        Check: ({ payload, run, to }) => {
-          seen.push(`${run.id} ${payload}`)
-          if (payload < 3) return Effect.fail(new Refused({ amount: payload }))
-          return Effect.succeed(payload > 100 ? to.Declined(payload) : to.Charge(payload))
-        },
-        Charge
-      })
+      const flaky = Workflow.layer(
+        Payment.implement({
+          Check: ({ payload, run, to }) => {
+            seen.push(`${run.id} ${payload}`)
+            if (payload < 3) return Effect.fail(new Refused({ amount: payload }))
+            return Effect.succeed(payload > 100 ? to.Declined(payload) : to.Charge(payload))
+          },
+          Charge
+        })
+      )
       const retried = Order.implement({
-        Pay: Order.call("Pay", Payment, ({ attempt }) => attempt, {
-          Paid: ({ attempt, to }) => to.Shipped(`at attempt ${attempt}`),
-          Declined: ({ to }) => to.Kept("")
-        }).retry({ times: 2 })
+        Pay: Order.task(
+          "Pay",
+          Workflow.call(Payment, ({ attempt }) => attempt, {
+            Paid: ({ attempt, to }) => to.Shipped(`at attempt ${attempt}`),
+            Declined: ({ to }) => to.Kept("")
+          })
+        ).retry({ times: 2 })
       })
       const outcome = yield* valueOf(Effect.provide(retried.run(cheap, { id: "a" }), flaky))
       expect(outcome.payload).toBe("at attempt 3")
@@ -260,14 +276,16 @@ describe("policies around a call", () => {
   )
 
   const slow = (time: Timeline) =>
-    Payment.layer({
-      Check: Payment.task("Check", function* ({ payload, to }) {
-        yield* time.resource("check")
-        yield* time.track("checking", Effect.sleep(1_000), 50)
-        return payload > 100 ? to.Declined(payload) : to.Charge(payload)
-      }),
-      Charge
-    })
+    Workflow.layer(
+      Payment.implement({
+        Check: Payment.task("Check", function* ({ payload, to }) {
+          yield* time.resource("check")
+          yield* time.track("checking", Effect.sleep(1_000), 50)
+          return payload > 100 ? to.Declined(payload) : to.Charge(payload)
+        }),
+        Charge
+      })
+    )
 
   it.effect("timeout interrupts the callee, and waits for its finalizers", () =>
     Effect.gen(function* () {
@@ -334,10 +352,12 @@ describe("a callee that fails", () => {
 
   it.effect("says so for a defect, too", () =>
     Effect.gen(function* () {
-      const broken = Payment.layer({
-        Check,
-        Charge: ({ payload, to }) => (payload > 0 ? Effect.die(new Error("bug")) : to.Paid(""))
-      })
+      const broken = Workflow.layer(
+        Payment.implement({
+          Check,
+          Charge: ({ payload, to }) => (payload > 0 ? Effect.die(new Error("bug")) : to.Paid(""))
+        })
+      )
       const exit = yield* settle(Effect.provide(order.run(cheap, { id: "a" }), broken))
       const context = Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))
       expect(context).toMatchObject({ workflow: "Payment", runId: "a/Pay", path: ["Check", "Charge"] })
@@ -354,17 +374,22 @@ describe("a callee that fails", () => {
         .state("Confirm", Schema.Number, ["Done"])
         .exit("Done", Schema.Number)
         .start("Hold") {}
-      const booking = Booking.layer({
-        Hold: Booking.task("Hold", ({ payload, to }) => to.Confirm(payload)).compensate({
-          Confirm: ({ payload }) => time.mark(`undo ${payload}`)
-        }),
-        Confirm: ({ payload, to }) =>
-          payload > 0 ? Effect.fail(new Refused({ amount: payload })) : Effect.succeed(to.Done(payload))
-      })
+      const booking = Workflow.layer(
+        Booking.implement({
+          Hold: Booking.task("Hold", ({ payload, to }) => to.Confirm(payload)).compensate({
+            Confirm: ({ payload }) => time.mark(`undo ${payload}`)
+          }),
+          Confirm: ({ payload, to }) =>
+            payload > 0 ? Effect.fail(new Refused({ amount: payload })) : Effect.succeed(to.Done(payload))
+        })
+      )
       const trip = Order.implement({
-        Pay: Order.call("Pay", Booking, ({ payload }) => payload.price, {
-          Done: ({ to }) => to.Shipped("never")
-        }).catchTag("Refused", ({ error, to }) => Effect.as(time.mark("caught"), to.Kept(`${error.amount}`)))
+        Pay: Order.task(
+          "Pay",
+          Workflow.call(Booking, ({ payload }) => payload.price, {
+            Done: ({ to }) => to.Shipped("never")
+          })
+        ).catchTag("Refused", ({ error, to }) => Effect.as(time.mark("caught"), to.Kept(`${error.amount}`)))
       })
       expect((yield* valueOf(Effect.provide(trip.run(cheap), booking))).payload).toBe("10")
       expect(time.entries).toEqual(["0 undo 10", "0 caught"])
@@ -382,13 +407,16 @@ describe("a workflow that calls itself", () => {
 
   const Choose = Sum.route("Choose", ({ payload, to }) => (payload === 0 ? to.Done(0) : to.Rest(payload)))
 
-  const Rest = Sum.call("Rest", Sum, ({ payload }) => payload - 1, {
-    Done: ({ payload, result, to }) => to.Done(payload + result)
-  })
+  const Rest = Sum.task(
+    "Rest",
+    Workflow.call(Sum, ({ payload }) => payload - 1, {
+      Done: ({ payload, result, to }) => to.Done(payload + result)
+    })
+  )
 
   it.effect("comes to its end", () =>
     Effect.gen(function* () {
-      const outcome = yield* Effect.provide(Sum.run(100), Sum.layer({ Choose, Rest }))
+      const outcome = yield* Effect.provide(Sum.run(100), Workflow.layer(Sum.implement({ Choose, Rest })))
       expect(outcome).toEqual({ _tag: "Done", payload: 5_050 })
     })
   )
@@ -396,13 +424,15 @@ describe("a workflow that calls itself", () => {
   it.effect("names each run after the one that called it", () =>
     Effect.gen(function* () {
       const ids: Array<string> = []
-      const named = Sum.layer({
-        Choose: ({ payload, run, to }) => {
-          ids.push(run.id)
-          return payload === 0 ? to.Done(0) : to.Rest(payload)
-        },
-        Rest
-      })
+      const named = Workflow.layer(
+        Sum.implement({
+          Choose: ({ payload, run, to }) => {
+            ids.push(run.id)
+            return payload === 0 ? to.Done(0) : to.Rest(payload)
+          },
+          Rest
+        })
+      )
       yield* Effect.provide(Sum.run(2, { id: "a" }), named)
       expect(ids).toEqual(["a", "a/Rest", "a/Rest/Rest"])
     })
@@ -411,13 +441,15 @@ describe("a workflow that calls itself", () => {
   it.effect("is interrupted to its innermost run", () =>
     Effect.gen(function* () {
       const time = new Timeline()
-      const waiting = Sum.layer({
-        Choose: ({ payload, to }) =>
-          payload === 0
-            ? time.track("innermost", Effect.as(Effect.never, to.Done(0)))
-            : Effect.succeed(to.Rest(payload)),
-        Rest
-      })
+      const waiting = Workflow.layer(
+        Sum.implement({
+          Choose: ({ payload, to }) =>
+            payload === 0
+              ? time.track("innermost", Effect.as(Effect.never, to.Done(0)))
+              : Effect.succeed(to.Rest(payload)),
+          Rest
+        })
+      )
       const program = Effect.gen(function* () {
         const handle = yield* Sum.fork(50)
         yield* TestClock.adjust(100)
@@ -457,7 +489,7 @@ describe("many callers", () => {
         .exit("Done", Schema.Void)
         .start("Consent") {}
       const visit = Visit.implement({
-        Consent: Visit.call("Consent", Consent, () => undefined, { Given: ({ to }) => to.Done() })
+        Consent: Workflow.call(Consent, () => undefined, { Given: ({ to }) => to.Done() })
       })
       const program = Effect.gen(function* () {
         const first = yield* visit.fork(undefined, { id: "a" })
@@ -466,7 +498,7 @@ describe("many callers", () => {
         yield* Consent.signal("a/Consent", "Yes")
         expect(ended(first.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: undefined }))
       })
-      const consent = Consent.layer({ Wait: Consent.wait("Wait", { Yes: ({ to }) => to.Given() }) })
+      const consent = Workflow.layer(Consent.implement({ Wait: Consent.wait("Wait", { Yes: ({ to }) => to.Given() }) }))
       yield* Effect.provide(program, consent)
     })
   )
@@ -474,7 +506,7 @@ describe("many callers", () => {
   it.effect("fail with their own failure", () =>
     Effect.gen(function* () {
       const failing = Order.implement({
-        Pay: Order.call("Pay", Payment, () => 20, {
+        Pay: Workflow.call(Payment, () => 20, {
           Paid: ({ result, to }) =>
             result === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Boom({ id: "own" })),
           Declined: ({ to }) => to.Kept("")

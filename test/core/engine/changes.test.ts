@@ -34,7 +34,7 @@ const briefs = (changes: Stream.Stream<Parameters<typeof brief>[0]>) =>
   Stream.runCollect(Stream.filter(Stream.map(changes, brief), (text) => text !== "running Review a"))
 
 describe.each([
-  ["in memory", Request.layer(handlers)],
+  ["in memory", Workflow.layer(Request.implement(handlers))],
   ["that is durable", Durable.layer(request).pipe(Layer.provide(MemoryJournal.layer))]
 ])("the changes of a run %s", (_, live) => {
   it.effect("begin with the present snapshot, and end with the run", () =>

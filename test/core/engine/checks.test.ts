@@ -40,7 +40,9 @@ describe("a workflow that checks", () => {
   it.effect("dies of what a run begins with", () =>
     Effect.gen(function* () {
       expect(yield* problemOf(post.run(Number.NaN))).toBe("Weigh: the payload of 'Weigh'")
-      expect(yield* problemOf(post.runFrom("Stamp", cast({ weight: 1 }), 1))).toBe("Stamp: the payload of 'Stamp'")
+      expect(yield* problemOf(post.run(1, { from: { Stamp: cast({ weight: 1 }) } }))).toBe(
+        "Stamp: the payload of 'Stamp'"
+      )
     })
   )
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Logger, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
+import type { Transition } from "sluice/types"
 import { defectsOf, settle } from "../../support/runs.ts"
 
 class Work extends Workflow.define("Work").state("Add", Schema.Int, ["Done"]).exit("Done", Schema.Int).start("Add") {}
@@ -58,7 +59,7 @@ const kinds = (see: (name: string, context: object) => void) => {
     )
       .compensate((context) => copy("compensation of an item", context).store.clear)
       .join(
-        Join.quorum((context) => copy("join rule", context).attempt),
+        Join.atLeast((context) => copy("join rule", context).attempt),
         ({ to }) => to.Wait()
       ),
     Wait: Kinds.wait("Wait", { Go: (context) => copy("signal", context).to.Answer() }).after(
@@ -67,7 +68,7 @@ const kinds = (see: (name: string, context: object) => void) => {
     ),
     Answer: Kinds.wait("Answer", { Ask: (context) => copy("answered signal", context).to.Poll().reply("yes") }),
     Poll: Kinds.poll("Poll", (context) => copy("poll", context).to.Call(), { schedule: Schedule.forever }),
-    Call: Kinds.call("Call", Work, (context) => copy("input", context).attempt, {
+    Call: Workflow.call(Work, (context) => copy("input", context).attempt, {
       Done: (context) => copy("exit", context).to.Pause()
     }),
     Pause: Kinds.pause("Pause", "1 second", (context) => copy("pause", context).to.Fail()),
@@ -115,7 +116,10 @@ describe("the context of every kind of function", () => {
         const keys = ["id", "idempotencyKey", "key", ...(/compensation|unfinished/.test(name) ? ["workKey"] : [])]
         expect([Object.getPrototypeOf(run), Object.keys(run)], name).toEqual([Object.prototype, keys])
       }
-    }).pipe(Effect.scoped, Effect.provide(Work.layer({ Add: ({ payload, to }) => to.Done(payload) })))
+    }).pipe(
+      Effect.scoped,
+      Effect.provide(Workflow.layer(Work.implement({ Add: ({ payload, to }) => to.Done(payload) })))
+    )
   )
 })
 
@@ -161,7 +165,7 @@ describe("what a handler is given as `run`", () => {
 
   it.effect("has a key of its own in each run, also of one id", () =>
     Effect.gen(function* () {
-      const pay = Pay.implement({ Charge: ({ run, to }) => to.Paid(run.key) })
+      const pay = Pay.implement({ Charge: ({ run, to }) => to.Paid(run.idempotencyKey) })
       const keys = yield* Effect.replicateEffect(pay.run(input, { id: "o-1" }), 2)
       expect(new Set(keys.map(({ payload }) => payload)).size).toBe(2)
     })
@@ -174,7 +178,7 @@ describe("the context of a step that is given no input", () => {
     .state("End", Schema.Void, ["Done"])
     .exit("Done", Schema.String)
     .start("Begin") {}
-  const two = (End: (context: Workflow.Context<typeof Two, "End">) => Workflow.Transition<typeof Two, "Done">) =>
+  const two = (End: (context: Workflow.Context<typeof Two, "End">) => Transition<typeof Two, "Done">) =>
     Two.implement({ Begin: ({ to }) => to.End(), End })
 
   it.effect("can be copied", () =>

@@ -10,12 +10,14 @@ class Offer extends Workflow.define("Offer")
   .exit("Expired", Schema.Number)
   .start("Write") {}
 
-const offer = Offer.layer({
-  Write: ({ to }) => Effect.as(Effect.sleep(100), to.Wait()),
-  Wait: Offer.wait("Wait", { Question: ({ stay }) => Effect.as(Effect.sleep(300), stay()) }).after(1000, ({ to }) =>
-    Effect.map(Clock.currentTimeMillis, (now) => to.Expired(now))
-  )
-})
+const offer = Workflow.layer(
+  Offer.implement({
+    Write: ({ to }) => Effect.as(Effect.sleep(100), to.Wait()),
+    Wait: Offer.wait("Wait", { Question: ({ stay }) => Effect.as(Effect.sleep(300), stay()) }).after(1000, ({ to }) =>
+      Effect.map(Clock.currentTimeMillis, (now) => to.Expired(now))
+    )
+  })
+)
 
 it.effect("the handler of an early signal does not put off the deadline of a wait", () =>
   Effect.gen(function* () {

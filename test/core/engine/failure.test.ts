@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Option, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
+import type { Transitions } from "sluice/types"
 import { Loop } from "../../support/loop.ts"
 import { Boom, causeOf, defectsOf, errorOf, failAfter, settle, succeedAfter } from "../../support/runs.ts"
 
@@ -14,9 +15,7 @@ class Order extends Workflow.define("Order")
 
 /** An order whose payment is as given. */
 const paying = <E, R>(
-  pay: (
-    context: Workflow.Context<typeof Order, "Pay">
-  ) => Effect.Effect<Workflow.Transitions<typeof Order, "Pay">, E, R>
+  pay: (context: Workflow.Context<typeof Order, "Pay">) => Effect.Effect<Transitions<typeof Order, "Pay">, E, R>
 ) => Order.implement({ Check: ({ payload, to }) => to.Pay(payload), Pay: pay })
 
 const contextOf = <A, E>(effect: Effect.Effect<A, E>) =>

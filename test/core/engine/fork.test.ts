@@ -2,7 +2,8 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Context, Effect, Exit, Fiber, Layer, Schema, Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { type Event, Join, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
+import type { RunEvent } from "sluice/types"
 import { step, told } from "../../support/events.ts"
 import { Fan, implement } from "../../support/fan.ts"
 import { Loop } from "../../support/loop.ts"
@@ -23,8 +24,7 @@ const order = Order.implement({
   )
 })
 
-const briefs = (stream: Stream.Stream<Event.RunEvent>) =>
-  Effect.map(Stream.runCollect(stream), (events) => events.map(told))
+const briefs = (stream: Stream.Stream<RunEvent>) => Effect.map(Stream.runCollect(stream), (events) => events.map(told))
 
 describe("the handle", () => {
   it.effect("has the run's id, its fiber, and the place it is at", () =>
@@ -243,7 +243,7 @@ describe("the events", () => {
       )
       expect(yield* branchEvents(late)).toEqual(["BranchInterrupted deciding", "BranchInterrupted other"])
       const partial = implement(
-        split(() => succeedAfter(10, "good")).join(Join.partialTimeout(20), ({ to }) => to.Done("joined"))
+        split(() => succeedAfter(10, "good")).join(Join.allSettled({ within: 20 }), ({ to }) => to.Done("joined"))
       )
       expect(yield* branchEvents(partial)).toEqual(["BranchSucceeded deciding", "BranchInterrupted other"])
     })

@@ -22,10 +22,8 @@ describe("a handler", () => {
       Second: second
     }),
     route: Steps.implement({
-      First: Steps.route("First", ({ payload, to }) =>
-        payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })
-      ),
-      Second: Steps.route("Second", second)
+      First: ({ payload, to }) => (payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })),
+      Second: second
     }),
     "finished Effect": Steps.implement({
       First: ({ payload, to }) => Effect.succeed(payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })),
@@ -104,9 +102,7 @@ describe("a handler", () => {
           Second: second
         }),
         Steps.implement({
-          First: Steps.route("First", ({ payload, to }) =>
-            dying(payload) < 0 ? to.Refused() : to.Second({ doubled: 1 })
-          ),
+          First: ({ payload, to }) => (dying(payload) < 0 ? to.Refused() : to.Second({ doubled: 1 })),
           Second: second
         }),
         Steps.implement({

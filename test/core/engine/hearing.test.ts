@@ -3,6 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { NotWaiting, Workflow } from "sluice"
+import type { Stay } from "sluice/types"
 import { Boom, ended } from "../../support/runs.ts"
 
 class Order extends Workflow.define("Order")
@@ -199,8 +200,8 @@ describe("a signal", () => {
         {
           Charge: ({ payload, to }) => Effect.delay(Effect.succeed(to.Pack(payload)), "1 hour"),
           Pack: Order.wait("Pack", {
-            Skip: ({ stay }) => Effect.sync(() => [stay(), heard.push("skip")][0] as Workflow.Stay),
-            Move: ({ signal, stay }) => Effect.sync(() => [stay(), heard.push(signal)][0] as Workflow.Stay),
+            Skip: ({ stay }) => Effect.sync(() => [stay(), heard.push("skip")][0] as Stay),
+            Move: ({ signal, stay }) => Effect.sync(() => [stay(), heard.push(signal)][0] as Stay),
             Ask: ({ signal, to }) => to.Sent("asked").reply(signal)
           })
         },

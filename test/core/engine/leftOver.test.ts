@@ -71,7 +71,7 @@ it.effect("logs what is left over in a child", () =>
       yield* cart.fork(undefined, { id: "c" })
       for (const amount of [1, 2]) yield* Order.signal("c/Buy", "Paid", amount)
       yield* TestClock.adjust("1 hour")
-    }).pipe(Effect.provide(Order.layer(handlers)))
+    }).pipe(Effect.provide(Workflow.layer(Order.implement(handlers))))
     expect(yield* warningsOf(playing)).toEqual([expect.stringMatching(/^Run 'c\/Buy' .* 1 signal left over/)])
   })
 )

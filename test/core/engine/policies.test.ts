@@ -173,7 +173,7 @@ describe("retry", () => {
   it.effect("keeps what an attempt did to the store", () =>
     Effect.gen(function* () {
       class Counted extends Workflow.define("Counted")
-        .store({ begun: Workflow.cell(Schema.Number, { initial: 0 }) })
+        .store({ begun: Schema.Number }, { begun: 0 })
         .state("Try", Schema.Void, ["Done"])
         .exit("Done", Schema.Number)
         .start("Try") {}

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Context, Data, Duration, Effect, Fiber, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { PollExhausted, Workflow } from "sluice"
+import type { PollContext } from "sluice/types"
 import {
   Boom,
   defectsOf,
@@ -120,7 +121,7 @@ describe("a poll", () => {
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       class Counted extends Workflow.define("Counted")
-        .store({ asked: Workflow.cell(Schema.Number, { initial: 0 }) })
+        .store({ asked: Schema.Number }, { asked: 0 })
         .state("Ask", Schema.String, ["Done"])
         .exit("Done", Schema.Void)
         .start("Ask") {}
@@ -306,7 +307,7 @@ describe("failures of the asking", () => {
   /** Asks once a second, and gives `answers` in turn: `pending`, an answer, or a failure. */
   const answering = (answers: ReadonlyArray<"pending" | "fail" | "answer">, time: Timeline) => {
     let asked = 0
-    return function* ({ payload, pending, to }: Workflow.PollContext<typeof Track, "Ask">) {
+    return function* ({ payload, pending, to }: PollContext<typeof Track, "Ask">) {
       yield* time.mark(answers[asked]!)
       const answer = answers[asked++]!
       if (answer === "fail") return yield* new Boom({ id: `${asked}` })
@@ -518,7 +519,7 @@ describe("a poll that is interrupted", () => {
 
 describe("a poll as data", () => {
   it("shows in the graph how many failures it bears", () => {
-    const ask = ({ payload, pending, to }: Workflow.PollContext<typeof Track, "Ask">) => {
+    const ask = ({ payload, pending, to }: PollContext<typeof Track, "Ask">) => {
       return payload > 0 ? pending : to.Arrived(payload)
     }
     const workOf = (workflow: { readonly graph: Workflow.Workflow<typeof Track, never, never>["graph"] }) =>

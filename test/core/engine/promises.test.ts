@@ -115,7 +115,10 @@ describe.each(Object.entries(forms))("%s", (_, form) => {
         branch: Order.split("Pay", { card: (context) => partner.charge(context) }).join(Join.all, ({ to }) =>
           to.Ship("")
         ),
-        callee: Order.call("Pay", Order, () => undefined, { Done: ({ to }) => to.Ship("") })
+        callee: Order.task(
+          "Pay",
+          Workflow.call(Order, () => undefined, { Done: ({ to }) => to.Ship("") })
+        )
       }[place]
       // All handlers have these policies.
       const Pay = (work as typeof task).compensate({}, { unfinished: async () => void partner.log.push("unfinished") })

@@ -2,7 +2,8 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Effect, Exit, Fiber, Schedule, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { type Event, Workflow } from "sluice"
+import { Workflow } from "sluice"
+import type { Waiting } from "sluice/types"
 import { untyped } from "../../support/loose.ts"
 import { Boom, ended, succeedAfter } from "../../support/runs.ts"
 
@@ -133,7 +134,7 @@ describe("a signal that is refused", () => {
       yield* handle.signal("Approval", { of: 1 })
       yield* TestClock.adjust("1 day")
       const waits = (yield* Stream.runCollect(handle.events)).filter(
-        (event): event is Event.Waiting<"Approve" | "Pay"> => event._tag === "Waiting"
+        (event): event is Waiting<"Approve" | "Pay"> => event._tag === "Waiting"
       )
       expect(waits.map(({ time, until }) => [time, until])).toEqual([
         [0, 86_400_000],

@@ -31,7 +31,7 @@ describe("a signal that is answered", () => {
       yield* TestClock.adjust(10)
       expect(yield* Onboarding.signal("ada", "Resend")).toBeUndefined()
       expect(yield* handle.state).toBe("Send")
-    }).pipe(Effect.provide(Onboarding.layer({ Send, Confirm, Create })))
+    }).pipe(Effect.provide(Workflow.layer(Onboarding.implement({ Send, Confirm, Create }))))
   )
 
   it.effect("is refused by a run that does not wait for it, and not kept", () =>

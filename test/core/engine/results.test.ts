@@ -24,7 +24,7 @@ type Given = Workflow.Context<typeof Plain, "Work">
 
 const next = ({ to }: Given) => to.Next("next")
 
-const subLayer = Sub.layer({ One: ({ payload, to }) => to.End(payload) })
+const subLayer = Workflow.layer(Sub.implement({ One: ({ payload, to }) => to.End(payload) }))
 
 /** Runs a handler of the first state; the second one ends as given. */
 const run = (Work: unknown, end: Effect.Effect<unknown, string> = Effect.void) => {
@@ -245,7 +245,7 @@ describe("a generator", () => {
       for (const generator of generators) {
         const works = [
           generator,
-          loose.split("Work", { a: generator }).join(Join.settled, next),
+          loose.split("Work", { a: generator }).join(Join.allSettled, next),
           loose.task("Work", generator).retry({ times: 1 })
         ]
         for (const work of works) {

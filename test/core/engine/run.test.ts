@@ -3,12 +3,13 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { InputNotGiven, InvalidTransition, Join, Workflow, WorkflowDefinitionError } from "sluice"
+import type { Transitions } from "sluice/types"
 import { Fan, implement } from "../../support/fan.ts"
 import { Boom, defectsOf, ended, isInterrupted, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Timeline } from "../../support/timeline.ts"
 
 class Order extends Workflow.define("Order")
-  .store({ notes: Workflow.cell(Schema.Array(Schema.String), { initial: [] }) })
+  .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
   .state("Check", Schema.String, ["Pay", "Refused"])
   .state("Pay", Schema.Number, ["Done", "Refused"])
   .exit(
@@ -75,7 +76,7 @@ describe("run", () => {
   it.effect("shares nothing with another run of the same workflow", () =>
     Effect.gen(function* () {
       class Many extends Workflow.define("Many")
-        .store({ seen: Workflow.cell(Schema.Array(Schema.Number), { initial: [] }) })
+        .store({ seen: Schema.Array(Schema.Number) }, { seen: [] })
         .state("Try", Schema.Number, ["Fan"])
         .state("Fan", Schema.Number, ["Done"])
         .exit("Done", Workflow.type<unknown>())
@@ -305,7 +306,7 @@ describe("what is no transition", () => {
 
   /** Workflows whose handler returns anything: what an `any` lets through. */
   const returning = (make: (to: To) => unknown) => {
-    const work = ({ to }: { readonly to: unknown }) => make(to as To) as Workflow.Transitions<typeof Two, "Start">
+    const work = ({ to }: { readonly to: unknown }) => make(to as To) as Transitions<typeof Two, "Start">
     const Next = ({ to }: Workflow.Context<typeof Two, "Next">) => to.Done(1)
     return {
       function: Two.implement({ Start: work, Next }),

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema, type Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
+import type { Transitions } from "sluice/types"
 import { Boom, defectsOf, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Timeline } from "../../support/timeline.ts"
 
@@ -16,7 +17,7 @@ const stages = <E>(
   time: Timeline,
   first: (
     context: Workflow.Context<typeof Stages, "First">
-  ) => Effect.Effect<Workflow.Transitions<typeof Stages, "First">, E, Scope.Scope>
+  ) => Effect.Effect<Transitions<typeof Stages, "First">, E, Scope.Scope>
 ) =>
   Stages.implement({
     First: first,

@@ -2,7 +2,8 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Data, Duration, Effect, Exit, Layer, Option, Schedule, Schema, Semaphore } from "effect"
 import { TestClock } from "effect/testing"
-import { CompensationFailed, Diagram, Join, StateTimeout, Workflow } from "sluice"
+import { CompensationFailed, Join, StateTimeout, Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
 import * as Testing from "sluice/testing"
 import {
   Boom,
@@ -129,7 +130,7 @@ describe("a policy of the workflow", () => {
           Poll: Kinds.poll("Poll", ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Call()), {
             schedule: Schedule.spaced(1)
           }),
-          Call: Kinds.call("Call", Plain, () => "in", {
+          Call: Workflow.call(Plain, () => "in", {
             Done: ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Done())
           })
         },
@@ -141,10 +142,12 @@ describe("a policy of the workflow", () => {
         yield* TestClock.adjust(100)
         expect(Exit.isSuccess(ended(handle.fiber))).toBe(true)
       })
-      const plain = Plain.layer({
-        First: ({ payload, to }) => to.Second(payload),
-        Second: ({ payload, to }) => to.Done(payload)
-      })
+      const plain = Workflow.layer(
+        Plain.implement({
+          First: ({ payload, to }) => to.Second(payload),
+          Second: ({ payload, to }) => to.Done(payload)
+        })
+      )
       yield* Effect.provide(program, plain)
       const states = ["Function", "Generator", "Task", "Split", "ForEach", "Pause", "Wait", "Poll", "Call"]
       expect(attempts).toEqual(states.flatMap((state) => [`${state} 1`, `${state} 2`, `${state} 3`]))
@@ -352,14 +355,16 @@ describe("a policy of the workflow", () => {
   it.effect("is given to a Layer in the same way", () =>
     Effect.gen(function* () {
       class Limits extends Context.Service<Limits, { readonly note: string }>()("test/Limits") {}
-      const layer = Job.layer(
-        { First, Second },
-        {
-          policy: (step) =>
-            step.catchTag("Boom", ({ error, state, to }) =>
-              Limits.use(({ note }) => Effect.succeed(to.Broken(`${error.id} at ${state}: ${note}`)))
-            )
-        }
+      const layer = Workflow.layer(
+        Job.implement(
+          { First, Second },
+          {
+            policy: (step) =>
+              step.catchTag("Boom", ({ error, state, to }) =>
+                Limits.use(({ note }) => Effect.succeed(to.Broken(`${error.id} at ${state}: ${note}`)))
+              )
+          }
+        )
       )
       const provided = Layer.provide(layer, Layer.succeed(Limits, Limits.of({ note: "noted" })))
       const outcome = yield* valueOf(Effect.provide(Job.run("bad"), provided))
@@ -372,7 +377,7 @@ describe("a fallback", () => {
   it.effect("is where a failure of any state leads, with all that is known of it", () =>
     Effect.gen(function* () {
       class Noted extends Workflow.define("Noted")
-        .store({ notes: Workflow.cell(Schema.Array(Schema.String), { initial: [] }) })
+        .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
         .fallback(["Broken"])
         .state("First", Schema.String, ["Second"])
         .state("Second", Schema.Number, ["Done"])
@@ -702,15 +707,20 @@ describe("a fallback after steps that can be undone", () => {
         .exit("Broken", Schema.String)
         .start("Book") {}
       let confirmed = 0
-      const booked = Booked.layer({
-        Hold: Booked.task("Hold", ({ to }) => to.Confirm()).compensate({
-          Confirm: () => (confirmed === 3 ? Effect.fail("undo") : Effect.void)
-        }),
-        Confirm: ({ to }) => Effect.suspend(() => (++confirmed > 9 ? Effect.succeed(to.Done()) : Effect.fail("no")))
-      })
-      const Book = Trip.call("Book", Booked, () => undefined, {
-        Done: ({ payload, to }) => (payload === undefined ? Effect.succeed(to.Done()) : Effect.succeed(to.Stuck("")))
-      })
+      const booked = Workflow.layer(
+        Booked.implement({
+          Hold: Booked.task("Hold", ({ to }) => to.Confirm()).compensate({
+            Confirm: () => (confirmed === 3 ? Effect.fail("undo") : Effect.void)
+          }),
+          Confirm: ({ to }) => Effect.suspend(() => (++confirmed > 9 ? Effect.succeed(to.Done()) : Effect.fail("no")))
+        })
+      )
+      const Book = Trip.task(
+        "Book",
+        Workflow.call(Booked, () => undefined, {
+          Done: ({ payload, to }) => (payload === undefined ? Effect.succeed(to.Done()) : Effect.succeed(to.Stuck("")))
+        })
+      )
       const policy = Trip.implement(
         { Book },
         { policy: (step) => step.retry({ times: 5 }).catch(({ to }) => to.Broken("")) }
@@ -750,12 +760,14 @@ describe("a fallback after steps that can be undone", () => {
         .exit("Broken", Schema.Void)
         .start("Work") {}
       // The first one has died, and still cleans up when the second one does.
-      const called = Called.layer({
-        Work: ({ payload, to }) => {
-          if (payload === 0) return Effect.succeed(to.Done())
-          return payload === 1 ? Effect.ensuring(Effect.die("first"), Effect.sleep(20)) : dieAfter(10, "second")
-        }
-      })
+      const called = Workflow.layer(
+        Called.implement({
+          Work: ({ payload, to }) => {
+            if (payload === 0) return Effect.succeed(to.Done())
+            return payload === 1 ? Effect.ensuring(Effect.die("first"), Effect.sleep(20)) : dieAfter(10, "second")
+          }
+        })
+      )
       const call = (which: number) => Workflow.call(Called, () => which)
       const work = Both.split("Work", { first: call(1), second: call(2) }).join(Join.all, ({ to }) => to.Done())
       const both = Both.implement({ Work: work }, { policy: (step) => step.catch(({ to }) => to.Broken()) })

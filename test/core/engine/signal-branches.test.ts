@@ -133,7 +133,12 @@ describe("in a durable run, a branch that waits for a signal", () => {
         const memory = new MemoryDatabase()
         const done = yield* passing(
           Effect.gen(function* () {
-            yield* keepUp(memory, Durable.layer(payment, { stopWithin: 0 }), undefined, pattern && everywhere(pattern))
+            yield* keepUp(
+              memory,
+              Durable.layer(payment, { shutdownTimeout: 0 }),
+              undefined,
+              pattern && everywhere(pattern)
+            )
             yield* Durable.start(Payment, directors, { id: "p" })
             const approve = (by: string) =>
               Durable.signal(Payment, "p", { signal: "Approval", payload: { by }, id: by })
@@ -165,7 +170,7 @@ describe("in a durable run, a branch that waits for a signal", () => {
       let commits = 0
       const done = yield* passing(
         Effect.gen(function* () {
-          yield* keepUp(memory, Durable.layer(workflow, { stopWithin: 0 }), undefined, ({ call, isWritten }) => {
+          yield* keepUp(memory, Durable.layer(workflow, { shutdownTimeout: 0 }), undefined, ({ call, isWritten }) => {
             if (call === "commit" && isWritten) commits++
             return false
           })
@@ -187,7 +192,7 @@ describe("in a durable run, a branch that waits for a signal", () => {
       const memory = new MemoryDatabase()
       const done = yield* passing(
         Effect.gen(function* () {
-          yield* keepUp(memory, Durable.layer(build(), { stopWithin: 0 }))
+          yield* keepUp(memory, Durable.layer(build(), { shutdownTimeout: 0 }))
           yield* Durable.start(Build, undefined, { id: "b" })
           yield* Durable.signal(Build, "b", { signal: "Signed", payload: "Ada" })
           yield* Effect.sleep("2 hours")

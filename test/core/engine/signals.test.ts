@@ -74,7 +74,7 @@ describe("a signal", () => {
         yield* Request.signal("fourth", "Withdrawal")
         expect((yield* Fiber.join(fourth.fiber))._tag).toBe("Closed")
       })
-      yield* Effect.provide(behindLayer, Request.layer({ Draft, Review }))
+      yield* Effect.provide(behindLayer, Workflow.layer(Request.implement({ Draft, Review })))
     })
   )
 
@@ -84,7 +84,7 @@ describe("a signal", () => {
       yield* TestClock.adjust(100)
       yield* request.signal("a", "Withdrawal")
       expect((yield* Fiber.join(run))._tag).toBe("Closed")
-      const later = yield* Effect.forkChild(request.runFrom("Review", "plan", "plan", { id: "a" }))
+      const later = yield* Effect.forkChild(request.run("plan", { from: { Review: "plan" }, id: "a" }))
       yield* TestClock.adjust(0)
       yield* request.signal("a", "Withdrawal")
       expect((yield* Fiber.join(later))._tag).toBe("Closed")
@@ -174,7 +174,7 @@ describe("signals that are kept", () => {
   class Collect extends Workflow.define("Collect")
     .signal("Item", Schema.Number)
     .signal("Stop", Schema.Void)
-    .store({ items: Workflow.cell(Schema.Array(Schema.Number), { initial: [] }) })
+    .store({ items: Schema.Array(Schema.Number) }, { items: [] })
     .state("Begin", Schema.Void, ["Next"])
     .state("Next", Schema.Void, ["Next", "Last"])
     .state("Last", Schema.Void, ["Done"])
@@ -247,7 +247,7 @@ describe("a function for a signal", () => {
     Effect.gen(function* () {
       class Counted extends Workflow.define("Counted")
         .signal("Go", Schema.Number)
-        .store({ count: Workflow.cell(Schema.Number, { initial: 7 }) })
+        .store({ count: Schema.Number }, { count: 7 })
         .state("First", Schema.String, ["Wait"])
         .state("Wait", Schema.Boolean, ["Done"])
         .exit("Done", Workflow.type<unknown>())
@@ -586,7 +586,7 @@ describe("a signal to no run", () => {
       const error = yield* Effect.flip(request.signal("nobody", "Withdrawal"))
       expect(error).toEqual(notFound("nobody"))
       expect(error.message).toBe("Workflow 'Request' has no run 'nobody' in progress")
-      const layer = Request.layer({ Draft, Review })
+      const layer = Workflow.layer(Request.implement({ Draft, Review }))
       expect(yield* Effect.flip(Effect.provide(Request.signal("nobody", "Withdrawal"), layer))).toEqual(
         notFound("nobody")
       )
@@ -620,7 +620,10 @@ describe("a signal to no run", () => {
       const other = Request.implement({ Draft, Review })
       yield* waiting("a")
       expect(yield* Effect.flip(other.signal("a", "Withdrawal"))).toEqual(notFound("a"))
-      const elsewhere = Effect.provide(Request.signal("a", "Withdrawal"), Request.layer({ Draft, Review }))
+      const elsewhere = Effect.provide(
+        Request.signal("a", "Withdrawal"),
+        Workflow.layer(Request.implement({ Draft, Review }))
+      )
       expect(yield* Effect.flip(elsewhere)).toEqual(notFound("a"))
       yield* request.signal("a", "Withdrawal")
     })
@@ -717,7 +720,7 @@ describe("a signal to a called workflow", () => {
     .start("Permit") {}
 
   const purchase = Purchase.implement({
-    Permit: Purchase.call("Permit", Request, ({ payload }) => payload, {
+    Permit: Workflow.call(Request, ({ payload }) => payload, {
       Approved: ({ result, to }) => to.Ask(result),
       Closed: ({ result, to }) => to.Ask(`closed ${result}`)
     }),
@@ -738,7 +741,7 @@ describe("a signal to a called workflow", () => {
         expect((yield* Fiber.join(handle.fiber)).payload).toBe("plan by Ada, then by Bob")
         expect(yield* Effect.flip(Request.signal("a/Permit", "Withdrawal"))).toEqual(notFound("a/Permit"))
       })
-      yield* Effect.provide(program, Request.layer({ Draft, Review }))
+      yield* Effect.provide(program, Workflow.layer(Request.implement({ Draft, Review })))
     })
   )
 
@@ -750,7 +753,7 @@ describe("a signal to a called workflow", () => {
         yield* handle.interrupt
         expect(yield* Effect.flip(Request.signal("a/Permit", "Withdrawal"))).toEqual(notFound("a/Permit"))
       })
-      yield* Effect.provide(program, Request.layer({ Draft, Review }))
+      yield* Effect.provide(program, Workflow.layer(Request.implement({ Draft, Review })))
     })
   )
 })

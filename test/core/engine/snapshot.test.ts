@@ -146,7 +146,7 @@ describe("a run", () => {
 
   it.effect("can be forked at an entry", () =>
     Effect.gen(function* () {
-      const run = yield* request.forkFrom("Review", { text: "b" }, "a", { id: "r" })
+      const run = yield* request.fork("a", { from: { Review: { text: "b" } }, id: "r" })
       expect(yield* run.snapshot).toMatchObject({
         state: "Review",
         payload: { text: "b" },
@@ -165,7 +165,7 @@ describe("a run", () => {
       const slow = { ...journal, create: (run: NewRun) => Effect.andThen(Effect.yieldNow, journal.create(run)) }
       const live = Durable.layer(request).pipe(Layer.provide(Layer.succeed(Durable.Journal, slow)))
       const snapshots = Effect.gen(function* () {
-        const run = yield* Request.forkFrom("Review", { text: "b" }, "a", { id: "r" })
+        const run = yield* Request.fork("a", { from: { Review: { text: "b" } }, id: "r" })
         expect(yield* run.snapshot).toMatchObject({ state: "Review" })
         yield* TestClock.adjust(20)
         const waiting = yield* run.snapshot

@@ -4,16 +4,16 @@ import { Cause, Effect, Exit, Layer, Schema, Tracer } from "effect"
 import {
   AllBranchesFailed,
   CompensationFailed,
-  type Event,
   InvalidTransition,
-  Metrics,
-  Observer,
   PollExhausted,
   QuorumNotReached,
-  Timeline,
   ToleranceExceeded,
   Workflow
 } from "sluice"
+import * as Metrics from "sluice/metrics"
+import * as Observer from "sluice/observer"
+import * as Timeline from "sluice/timeline"
+import type { RunEvent } from "sluice/types"
 import { show } from "../../../src/testing/compareValues.ts"
 import { causeOf, settle } from "../../support/runs.ts"
 import { Spans } from "../../support/spans.ts"
@@ -50,7 +50,7 @@ describe.for(strangeErrors)("%s", ([, error]) => {
           Second: Two.task("Second", ({ to }) => Effect.as(way, to.Done("never"))).retry({ times: 1 })
         })
         expect(isOnly(endedWith(yield* settle(workflow.run("a"))), error)).toBe(true)
-        const events: Array<Event.RunEvent> = []
+        const events: Array<RunEvent> = []
         const spans = new Spans()
         const watching = Layer.mergeAll(
           Metrics.layer,

@@ -277,13 +277,18 @@ describe("a run that is interrupted", () => {
         .exit("Shipped", Schema.String)
         .failure(CompensationFailed)
         .start("Charge") {}
-      const Book = Caller.call("Book", Called, ({ payload }) => payload, {
-        Shipped: ({ result, to }) => to.Done(result)
-      })
-      const services = Called.layer({
-        Charge: Called.task("Charge", ({ payload, to }) => to.Ship(payload)).compensate({ Ship: () => noRefund }),
-        Ship: ({ to }) => Effect.as(Effect.never, to.Shipped("never"))
-      })
+      const Book = Caller.task(
+        "Book",
+        Workflow.call(Called, ({ payload }) => payload, {
+          Shipped: ({ result, to }) => to.Done(result)
+        })
+      )
+      const services = Workflow.layer(
+        Called.implement({
+          Charge: Called.task("Charge", ({ payload, to }) => to.Ship(payload)).compensate({ Ship: () => noRefund }),
+          Ship: ({ to }) => Effect.as(Effect.never, to.Shipped("never"))
+        })
+      )
       const caller = Caller.implement({ Book })
       const options = { id: "c-1" }
       const interrupted = yield* logged(

@@ -2,7 +2,8 @@
 import { afterEach, describe, expect, it, vi } from "@effect/vitest"
 import { Clock, DateTime, Duration, Effect, Exit, Fiber, Schedule, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { type Handler, InvalidLimit, Join, RunTimeout, Workflow } from "sluice"
+import { InvalidLimit, Join, RunTimeout, Workflow } from "sluice"
+import type { Handler } from "sluice/types"
 import { sleepyClock } from "../../support/clock.ts"
 import { Boom, defectsOf, ended, errorOf, isInterrupted, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Timeline } from "../../support/timeline.ts"
@@ -24,7 +25,7 @@ const instant = (millis: number) => DateTime.makeUnsafe(millis)
 const isRunning = <A, E>(handle: { readonly fiber: Fiber.Fiber<A, E> }) => handle.fiber.pollUnsafe() === undefined
 
 describe("the limit of a wait", () => {
-  const implement = <E, R>(handler: Handler.Handler<typeof Ask, "Wait", "Answered" | "Late", E, R>) =>
+  const implement = <E, R>(handler: Handler<typeof Ask, "Wait", "Answered" | "Late", E, R>) =>
     Ask.implement({ Wait: handler })
 
   it.effect.each([
@@ -457,7 +458,7 @@ describe("a transition that takes effect later", () => {
           yield* Effect.sleep(10)
           return to.Route.after(1_000)
         },
-        Route: Forms.route("Route", ({ to }) => to.Split.after("1 second")),
+        Route: ({ to }) => to.Split.after("1 second"),
         Split: Forms.split("Split", { a: () => 1, b: () => succeedAfter(10, 2) }).join(Join.all, ({ to }) =>
           to.ForEach.after("1 second")
         ),
@@ -470,7 +471,7 @@ describe("a transition that takes effect later", () => {
         Signal: Forms.wait("Signal", { Go: ({ to }) => to.Limit.after("1 second") }),
         Limit: Forms.pause("Limit", 10, ({ to }) => to.Poll.after("1 second")),
         Poll: Forms.poll("Poll", ({ to }) => to.Call.after("1 second"), { schedule: Schedule.spaced(10) }),
-        Call: Forms.call("Call", Child, () => undefined, { Done: ({ to }) => to.Done.after("1 second", "the end") })
+        Call: Workflow.call(Child, () => undefined, { Done: ({ to }) => to.Done.after("1 second", "the end") })
       })
       const program = Effect.gen(function* () {
         const handle = yield* forms.fork()
@@ -486,7 +487,7 @@ describe("a transition that takes effect later", () => {
         expect(events.at(-1)?.time).toBe(12_040)
         expect(yield* Fiber.join(handle.fiber)).toStrictEqual({ _tag: "Done", payload: "the end" })
       })
-      yield* Effect.provide(program, Child.layer({ Work: ({ to }) => to.Done() }))
+      yield* Effect.provide(program, Workflow.layer(Child.implement({ Work: ({ to }) => to.Done() })))
       expect(time.entries).toEqual([
         "0 Plain",
         "1000 Finished",

@@ -5,14 +5,17 @@ import { Join, StoreKeyMissing, Workflow } from "sluice"
 import { Boom, succeedAfter, valueOf } from "../../support/runs.ts"
 
 class Ledger extends Workflow.define("Ledger")
-  .store({
-    total: Workflow.cell(Schema.Number, { initial: 0 }),
-    notes: Workflow.cell(Schema.Array(Schema.String), { initial: ["opened"] }),
-    owner: Schema.String,
-    lines: Schema.Array(Schema.Number),
-    cache: Workflow.type<ReadonlyMap<string, number>>(),
-    limit: Workflow.cell(Workflow.type<number>(), { initial: 10 })
-  })
+  .store(
+    {
+      total: Schema.Number,
+      notes: Schema.Array(Schema.String),
+      owner: Schema.String,
+      lines: Schema.Array(Schema.Number),
+      cache: Workflow.type<ReadonlyMap<string, number>>(),
+      limit: Workflow.type<number>()
+    },
+    { total: 0, notes: ["opened"], limit: 10 }
+  )
   .state("Book", Schema.Void, ["Done"])
   .exit("Done", Workflow.type<unknown>())
   .start("Book") {}
@@ -211,13 +214,13 @@ describe("the operations", () => {
 
 describe("a store that is declared in parts", () => {
   const common = Workflow.define("Parts")
-    .store({ total: Workflow.cell(Schema.Number, { initial: 1 }), note: Schema.Number })
+    .store({ total: Schema.Number, note: Schema.Number }, { total: 1 })
     .state("Begin", Schema.Void, ["Done"])
     .exit("Done", Schema.Tuple([Schema.Number, Schema.String]))
 
   it.effect("has the cells of all of them, and of two with one key the second", () =>
     Effect.gen(function* () {
-      class Parts extends common.store({ note: Workflow.cell(Schema.String, { initial: "new" }) }).start("Begin") {}
+      class Parts extends common.store({ note: Schema.String }, { note: "new" }).start("Begin") {}
       const parts = Parts.implement({
         Begin: ({ store, to }) => Effect.map(Effect.all([store.get("total"), store.get("note")]), to.Done)
       })
@@ -228,7 +231,7 @@ describe("a store that is declared in parts", () => {
 
 describe("the store of a run", () => {
   class Counting extends Workflow.define("Counting")
-    .store({ count: Workflow.cell(Schema.Number, { initial: 0 }), list: Schema.Array(Schema.Number) })
+    .store({ count: Schema.Number, list: Schema.Array(Schema.Number) }, { count: 0 })
     .state("Fan", Schema.Number, ["Read"])
     .state("Read", Schema.Void, ["Done"])
     .exit("Done", Schema.Struct({ count: Schema.Number, list: Schema.Array(Schema.Number) }))
@@ -300,7 +303,7 @@ describe("the store of a run", () => {
             return yield* new Boom({ id: "bad" })
           }
         })
-          .join(Join.settled, function* ({ payload, results, store, to }) {
+          .join(Join.allSettled, function* ({ payload, results, store, to }) {
             yield* store.append("list", 3)
             if (payload > 0) yield* Effect.fail(results.failures[0]!.error)
             return to.Read()

@@ -2,7 +2,8 @@
  * Records what a run on the real engine does, in the words of the reference interpreter.
  */
 import { Cause, Duration, Effect, Exit, Struct } from "effect"
-import { CompensationFailed, type Event } from "sluice"
+import { CompensationFailed } from "sluice"
+import type { RunEvent } from "sluice/types"
 import { describeAnswer, isAnswered } from "./model.ts"
 import { isUnordered, type Observation, show, showEvent, Trace } from "./observation.ts"
 
@@ -61,7 +62,7 @@ export class Recorder {
   }
 
   /** Notes an event of a run that began at a time of the clock. */
-  event(event: Event.RunEvent, begin: number): void {
+  event(event: RunEvent, begin: number): void {
     const { _tag, state, time } = event
     const fields = Struct.omit(event, ["_tag", "runId", "state", "time", "workflow"])
     const text = showEvent(_tag, state, toldFields(fields, begin))

@@ -2,7 +2,9 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Schedule, Schema, type Scope } from "effect"
 import { TestClock } from "effect/testing"
-import { CompensationFailed, type Guard, type Handler, Join, Workflow } from "sluice"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import type * as Guard from "sluice/guard"
+import type { Handler } from "sluice/types"
 import {
   Boom,
   causeOf,
@@ -25,7 +27,7 @@ class Job extends Workflow.define("Job")
 
 /** A job that ends as given after its work. */
 const job = <E, R>(
-  Work: Handler.Handler<typeof Job, "Work", "Next" | "Aside", E, R>,
+  Work: Handler<typeof Job, "Work", "Next" | "Aside", E, R>,
   end: Effect.Effect<void, Boom> = Effect.void
 ) => Job.implement({ Work, Next: ({ payload, to }) => Effect.as(end, to.Done(payload)) })
 
@@ -121,14 +123,19 @@ describe("a guard", () => {
     .failure(CompensationFailed)
     .start("One") {}
 
-  const sub = Sub.layer({
-    One: Sub.task("One", ({ to }) => to.Two()).compensate({ Two: () => Effect.fail("no undo") }),
-    Two: ({ to }) => Effect.as(Effect.never, to.End())
-  })
+  const sub = Workflow.layer(
+    Sub.implement({
+      One: Sub.task("One", ({ to }) => to.Two()).compensate({ Two: () => Effect.fail("no undo") }),
+      Two: ({ to }) => Effect.as(Effect.never, to.End())
+    })
+  )
 
   it.effect("that cuts off a call whose undo fails ends the run with that, whatever would catch it", () =>
     Effect.gen(function* () {
-      const call = Job.call("Work", Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
+      const call = Job.task(
+        "Work",
+        Workflow.call(Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
+      )
       const catching = [
         call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
         call

@@ -236,7 +236,7 @@ describe("the order", () => {
           ({ item }) => succeedAfter(item, item)
         )
           .compensate(({ value }) => ledger.undo(`${value}`))
-          .join(Join.settled, ({ to }) => to.Four()),
+          .join(Join.allSettled, ({ to }) => to.Four()),
         Four: ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done()) : Effect.fail(boom))
       })
       yield* settle(workflow.run())

@@ -80,20 +80,24 @@ describe("steps that a called workflow handed over", () => {
         .state("Last", Schema.Void, ["Done"])
         .exit("Done", Schema.Void)
         .start("Middle") {}
-      const inner = Inner.layer({
-        Fan: Inner.forEach(
-          "Fan",
-          () => ["a", "b"],
-          ({ item }) => item
-        )
-          .compensate(({ value }) => Effect.fail(`not ${value}`))
-          .join(Join.all, ({ to }) => to.Done())
-      })
-      const middle = Middle.layer({
-        Inner: Middle.call("Inner", Inner, () => undefined, { Done: ({ to }) => to.Done() })
-      })
+      const inner = Workflow.layer(
+        Inner.implement({
+          Fan: Inner.forEach(
+            "Fan",
+            () => ["a", "b"],
+            ({ item }) => item
+          )
+            .compensate(({ value }) => Effect.fail(`not ${value}`))
+            .join(Join.all, ({ to }) => to.Done())
+        })
+      )
+      const middle = Workflow.layer(
+        Middle.implement({
+          Inner: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() })
+        })
+      )
       const outer = Outer.implement({
-        Middle: Outer.call("Middle", Middle, () => undefined, { Done: ({ to }) => to.Last() }),
+        Middle: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Last() }),
         Last: ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done()) : Effect.fail(boom))
       })
       const run = Effect.provide(outer.run(), Layer.provide(middle, inner))
@@ -152,7 +156,7 @@ describe("a called workflow that could not roll itself back", () => {
         Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
           Work: () => Effect.fail("no")
         }),
-        Work: Round.call("Work", Stay, ({ payload }) => payload, {
+        Work: Workflow.call(Stay, ({ payload }) => payload, {
           Booked: ({ result, to }) => to.After(result),
           Full: ({ result, to }) => to.Recovered(result)
         }),

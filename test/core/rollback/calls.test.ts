@@ -96,19 +96,21 @@ describe("a called workflow that reached an exit", () => {
         .state("Last", Schema.Number, ["Done"])
         .exit("Done", Schema.Number)
         .start("Call") {}
-      const inner = Inner.layer({
-        Only: Inner.task("Only", function* ({ payload, store, to }) {
-          yield* store.set("note", "kept")
-          return to.Done(payload.length)
-        }).compensate({
-          Done: ({ cause, input, payload, run, store }) =>
-            Effect.map(store.getOption("note"), (note) => {
-              seen.push({ input, payload, id: run.id, note: Option.getOrNull(note), why: Cause.squash(cause) })
-            })
+      const inner = Workflow.layer(
+        Inner.implement({
+          Only: Inner.task("Only", function* ({ payload, store, to }) {
+            yield* store.set("note", "kept")
+            return to.Done(payload.length)
+          }).compensate({
+            Done: ({ cause, input, payload, run, store }) =>
+              Effect.map(store.getOption("note"), (note) => {
+                seen.push({ input, payload, id: run.id, note: Option.getOrNull(note), why: Cause.squash(cause) })
+              })
+          })
         })
-      })
+      )
       const outer = Outer.implement({
-        Call: Outer.call("Call", Inner, ({ payload }) => "x".repeat(payload), {
+        Call: Workflow.call(Inner, ({ payload }) => "x".repeat(payload), {
           Done: ({ result, to }) => to.Last(result)
         }),
         Last: ({ payload, to }) => (payload < 0 ? Effect.succeed(to.Done(0)) : Effect.fail(boom))
@@ -165,10 +167,13 @@ describe("a called workflow that reached an exit that rolls back", () => {
     Effect.gen(function* () {
       const ledger = new Ledger()
       const full: Table = ({ to }) => Effect.succeed(to.Full("full"))
-      const call = Journey.call("Sleep", Stay, ({ payload }) => payload, {
-        Booked: ({ result, to }) => to.Car(result),
-        Full: ({ result, to }) => to.Home([result, ...ledger.undone])
-      })
+      const call = Journey.task(
+        "Sleep",
+        Workflow.call(Stay, ({ payload }) => payload, {
+          Booked: ({ result, to }) => to.Car(result),
+          Full: ({ result, to }) => to.Home([result, ...ledger.undone])
+        })
+      )
       const home = journey(ledger, call, refused)
       expect((yield* valueOf(withStay(ledger, full, home.run("Rome")))).payload).toEqual(["full", "room in Rome"])
       const failing = new Ledger()
@@ -213,20 +218,22 @@ describe("a workflow that calls itself", () => {
 
   /** Goes down to level 0, and fails on the way up at a level. */
   const nest = (ledger: Ledger, failsAt: number) =>
-    Nest.layer({
-      Level: Nest.task("Level", ({ payload, to }) =>
-        Effect.as(Effect.sleep(10), payload === 0 ? to.Bottom(payload) : to.Deeper(payload))
-      ).compensate({
-        Deeper: ({ payload }) => ledger.undo(`level ${payload}`),
-        Bottom: ({ payload }) => ledger.undo(`level ${payload}`)
-      }),
-      Deeper: Nest.call("Deeper", Nest, ({ payload }) => payload - 1, {
-        Done: ({ payload, to }) => to.Bottom(payload)
-      }),
-      Bottom: Nest.task("Bottom", ({ payload, to }) =>
-        payload === failsAt ? Effect.fail(`at ${payload}`) : Effect.succeed(to.Done(payload))
-      ).compensate({ Done: ({ payload }) => ledger.undo(`bottom of ${payload}`) })
-    })
+    Workflow.layer(
+      Nest.implement({
+        Level: Nest.task("Level", ({ payload, to }) =>
+          Effect.as(Effect.sleep(10), payload === 0 ? to.Bottom(payload) : to.Deeper(payload))
+        ).compensate({
+          Deeper: ({ payload }) => ledger.undo(`level ${payload}`),
+          Bottom: ({ payload }) => ledger.undo(`level ${payload}`)
+        }),
+        Deeper: Workflow.call(Nest, ({ payload }) => payload - 1, {
+          Done: ({ payload, to }) => to.Bottom(payload)
+        }),
+        Bottom: Nest.task("Bottom", ({ payload, to }) =>
+          payload === failsAt ? Effect.fail(`at ${payload}`) : Effect.succeed(to.Done(payload))
+        ).compensate({ Done: ({ payload }) => ledger.undo(`bottom of ${payload}`) })
+      })
+    )
 
   it.effect("is undone once at every depth, wherever it fails", () =>
     Effect.gen(function* () {

@@ -12,12 +12,14 @@ class Hotel extends Workflow.define("Hotel")
   .start("Pay") {}
 
 const hotel = (refunds: Array<string> = []) =>
-  Hotel.layer({
-    Pay: Hotel.task("Pay", ({ payload, to }) => to.Book(payload)).compensate({
-      Book: ({ payload }) => (payload === "stuck" ? Effect.fail("down") : Effect.sync(() => refunds.push(payload)))
-    }),
-    Book: ({ payload, to }) => (payload === "free" ? Effect.succeed(to.Booked()) : Effect.fail("full"))
-  })
+  Workflow.layer(
+    Hotel.implement({
+      Pay: Hotel.task("Pay", ({ payload, to }) => to.Book(payload)).compensate({
+        Book: ({ payload }) => (payload === "stuck" ? Effect.fail("down") : Effect.sync(() => refunds.push(payload)))
+      }),
+      Book: ({ payload, to }) => (payload === "free" ? Effect.succeed(to.Booked()) : Effect.fail("full"))
+    })
+  )
 
 const asking = (first: string) =>
   Job.forEach(

@@ -288,7 +288,7 @@ describe("a compensation", () => {
   it.effect("is given the input, the id and the store of its run", () =>
     Effect.gen(function* () {
       class Noted extends Workflow.define("Noted")
-        .store({ notes: Workflow.cell(Schema.Array(Schema.String), { initial: [] }) })
+        .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
         .state("First", Schema.String, ["Second"])
         .state("Second", Schema.String, ["Third"])
         .state("Third", Schema.Void, ["Done"])

@@ -24,16 +24,20 @@ class Search extends Workflow.define("Search")
 const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
 
 const proxy = Proxy.implement({
-  Pass: Proxy.call("Pass", Lookup, () => undefined, { Found: ({ result, to }) => to.Found(result) })
+  Pass: Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Found(result) })
 })
 
 const branch = Search.split("Find", { found: Workflow.call(Lookup, () => undefined) })
 
 const searches = {
-  "a call": Search.call("Find", Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) }).guard(hedge),
-  "a call of a call": Search.call("Find", Proxy, () => undefined, { Found: ({ result, to }) => to.Done(result) }).guard(
-    hedge
-  ),
+  "a call": Search.task(
+    "Find",
+    Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+  ).guard(hedge),
+  "a call of a call": Search.task(
+    "Find",
+    Workflow.call(Proxy, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+  ).guard(hedge),
   "a branch": branch
     .policy({ found: (work) => work.guard(hedge) })
     .join(Join.all, ({ results, to }) => to.Done(results.found.payload)),
@@ -111,7 +115,10 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)("a hedge ar
 })
 
 describe("a guard around a call", () => {
-  const found = Search.call("Find", Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+  const found = Search.task(
+    "Find",
+    Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+  )
   const paying = (keys: Array<string>) =>
     Lookup.implement({ Ask: ({ to }) => to.Use(1), Use: ({ run, to }) => to.Found(keys.push(run.idempotencyKey)) })
   const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
@@ -133,12 +140,15 @@ describe("a guard around a call", () => {
         Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), "2 seconds"),
         Use: ({ payload, to }) => to.Found(payload)
       })
-      const Find = Search.call("Find", Lookup, () => undefined, {
-        Found: ({ result, run, to }) => {
-          charged.push([run.idempotencyKey, result])
-          return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
-        }
-      }).guard(hedge)
+      const Find = Search.task(
+        "Find",
+        Workflow.call(Lookup, () => undefined, {
+          Found: ({ result, run, to }) => {
+            charged.push([run.idempotencyKey, result])
+            return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
+          }
+        })
+      ).guard(hedge)
       expect(yield* running(Search.implement({ Find }), lookup)).toMatchObject({ payload: 1 })
       expect(charged).toHaveLength(1)
     })
@@ -162,7 +172,10 @@ describe("a guard around a call", () => {
           .state("Rest", Schema.Void, ["Done"])
           .exit("Done")
           .start("Find") {}
-        const call = Twice.call("Find", Lookup, () => undefined, { Found: ({ to }) => to.Rest() })
+        const call = Twice.task(
+          "Find",
+          Workflow.call(Lookup, () => undefined, { Found: ({ to }) => to.Rest() })
+        )
         const twice = Twice.implement({
           Find: policy === "a hedge" ? call.guard(hedge) : call.timeout("1 second").retry({ times: 1 }),
           Rest: ({ to }) => Effect.as(Effect.ignore(Effect.try(() => keys.add(late[0]!()))), to.Done())

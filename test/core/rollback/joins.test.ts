@@ -2,6 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit } from "effect"
 import { Join } from "sluice"
+import type { Strategy } from "sluice/types"
 import {
   Boom,
   causeOf,
@@ -37,7 +38,7 @@ const successes: Readonly<Record<string, ReadonlyArray<string>>> = {
 }
 
 /** Strategies that fail although a branch has succeeded, when the second and the third fail. */
-const failing: ReadonlyArray<{ readonly name: string; readonly strategy: Join.Strategy; readonly failsAt: number }> = [
+const failing: ReadonlyArray<{ readonly name: string; readonly strategy: Strategy; readonly failsAt: number }> = [
   { name: "all", strategy: Join.all, failsAt: 20 },
   { name: "atLeast", strategy: Join.atLeast(2), failsAt: 30 },
   { name: "allSettled failures", strategy: Join.allSettled({ failures: 1 }), failsAt: 30 },
@@ -234,7 +235,7 @@ describe("the compensation of a branch", () => {
       const defect = new Error("dead")
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => dieAfter(20, defect) })
         .compensate({ a: () => ledger.undo("a") })
-        .join(Join.settled, ({ to }) => to.After("joined"))
+        .join(Join.allSettled, ({ to }) => to.After("joined"))
         .retry({ times: 3 })
         .catch(({ to }) => to.Recovered("never"))
       const exit = yield* settle(round(ledger, work).run("x"))

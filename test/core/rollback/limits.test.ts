@@ -2,7 +2,8 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Clock, Duration, Effect, Fiber, Schedule } from "effect"
 import { TestClock } from "effect/testing"
-import { CompensationFailed, CompensationTimeout, type Handler, Join } from "sluice"
+import { CompensationFailed, CompensationTimeout, Join } from "sluice"
+import type { CompensationOptions } from "sluice/types"
 import { Boom, defectsOf, ended, errorOf, failAfter, failureOf, settle, succeedAfter } from "../../support/runs.ts"
 import { Ledger, Round, round, Trip, trip, written } from "../../support/saga.ts"
 import { Timeline } from "../../support/timeline.ts"
@@ -13,7 +14,7 @@ const noRefund = new Boom({ id: "no refund" })
 const failing = () => Effect.fail(boom)
 
 /** A trip whose hotel is undone as given, under options. */
-const hotelWith = (ledger: Ledger, undo: () => Effect.Effect<unknown, unknown>, options: Handler.CompensationOptions) =>
+const hotelWith = (ledger: Ledger, undo: () => Effect.Effect<unknown, unknown>, options: CompensationOptions) =>
   Trip.implement({
     Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).compensate({ Hotel: () => ledger.undo("flight") }),
     Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).compensate({ Car: undo }, options),

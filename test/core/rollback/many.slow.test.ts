@@ -71,13 +71,15 @@ describe("a workflow that calls itself page by page", () => {
       Effect.gen(function* () {
         const undone: Array<number> = []
         const undo = ({ payload }: { readonly payload: number }) => Effect.sync(() => void undone.push(payload))
-        const layer = Pages.layer({
-          Read: Pages.task("Read", ({ payload, to }) =>
-            Effect.map(Effect.yieldNow, () => (payload < levels ? to.Rest(payload) : to.End(payload)))
-          ).compensate({ Rest: undo, End: undo }),
-          Rest: Pages.call("Rest", Pages, ({ payload }) => payload + 1, { Done: ({ payload, to }) => to.End(payload) }),
-          End: ({ payload, to }) => (payload === fails ? Effect.fail(new Ended()) : Effect.succeed(to.Done(payload)))
-        })
+        const layer = Workflow.layer(
+          Pages.implement({
+            Read: Pages.task("Read", ({ payload, to }) =>
+              Effect.map(Effect.yieldNow, () => (payload < levels ? to.Rest(payload) : to.End(payload)))
+            ).compensate({ Rest: undo, End: undo }),
+            Rest: Workflow.call(Pages, ({ payload }) => payload + 1, { Done: ({ payload, to }) => to.End(payload) }),
+            End: ({ payload, to }) => (payload === fails ? Effect.fail(new Ended()) : Effect.succeed(to.Done(payload)))
+          })
+        )
         expect(errorOf(yield* Effect.exit(Effect.provide(Pages.run(1), layer)))).toEqual(new Ended())
         expect(undone).toEqual(Array.from({ length: levels }, (_, index) => levels - index))
       })

@@ -250,7 +250,7 @@ describe("the option `timeout`", () => {
         Second: Entered.task("Second", ({ to }) => to.Third()).compensate({ Third: () => ledger.undo("second") }),
         Third: ({ to }) => Effect.as(Effect.never, to.Done())
       })
-      const entered = workflow.runFrom("Second", undefined, undefined, { timeout: "1 second" })
+      const entered = workflow.run(undefined, { from: { Second: undefined }, timeout: "1 second" })
       expect(yield* failureOf(entered)).toBeInstanceOf(RunTimeout)
       expect(ledger.undone).toEqual(["second"])
       const handle = yield* workflow.fork(undefined, { timeout: "1 second" })
@@ -270,10 +270,12 @@ describe("the option `timeout`", () => {
         .state("Second", Schema.String, ["Done"])
         .exit("Done", Schema.String)
         .start("First", "Second") {}
-      const layer = Served.layer({
-        First: ({ payload, to }) => succeedAfter(500, to.Second(payload)),
-        Second: ({ payload, to }) => succeedAfter(1_000, to.Done(payload))
-      })
+      const layer = Workflow.layer(
+        Served.implement({
+          First: ({ payload, to }) => succeedAfter(500, to.Second(payload)),
+          Second: ({ payload, to }) => succeedAfter(1_000, to.Done(payload))
+        })
+      )
       const served = <A, E>(effect: Effect.Effect<A, E, Served>) => Effect.provide(effect, layer)
       const late = Served.run("in", { timeout: "1 second" })
       expect(yield* failureOf(served(late))).toBeInstanceOf(RunTimeout)

@@ -4,7 +4,9 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { type Guard, type Handler, RunTimeout, StateTimeout, Workflow } from "sluice"
+import { RunTimeout, StateTimeout, Workflow } from "sluice"
+import type * as Guard from "sluice/guard"
+import type { Handler } from "sluice/types"
 import {
   Boom,
   causeOf,
@@ -31,7 +33,7 @@ class Pay extends Workflow.define("Pay")
 
 /** A payment whose first step is as given, and which ends as given. */
 const pay = <E, R, E2>(
-  Charge: Handler.Handler<typeof Pay, "Charge", "Review" | "Refused", E, R>,
+  Charge: Handler<typeof Pay, "Charge", "Review" | "Refused", E, R>,
   end: Effect.Effect<void, E2>
 ) =>
   Pay.implement({

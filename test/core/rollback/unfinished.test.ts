@@ -2,10 +2,11 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { CompensationFailed, type Handler, Join, Workflow } from "sluice"
+import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Diagram from "sluice/diagram"
 import * as Testing from "sluice/testing"
 import * as Timeline from "sluice/timeline"
+import type { Handler, UnfinishedContext } from "sluice/types"
 import { short } from "../../support/keys.ts"
 import { causeOf, errorOf, failAfter, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 
@@ -17,7 +18,7 @@ class Agent extends Workflow.define("Agent")
   .exit("GivenUp", Schema.String)
   .start("Begin") {}
 
-const agent = <E, R>(log: Array<string>, Act: Handler.Handler<typeof Agent, "Act", "Done" | "GivenUp", E, R>) =>
+const agent = <E, R>(log: Array<string>, Act: Handler<typeof Agent, "Act", "Done" | "GivenUp", E, R>) =>
   Agent.implement({
     Begin: Agent.task("Begin", ({ payload, to }) => to.Act(payload)).compensate({
       Act: () => void log.push("undo Begin")
@@ -28,13 +29,13 @@ const agent = <E, R>(log: Array<string>, Act: Handler.Handler<typeof Agent, "Act
 /** Work that takes so long, and ends as given. */
 const acting = <E>(log: Array<string>, end: (attempt: number) => Effect.Effect<unknown, E>) =>
   Agent.task("Act", ({ attempt, payload, run, to }) => {
-    log.push(`act ${attempt} as ${short(run.key)}`)
+    log.push(`act ${attempt} as ${short(run.idempotencyKey)}`)
     return Effect.map(end(attempt), () => (payload === "" ? to.GivenUp("") : to.Done(payload)))
   })
 
 const undoing =
   (log: Array<string>) =>
-  ({ cause, payload, workKey }: Workflow.UnfinishedContext<typeof Agent, "Act">) =>
+  ({ cause, payload, workKey }: UnfinishedContext<typeof Agent, "Act">) =>
     void log.push(`undo ${payload} of ${short(workKey)}: ${reasonOf(cause)}`)
 
 const reasonOf = (cause: Cause.Cause<unknown>): string => {
@@ -194,7 +195,7 @@ describe("a branch", () => {
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = racing(log)
-        .join(Join.quorum(4), ({ to }) => to.Done(""))
+        .join(Join.atLeast(4), ({ to }) => to.Done(""))
         .catch(({ to }) => to.GivenUp(""))
       yield* valueOf(agent(log, task).run("mail"))
       expect(log).toEqual(["undo mail: Boom", "undo mail: Interrupt", "undo mail: Interrupt"])
@@ -203,7 +204,7 @@ describe("a branch", () => {
         agent(
           late,
           racing(late)
-            .join(Join.settled, ({ to }) => to.Done(""))
+            .join(Join.allSettled, ({ to }) => to.Done(""))
             .timeout("50 millis")
             .catch(({ to }) => to.GivenUp(""))
         ).run("mail")
@@ -223,7 +224,7 @@ describe("a branch", () => {
         .compensate(() => {}, {
           unfinished: ({ index, item }) => void log.push(`undo ${item}, ${index}`)
         })
-        .join(Join.quorum(1), ({ payload, to }) => (payload === "" ? to.GivenUp("") : to.Done(payload)))
+        .join(Join.atLeast(1), ({ payload, to }) => (payload === "" ? to.GivenUp("") : to.Done(payload)))
       yield* valueOf(agent(log, task).run("mail"))
       expect(log).toEqual(["undo c, 2", "undo a, 0"])
     })

@@ -179,7 +179,7 @@ describe("a function that throws", () => {
           *throwing() {
             throw boom
           }
-        }).join(Join.settled, ({ to }) => to.Done("joined"))
+        }).join(Join.allSettled, ({ to }) => to.Done("joined"))
       )
       const items = implement(
         Fan.forEach(
@@ -188,7 +188,7 @@ describe("a function that throws", () => {
             throw boom
           },
           ({ item }) => item
-        ).join(Join.settled, ({ to }) => to.Done("joined"))
+        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
       )
       const each = implement(
         Fan.forEach(
@@ -197,10 +197,10 @@ describe("a function that throws", () => {
           (): number => {
             throw boom
           }
-        ).join(Join.settled, ({ to }) => to.Done("joined"))
+        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
       )
       const join = implement(
-        Fan.split("Work", { a: () => 1 }).join(Join.settled, ({ to }) => {
+        Fan.split("Work", { a: () => 1 }).join(Join.allSettled, ({ to }) => {
           if (boom) throw boom
           return to.Done("joined")
         })
@@ -214,7 +214,7 @@ describe("a function that throws", () => {
 
 describe("the context of a branch", () => {
   class Orders extends Workflow.define("Orders")
-    .store({ seen: Workflow.cell(Schema.Array(Schema.String), { initial: [] }) })
+    .store({ seen: Schema.Array(Schema.String) }, { seen: [] })
     .state("Start", Schema.String, ["Fan"])
     .state("Fan", Schema.Number, ["Done"])
     .exit("Done", Workflow.type<unknown>())

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import { TestClock } from "effect/testing"
 import { Join } from "sluice"
+import type { Strategy } from "sluice/types"
 import { Fan, implement } from "../../support/fan.ts"
 import { defectsOf, dieAfter, failAfter, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Timeline } from "../../support/timeline.ts"
@@ -66,7 +67,7 @@ describe("with a limit", () => {
             d: () => time.track("d", succeedAfter(10, "d"))
           },
           { concurrency: 2 }
-        ).join(Join.settled, ({ to }) => to.Done("joined"))
+        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
       )
       yield* valueOf(workflow.run())
       expect(time.entries.filter((entry) => entry.endsWith("starts"))).toEqual([
@@ -87,7 +88,7 @@ describe("with a limit", () => {
           () => ["a", "b"],
           ({ item }) => time.track(item, succeedAfter(10, item), 100),
           { concurrency: 1 }
-        ).join(Join.settled, ({ to }) => to.Done("joined"))
+        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
       )
       yield* valueOf(workflow.run())
       expect(time.entries).toEqual(["0 a starts", "110 a done", "110 b starts", "220 b done"])
@@ -107,7 +108,7 @@ describe("with a limit", () => {
     { name: "settled, interrupted", strategy: Join.settled, first: () => Effect.interrupt },
     { name: "any, at once", strategy: Join.any, first: () => Effect.succeed(0) },
     { name: "all, failing at once", strategy: Join.all, first: () => Effect.fail("bad") }
-  ] satisfies ReadonlyArray<{ name: string; strategy: Join.Strategy; first: () => Effect.Effect<number, unknown> }>
+  ] satisfies ReadonlyArray<{ name: string; strategy: Strategy; first: () => Effect.Effect<number, unknown> }>
 
   it.effect.each(ends)("a queued branch never starts once the join has decided: $name", ({ strategy, first }) =>
     Effect.gen(function* () {
@@ -123,7 +124,7 @@ describe("with a limit", () => {
           () => [0, 1, 2, 3, 4],
           ({ item }) => Effect.suspend(() => each(item)),
           { concurrency: 2 }
-        ).join(strategy as Join.Strategy, ({ to }) => to.Done("joined"))
+        ).join(strategy as Strategy, ({ to }) => to.Done("joined"))
       )
       yield* settle(workflow.run())
       expect(started).toContain(0)
@@ -140,7 +141,7 @@ describe("with a limit", () => {
           () => ["a", "b", "c", "d"],
           ({ item }) => time.track(item, Effect.never, item === "a" ? 10 : 20),
           { concurrency: 2 }
-        ).join(Join.settled, ({ to }) => to.Done("joined"))
+        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
       )
       const fiber = yield* Effect.forkChild(workflow.run())
       yield* TestClock.adjust(10)
@@ -172,7 +173,7 @@ describe("with a limit", () => {
           () => [1, 2, 3],
           ({ item }) => (item === 3 ? dieAfter(10, "dead") : succeedAfter(10, item)),
           { concurrency: 2 }
-        ).join(Join.settled, ({ results, to }) => to.Done(results))
+        ).join(Join.allSettled, ({ results, to }) => to.Done(results))
       )
       expect(defectsOf(yield* settle(workflow.run()))).toEqual(["dead"])
     })

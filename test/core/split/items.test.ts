@@ -169,7 +169,7 @@ describe.each(sources)("$name of items", ({ from }) => {
           () => from(numbers),
           ({ item }) => (item === 1 ? Effect.andThen(Deferred.succeed(begun, undefined), Effect.never) : Effect.never),
           { concurrency: 2 }
-        ).join(Join.settled, ({ to }) => to.Done("joined"))
+        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
       )
       const fiber = yield* Effect.forkChild(workflow.run())
       yield* Deferred.await(begun)
@@ -187,7 +187,7 @@ describe.each(sources)("$name of items", ({ from }) => {
           "Work",
           () => from(numbers),
           ({ item }) => (item === 0 ? Effect.fail("zero") : item)
-        ).join(Join.quorum(4), ({ to }) => to.Done("joined"))
+        ).join(Join.atLeast(4), ({ to }) => to.Done("joined"))
       )
       expect(yield* Effect.flip(workflow.run())).toMatchObject({ required: 4, failures: [{ index: 0, error: "zero" }] })
       expect(numbers.pulled).toBe(4)
@@ -202,7 +202,7 @@ describe.each(sources)("$name of items", ({ from }) => {
           () => from(new Numbers()),
           ({ item }) => (item < 2 ? Effect.never : Effect.as(Effect.yieldNow, item)),
           { concurrency: 3 }
-        ).join(Join.partialResults(1), ({ results, to }) => to.Done(results))
+        ).join(Join.atLeast(1), ({ results, to }) => to.Done(results))
       )
       expect((yield* workflow.run()).payload).toEqual({
         successes: [{ index: 2, item: 2, value: 2 }],
@@ -271,7 +271,7 @@ describe("a strategy that needs their number", () => {
             "Work",
             () => items,
             () => Effect.never
-          ).join(Join.quorum(3), ({ to }) => to.Done("joined"))
+          ).join(Join.atLeast(3), ({ to }) => to.Done("joined"))
         )
         expect(yield* failureOf(workflow.run())).toMatchObject({ required: 3, failures: [] })
       }
@@ -291,7 +291,7 @@ describe("a time limit", () => {
           "Work",
           () => items,
           ({ index }) => (index === 1 ? Effect.never : index)
-        ).join(Join.partialTimeout(35), function* ({ results, to }) {
+        ).join(Join.allSettled({ within: 35 }), function* ({ results, to }) {
           yield* time.mark("joined")
           return to.Done(results)
         })
@@ -367,7 +367,7 @@ describe("items that fail to come", () => {
           () => Stream.fail(new Boom({ id: "s" })),
           () => 1
         )
-          .join(Join.settled, ({ to }) => to.Done("joined"))
+          .join(Join.allSettled, ({ to }) => to.Done("joined"))
           .catchTag("Boom", ({ error, to }) => to.Done(error.id))
       )
       expect((yield* valueOf(workflow.run())).payload).toBe("s")
@@ -384,7 +384,7 @@ describe("items that fail to come", () => {
           ({ item }) => Effect.succeed(item)
         )
           .compensate(({ item }) => Effect.sync(() => void undone.push(item)))
-          .join(Join.settled, ({ to }) => to.Done("joined"))
+          .join(Join.allSettled, ({ to }) => to.Done("joined"))
       )
       expect(yield* failureOf(workflow.run())).toEqual(new Boom({ id: "s" }))
       expect(undone).toEqual([2, 1])
@@ -479,7 +479,7 @@ describe("where items come from", () => {
             // What a caller without types may give.
             () => given as unknown as Iterable<number>,
             ({ item }) => item
-          ).join(Join.settled, ({ to }) => to.Done("joined"))
+          ).join(Join.allSettled, ({ to }) => to.Done("joined"))
         )
         expect(defectsOf(yield* settle(workflow.run()))).toMatchObject([
           { _tag: "InvalidResult", state: "Work", giver: "`items`" }
@@ -526,7 +526,7 @@ describe("many items that are finished at once", () => {
           "Work",
           () => numbers.iterate(),
           () => undefined
-        ).join(Join.settled, ({ to }) => to.Done("joined"))
+        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
       )
       const fiber = yield* Effect.forkChild(Effect.timeout(workflow.run(), 10))
       yield* TestClock.adjust(10)

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { DateTime, Duration, Effect, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { InvalidLimit, Join, JoinTimeout, NoBranchCompleted, StateTimeout, Workflow } from "sluice"
+import type { BranchContext, Strategy } from "sluice/types"
 import { defectsOf, failAfter, failureOf, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Timeline } from "../../support/timeline.ts"
 
@@ -11,7 +12,7 @@ class Sized extends Workflow.define("Sized")
   .exit("Done", Workflow.type<unknown>())
   .start("Work") {}
 
-type Context = Workflow.BranchContext<typeof Sized, "Work">
+type Context = BranchContext<typeof Sized, "Work">
 
 const branches = Sized.split("Work", {
   a: () => succeedAfter(10, "a"),
@@ -20,13 +21,13 @@ const branches = Sized.split("Work", {
   d: () => succeedAfter(40, "d")
 })
 
-const workflowOf = (strategy: Join.Strategy<Context>) =>
+const workflowOf = (strategy: Strategy<Context>) =>
   Sized.implement({ Work: branches.join(strategy, ({ results, to }) => to.Done(results)) })
 
 describe("a strategy", () => {
   it.effect.each<{
-    strategy: Join.Strategy<Context>
-    sizes: ReadonlyArray<readonly [size: number, same: Join.Strategy]>
+    strategy: Strategy<Context>
+    sizes: ReadonlyArray<readonly [size: number, same: Strategy]>
   }>([
     {
       strategy: Join.quorum(({ payload }: Context) => payload),

@@ -1,15 +1,9 @@
 /** The join rules with a number, a share or a time: when they continue, what the join is given, and with what they fail. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
-import {
-  Diagram,
-  InvalidLimit,
-  Join,
-  QuorumNotReached,
-  ToleranceExceeded,
-  Workflow,
-  WorkflowDefinitionError
-} from "sluice"
+import { InvalidLimit, Join, QuorumNotReached, ToleranceExceeded, Workflow, WorkflowDefinitionError } from "sluice"
+import * as Diagram from "sluice/diagram"
+import type { BranchContext, Strategy } from "sluice/types"
 import { eventsOf } from "../../support/events.ts"
 import { Boom, defectsOf, failAfter, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Timeline } from "../../support/timeline.ts"
@@ -19,7 +13,7 @@ class Sized extends Workflow.define("Sized")
   .exit("Done", Workflow.type<unknown>())
   .start("Work") {}
 
-type Context = Workflow.BranchContext<typeof Sized, "Work">
+type Context = BranchContext<typeof Sized, "Work">
 
 const time = new Timeline()
 const split = Sized.split("Work", {
@@ -31,11 +25,11 @@ const bad = { branch: "bad", error: new Boom({ id: "bad" }) }
 const fast = { branch: "fast", value: "fast" }
 const slow = { branch: "slow", value: "slow" }
 
-const joinedBy = (rule: Join.Strategy<Context>) =>
+const joinedBy = (rule: Strategy<Context>) =>
   Sized.implement({ Work: split.join(rule, ({ results, to }) => to.Done(results)) })
 
 /** What the join is given, or the failure of the run, and when that was. */
-const ending = (rule: Join.Strategy<Context>, size = 0) =>
+const ending = (rule: Strategy<Context>, size = 0) =>
   Effect.gen(function* () {
     time.entries.length = 0
     const ended = yield* Effect.result(valueOf(joinedBy(rule).run(size)))
@@ -44,7 +38,7 @@ const ending = (rule: Join.Strategy<Context>, size = 0) =>
   })
 
 describe("atLeast", () => {
-  it.effect.each<{ rule: Join.Strategy<Context>; size?: number; after: number; results: object }>([
+  it.effect.each<{ rule: Strategy<Context>; size?: number; after: number; results: object }>([
     {
       rule: Join.atLeast(1),
       after: 10,
@@ -139,7 +133,7 @@ describe("allSettled", () => {
 
 describe("a number, share or time that is none", () => {
   const cases: ReadonlyArray<
-    readonly [problem: string, make: (value: () => unknown) => Join.Strategy<Context>, value: unknown]
+    readonly [problem: string, make: (value: () => unknown) => Strategy<Context>, value: unknown]
   > = [
     ["atLeast must be a whole number of at least 1, not 0", Join.atLeast as never, 0],
     ["atLeast must be above 0% and at most 100%, not 101%", Join.atLeast as never, "101%"],
@@ -170,7 +164,7 @@ describe("a number, share or time that is none", () => {
 })
 
 describe("the name of a rule", () => {
-  const naming: ReadonlyArray<readonly [rule: Join.Strategy<Context>, event: string, picture: string]> = [
+  const naming: ReadonlyArray<readonly [rule: Strategy<Context>, event: string, picture: string]> = [
     [Join.atLeast(1), "atLeast", "join atLeast 1"],
     [Join.atLeast("60%"), "atLeast", "join atLeast 60%"],
     [Join.atLeast(() => 1), "atLeast", "join computed atLeast"],
@@ -184,7 +178,7 @@ describe("the name of a rule", () => {
     ],
     [Join.allSettled({ failures: () => 1 }), "allSettled", "join computed allSettled"]
   ]
-  const workflowOf = (rule: Join.Strategy<Context>) =>
+  const workflowOf = (rule: Strategy<Context>) =>
     Sized.implement({ Work: Sized.split("Work", { a: () => 1 }).join(rule, ({ to }) => to.Done(1)) })
 
   it.effect.each(naming)("is in events: %#", ([rule, name]) =>

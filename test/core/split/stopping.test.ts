@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, Deferred, Duration, Effect, Exit, Fiber, Scheduler } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, JoinTimeout } from "sluice"
+import type { Strategy } from "sluice/types"
 import { Fan, implement } from "../../support/fan.ts"
 import {
   Boom,
@@ -75,7 +76,7 @@ describe("a decision", () => {
         Fan.split("Work", {
           slow: () => time.track("slow", Effect.never, 500),
           good: () => succeedAfter(10, "good")
-        }).join(Join.partialTimeout("50 millis"), function* ({ results, to }) {
+        }).join(Join.allSettled({ within: "50 millis" }), function* ({ results, to }) {
           yield* time.mark("joined")
           return to.Done(results.interrupted)
         })
@@ -93,7 +94,7 @@ describe("a decision", () => {
         Fan.split("Work", {
           stubborn: () => Effect.uninterruptible(time.track("stubborn", succeedAfter(100, "late"))),
           winner: () => succeedAfter(10, "won")
-        }).join(Join.partialResults(1), function* ({ results, to }) {
+        }).join(Join.atLeast(1), function* ({ results, to }) {
           yield* time.mark("joined")
           return to.Done(results)
         })
@@ -156,7 +157,7 @@ describe("a branch that has not released yet what it acquired", () => {
       expect((yield* valueOf(first.run())).payload).toBe("later")
       expect(time.entries).toEqual(["0 slow acquired", "110 slow released"])
       const partial = implement(
-        Fan.split("Work", branches).join(Join.partialTimeout(60), ({ results, to }) => to.Done(results))
+        Fan.split("Work", branches).join(Join.allSettled({ within: 60 }), ({ results, to }) => to.Done(results))
       )
       expect((yield* valueOf(partial.run())).payload).toEqual({
         successes: [{ branch: "later", value: "later" }],
@@ -171,7 +172,7 @@ describe("a branch that has not released yet what it acquired", () => {
       const dying = Effect.addFinalizer(() => Effect.die(finalizerDied))
       for (const ending of [succeedAfter(10, "value"), Effect.succeed("value")]) {
         const workflow = implement(
-          Fan.split("Work", { a: () => Effect.andThen(dying, ending) }).join(Join.settled, ({ results, to }) =>
+          Fan.split("Work", { a: () => Effect.andThen(dying, ending) }).join(Join.allSettled, ({ results, to }) =>
             to.Done(results)
           )
         )
@@ -179,7 +180,7 @@ describe("a branch that has not released yet what it acquired", () => {
       }
       const failing = implement(
         Fan.split("Work", { a: () => Effect.andThen(dying, failAfter(10, "a")) }).join(
-          Join.settled,
+          Join.allSettled,
           ({ results, to }) => to.Done(results)
         )
       )
@@ -269,7 +270,7 @@ describe("a loser whose finalizer dies", () => {
     { name: "all, failing", strategy: Join.all, winner: failAfter(10, "bad") },
     { name: "tolerate, failing", strategy: Join.tolerate({ failures: 0 }), winner: failAfter(10, "bad") },
     { name: "partialTimeout", strategy: Join.partialTimeout("50 millis"), winner: succeedAfter(10, "won") }
-  ] satisfies ReadonlyArray<{ name: string; strategy: Join.Strategy; winner: Effect.Effect<string, Boom> }>
+  ] satisfies ReadonlyArray<{ name: string; strategy: Strategy; winner: Effect.Effect<string, Boom> }>
 
   it.effect.each(deciding)("fails the run with that defect and nothing else: $name", ({ strategy, winner }) =>
     Effect.gen(function* () {
@@ -277,7 +278,7 @@ describe("a loser whose finalizer dies", () => {
         Fan.split("Work", {
           winner: (): Effect.Effect<string, Boom> => winner,
           loser: () => Effect.ensuring(Effect.never, Effect.die(finalizerDied))
-        }).join(strategy as Join.Strategy, ({ results, to }) => to.Done(results))
+        }).join(strategy as Strategy, ({ results, to }) => to.Done(results))
       )
       const exit = yield* settle(workflow.run())
       expect(defectsOf(exit)).toEqual([finalizerDied])
@@ -342,7 +343,7 @@ describe("a defect of a branch", () => {
           "Work",
           () => [10, 20],
           ({ item }) => (item === 20 ? dieAfter(item, boom) : succeedAfter(100, item))
-        ).join(Join.settled, ({ results, to }) => to.Done(results))
+        ).join(Join.allSettled, ({ results, to }) => to.Done(results))
       )
       expect(defectsOf(yield* settle(workflow.run()))).toEqual([boom])
     })
@@ -378,7 +379,7 @@ describe("a defect of a branch", () => {
         Fan.split("Work", {
           bad: () => Effect.ensuring(failAfter(10, "bad"), Effect.die(finalizerDied)),
           good: () => succeedAfter(20, "good")
-        }).join(Join.settled, ({ results, to }) => to.Done(results))
+        }).join(Join.allSettled, ({ results, to }) => to.Done(results))
       )
       expect(defectsOf(yield* settle(workflow.run()))).toContain(finalizerDied)
     })
@@ -391,7 +392,7 @@ describe("a defect of a branch", () => {
         Fan.split("Work", {
           dying: () => Effect.suspend(() => dieAfter(10, ++started))
         })
-          .join(Join.settled, ({ results, to }) => to.Done(results))
+          .join(Join.allSettled, ({ results, to }) => to.Done(results))
           .retry({ times: 3 })
       )
       expect(defectsOf(yield* settle(workflow.run()))).toEqual([1])
@@ -431,7 +432,7 @@ describe("a branch that is interrupted by itself", () => {
               return item === 1 ? Effect.interrupt : succeedAfter(10, item)
             }),
           { concurrency: 1 }
-        ).join(Join.settled, ({ results, to }) => to.Done(results))
+        ).join(Join.allSettled, ({ results, to }) => to.Done(results))
       )
       expect(isInterrupted(yield* settle(workflow.run()))).toBe(true)
       expect(started).toEqual([0, 1])
@@ -468,7 +469,7 @@ describe("an interruption of the run", () => {
   it.effect.each([
     { name: "all", strategy: Join.all },
     { name: "partialTimeout", strategy: Join.partialTimeout("1 hour") }
-  ] satisfies ReadonlyArray<{ name: string; strategy: Join.Strategy }>)(
+  ] satisfies ReadonlyArray<{ name: string; strategy: Strategy }>)(
     "waits for what the branches release: $name",
     ({ strategy }) =>
       Effect.gen(function* () {
@@ -477,7 +478,7 @@ describe("an interruption of the run", () => {
           Effect.andThen(time.resource(name, 100), Effect.ensuring(Effect.never, Effect.sleep(finalizing)))
         const workflow = implement(
           Fan.split("Work", { a: () => holding("a", 0), b: () => holding("b", 50) }).join(
-            strategy as Join.Strategy,
+            strategy as Strategy,
             ({ to }) => to.Done("never")
           )
         )
@@ -607,7 +608,7 @@ describe("a timeout after the join", () => {
           () => [10, 200],
           ({ item }) => succeedAfter(item, item)
         )
-          .join(Join.settled, ({ results, to }) => to.Done(results))
+          .join(Join.allSettled, ({ results, to }) => to.Done(results))
           .timeout("100 millis")
       )
       expect(yield* failureOf(workflow.run())).toEqual(

@@ -3,8 +3,11 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schedule, Schema, Stream } from "effect"
 import { HttpRouter, HttpServerRequest, HttpServerResponse } from "effect/http"
 import { TestClock } from "effect/testing"
-import { type Handler, Join, Observer, Timeline, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
+import * as Observer from "sluice/observer"
+import * as Timeline from "sluice/timeline"
 import * as Testing from "sluice/testing"
+import type { Handler } from "sluice/types"
 import { eventsOf, told } from "../../support/events.ts"
 import { failAfter, settle, succeedAfter } from "../../support/runs.ts"
 import { problemsOf } from "../../support/wellFormed.ts"
@@ -50,7 +53,7 @@ it.effect("are told where and when a handler emits them", () =>
 
 it.effect("come from everything that does the work of a state, and say in which attempt", () =>
   Effect.gen(function* () {
-    const tokens = <E, R>(Write: Handler.Handler<typeof Writer, "Write", "Check", E, R>) =>
+    const tokens = <E, R>(Write: Handler<typeof Writer, "Write", "Check", E, R>) =>
       Effect.map(emitted(Writer.implement({ Write, Check }).run("x")), (all) =>
         all.map((text) => text.replace(/^.*Token with "(.*)" in attempt/, "$1"))
       )

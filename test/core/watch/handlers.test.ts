@@ -1,5 +1,6 @@
 /** The rows of the table about kinds of handlers. */
 import { DateTime, Effect, Fiber, Schedule } from "effect"
+import { Workflow } from "sluice"
 import { Boom, failAfter, succeedAfter } from "../../support/runs.ts"
 import { holdRows } from "./table.ts"
 import { begins, ends, interruptedAfter, Sub, signalled, sub, Trial, trial, trialOf } from "./trial.ts"
@@ -269,7 +270,10 @@ const calls = [
   "0 One AttemptStarted 1"
 ]
 
-const call = Trial.call("Work", Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+const call = Trial.task(
+  "Work",
+  Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+)
 
 holdRows("a call", [
   {
@@ -326,9 +330,12 @@ holdRows("a call", [
     what: "the function for the exit fails, and the child's steps are undone",
     run: Effect.provide(
       trial(
-        Trial.call("Work", Sub, () => 7, {
-          Good: ({ result, to }) => (result === 8 ? failAfter(5, "case") : Effect.succeed(to.Next(result)))
-        })
+        Trial.task(
+          "Work",
+          Workflow.call(Sub, () => 7, {
+            Good: ({ result, to }) => (result === 8 ? failAfter(5, "case") : Effect.succeed(to.Next(result)))
+          })
+        )
       ),
       sub((to) => succeedAfter(10, to.Good(8)))
     ),

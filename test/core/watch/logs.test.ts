@@ -29,11 +29,13 @@ class Sub extends Workflow.define("Sub")
   .exit("Good", Schema.Void)
   .start("Step") {}
 
-const sub = Sub.layer({
-  Step: Sub.task("Step", ({ to }) => Effect.as(Effect.log("callee"), to.Good())).compensate({
-    Good: () => Effect.log("undo callee")
+const sub = Workflow.layer(
+  Sub.implement({
+    Step: Sub.task("Step", ({ to }) => Effect.as(Effect.log("callee"), to.Good())).compensate({
+      Good: () => Effect.log("undo callee")
+    })
   })
-})
+)
 
 /** A state of every kind, each of whose functions writes a line. */
 class Kinds extends Workflow.define("Kinds")
@@ -81,7 +83,7 @@ const handlers = {
     c: () => Effect.ensuring(Effect.never, Effect.log("loser"))
   })
     .compensate({ a: () => Effect.log("undo branch") })
-    .join(Join.quorum(2), ({ to }) => Effect.as(Effect.log("join"), to.Items())),
+    .join(Join.atLeast(2), ({ to }) => Effect.as(Effect.log("join"), to.Items())),
   Items: Kinds.forEach(
     "Items",
     () => [1],
@@ -92,9 +94,12 @@ const handlers = {
   Wait: Kinds.wait("Wait", { Go: ({ to }) => Effect.as(Effect.log("signal"), to.Pause()) }),
   Pause: Kinds.pause("Pause", 10, ({ to }) => Effect.as(Effect.log("pause"), to.Poll())),
   Poll: Kinds.poll("Poll", ({ to }) => Effect.as(Effect.log("poll"), to.Call()), { schedule: Schedule.spaced(10) }),
-  Call: Kinds.call("Call", Sub, () => undefined, {
-    Good: ({ to }) => Effect.as(Effect.log("exit of callee"), to.Last())
-  }),
+  Call: Kinds.task(
+    "Call",
+    Workflow.call(Sub, () => undefined, {
+      Good: ({ to }) => Effect.as(Effect.log("exit of callee"), to.Last())
+    })
+  ),
   Last: ({ to }: Workflow.Context<typeof Kinds, "Last">) =>
     Effect.as(Effect.andThen(Effect.log("last"), failing), to.Done()),
   Broken: ({ to }: Workflow.Context<typeof Kinds, "Broken">) => to.Undone()

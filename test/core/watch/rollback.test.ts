@@ -1,5 +1,6 @@
 /** The rows of the table about what is undone when a run ends badly, or at an exit that rolls back. */
 import { Effect } from "effect"
+import { Workflow } from "sluice"
 import { type Boom, dieAfter, failAfter, succeedAfter } from "../../support/runs.ts"
 import { type Car, Trip, trip } from "../../support/saga.ts"
 import { holdRows } from "./table.ts"
@@ -40,7 +41,10 @@ const stubborn = () => {
 
 /** A caller whose last step fails when the workflow that it calls has reached its exit. */
 const caller = Trial.implement({
-  Work: Trial.call("Work", Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }).compensate({
+  Work: Trial.task(
+    "Work",
+    Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+  ).compensate({
     Next: () => Effect.sleep(3)
   }),
   Next: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Done(payload)) : failAfter(10, "next"))

@@ -31,7 +31,7 @@ describe("the holder of a handle and an observer", () => {
     Effect.gen(function* () {
       const seen: Array<RunEvent> = []
       const caller = Trial.implement({
-        Work: Trial.call("Work", Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
+        Work: Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
         Next: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Done(payload)) : failAfter(10, "next"))
       })
       const layer = Layer.merge(
@@ -63,7 +63,10 @@ describe("the holder of a handle and an observer", () => {
     Effect.gen(function* () {
       let calls = 0
       const layer = sub((to) => succeedAfter(10, ++calls < 3 ? to.Two(8) : to.Good(9)))
-      const call = Trial.call("Work", Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+      const call = Trial.task(
+        "Work",
+        Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+      )
       const events = yield* eventsOf(Effect.provide(trial(call.retry({ times: 5 })), layer))
       const callees = events.filter(({ _tag, workflow }) => workflow === "Sub" && _tag === "RunFinished")
       expect(callees.map(({ time }) => time)).toEqual([18, 36, 46])
@@ -74,7 +77,10 @@ describe("the holder of a handle and an observer", () => {
 
   it.effect("of a callee, where only the caller's handle is there to watch", () =>
     Effect.gen(function* () {
-      const call = Trial.call("Work", Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+      const call = Trial.task(
+        "Work",
+        Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+      )
       const context = yield* Layer.build(sub((to) => succeedAfter(10, to.Good(8))))
       const handle = yield* Effect.provideContext(trialOf(call).fork("x"), context)
       yield* TestClock.adjust(100)
@@ -93,7 +99,7 @@ describe("a run", () => {
         .exit("Done", Schema.Finite)
         .start("Early", "Work") {}
       const late = Late.implement({ Early: ({ to }) => to.Work(1), Work: ({ payload, to }) => to.Done(payload) })
-      const events = yield* eventsOf(late.runFrom("Work", 2, "x"))
+      const events = yield* eventsOf(late.run("x", { from: { Work: 2 } }))
       expect(events.map(told).slice(0, 2)).toEqual(['0 Work RunStarted with "x"', "0 Work StateEntered with 2"])
       expect(problemsOf(events)).toEqual([])
     })

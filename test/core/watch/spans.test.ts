@@ -152,7 +152,10 @@ describe("the spans of a run", () => {
 
   it.effect("of a callee are below the attempt that calls it", () =>
     Effect.gen(function* () {
-      const call = Trial.call("Work", Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+      const call = Trial.task(
+        "Work",
+        Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+      )
       const layer = sub((to) => Effect.withSpan(succeedAfter(10, to.Good(8)), "work of the callee"))
       const spans = yield* spansOf(Effect.provide(trial(call), layer))
       expect(spans.tree()).toEqual([
@@ -250,7 +253,7 @@ describe("the spans of a rollback", () => {
   it.effect("of a callee's steps are below the caller's run, under the callee's name", () =>
     Effect.gen(function* () {
       const caller = Trial.implement({
-        Work: Trial.call("Work", Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
+        Work: Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
         Next: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Done(payload)) : failAfter(10, "next"))
       })
       const layer = sub((to) => succeedAfter(10, to.Good(8)))
@@ -265,7 +268,7 @@ describe("spans that are cut short", () => {
   const hanging = Trial.split("Work", {
     a: () => Effect.withSpan(Effect.never, "work of a"),
     b: () => Effect.ensuring(Effect.never, Effect.withSpan(Effect.sleep(5), "finalizer of b"))
-  }).join(Join.settled, ({ to }) => to.Next(0))
+  }).join(Join.allSettled, ({ to }) => to.Next(0))
 
   const cuts: ReadonlyArray<{ readonly by: string; readonly run: Effect.Effect<unknown, unknown> }> = [
     { by: "interruption", run: interruptedAfter(10, trial(hanging)) },

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "@effect/vitest"
 import { Effect, type Scope } from "effect"
-import type { Event } from "sluice"
+import type { RunEvent } from "sluice/types"
 import { eventsOf, step, told } from "../../support/events.ts"
 import { problemsOf } from "../../support/wellFormed.ts"
 
@@ -82,7 +82,7 @@ export const holdRows = (of: string, rows: ReadonlyArray<Row>): void => {
 }
 
 /** What is told after a state was entered, until the next one is, or until the run has ended where it ends there. */
-const stepsOf = (events: ReadonlyArray<Event.RunEvent>, visit: string): ReadonlyArray<string> => {
+const stepsOf = (events: ReadonlyArray<RunEvent>, visit: string): ReadonlyArray<string> => {
   const entries = events.filter((event) => event._tag === "StateEntered")
   const entered = entries.find(({ state }) => state === visit)
   const next = entries.find(
@@ -100,7 +100,7 @@ const stepsOf = (events: ReadonlyArray<Event.RunEvent>, visit: string): Readonly
 const ofEvery = ["_tag", "workflow", "runId", "time", "state"]
 
 /** The fields of an event of which the documentation says nothing. */
-const undocumented = (event: Event.RunEvent): ReadonlyArray<string> =>
+const undocumented = (event: RunEvent): ReadonlyArray<string> =>
   Object.keys(event)
     .filter((field) => !ofEvery.includes(field) && !fields.get(event._tag)?.includes(field))
     .map((field) => `${event._tag}.${field}`)

@@ -1,6 +1,7 @@
 /** A state to try handlers in, between the start and what comes next; and workflows that are called and that call. */
 import { Effect, Fiber, Schema } from "effect"
-import { type Handler, Workflow } from "sluice"
+import { Workflow } from "sluice"
+import type { Handler, Transitions } from "sluice/types"
 import { Boom, failAfter } from "../../support/runs.ts"
 
 export class Trial extends Workflow.define("Trial")
@@ -12,7 +13,7 @@ export class Trial extends Workflow.define("Trial")
   .start("Work") {}
 
 /** What the handler of the state is. */
-export type Work<E, R> = Handler.Handler<typeof Trial, "Work", "Next", E, R>
+export type Work<E, R> = Handler<typeof Trial, "Work", "Next", E, R>
 
 /** The workflow of a handler. */
 export const trialOf = <E, R>(Work: Work<E, R>) =>
@@ -66,12 +67,14 @@ export class Sub extends Workflow.define("Sub")
 
 /** The workflow to call, whose first step goes where it says, and takes 3 milliseconds to undo. */
 export const sub = (
-  one: (to: Workflow.Context<typeof Sub, "One">["to"]) => Effect.Effect<Workflow.Transitions<typeof Sub, "One">>
+  one: (to: Workflow.Context<typeof Sub, "One">["to"]) => Effect.Effect<Transitions<typeof Sub, "One">>
 ) =>
-  Sub.layer({
-    One: Sub.task("One", ({ to }) => one(to)).compensate({
-      Two: () => Effect.sleep(3),
-      Good: () => Effect.sleep(3)
-    }),
-    Two: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Good(payload)) : failAfter(5, "two"))
-  })
+  Workflow.layer(
+    Sub.implement({
+      One: Sub.task("One", ({ to }) => one(to)).compensate({
+        Two: () => Effect.sleep(3),
+        Good: () => Effect.sleep(3)
+      }),
+      Two: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Good(payload)) : failAfter(5, "two"))
+    })
+  )

@@ -46,7 +46,10 @@ const plain = (error: unknown): unknown =>
 
 const branches = Trial.split("Work", { a: () => succeedAfter(10, 1), b: ({ attempt }) => failsTimes(1, attempt, 2) })
 const joined = branches.join(Join.all, ({ results, to }) => to.Next(results))
-const call = Trial.call("Work", Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+const call = Trial.task(
+  "Work",
+  Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+)
 const failing = Trial.task("Work", ({ attempt, to }) => failsTimes(2, attempt, to.Next("y")))
 const undos = { flight: () => Effect.sleep(3), hotel: () => failAfter(3, "hotel") }
 

@@ -112,7 +112,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
     Effect.gen(function* () {
       const shop = yield* makeShop
       const below: Layer.Layer<Journal | SqlClient.SqlClient, unknown> = yield* journals[kind]
-      const worker = Layer.fresh(Durable.layer(shop.order, { concurrency: 1, stopWithin: 0 }))
+      const worker = Layer.fresh(Durable.layer(shop.order, { concurrency: 1, shutdownTimeout: 0 }))
       yield* Effect.gen(function* () {
         const [first, services] = [
           yield* Scope.fork(yield* Effect.scope),

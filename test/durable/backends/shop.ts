@@ -6,6 +6,7 @@ import type { SqlClient } from "effect/sql/SqlClient"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
+import type { PostgresOptions } from "sluice/types"
 import { connect, until } from "../postgres.ts"
 
 /** The payload begins as the id. Each state adds to it, so data of another run shows in the outcome. */
@@ -95,7 +96,7 @@ export const query = <Row extends object>(url: string, ...statements: ReadonlyAr
 export const program = <A, E>(
   layer: Layer.Layer<A, E, Durable.Journal | PgClient.PgClient | SqlClient>,
   url: string,
-  { prepare, ...options }: PostgresJournal.Options & Pick<PgClient.PgClientConfig, "prepare"> = {}
+  { prepare, ...options }: PostgresOptions & Pick<PgClient.PgClientConfig, "prepare"> = {}
 ) =>
   Effect.gen(function* () {
     const log: Array<string> = []
@@ -114,11 +115,11 @@ export const program = <A, E>(
     }
   })
 
-export const worker = (partner: Partner, url: string, options?: PostgresJournal.Options) =>
+export const worker = (partner: Partner, url: string, options?: PostgresOptions) =>
   program(Durable.layer(partner.parcel, { shutdownTimeout: 0 }), url, options)
 
 /** A program that only starts runs, sends signals and waits. */
-export const client = (url: string, options?: PostgresJournal.Options) => program(Durable.client(Parcel), url, options)
+export const client = (url: string, options?: PostgresOptions) => program(Durable.client(Parcel), url, options)
 
 /** Repeats a call while the journal is unavailable, for a minute at most. */
 export const insist = <A, E extends { readonly _tag: string }, R>(call: Effect.Effect<A, E, R>) =>

@@ -6,6 +6,7 @@ import { Context, Effect, Exit, Fiber, Latch, Layer, Schema, Scope } from "effec
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import type { SqliteOptions } from "sluice/types"
 import { vi } from "vitest"
 import { Database } from "../../../src/durable/backends/sqlite/Database.ts"
 import { listKeys } from "../../../src/durable/backends/sqlite/shared/list.ts"
@@ -21,7 +22,7 @@ vi.setConfig({ testTimeout: 300_000 })
 
 const served = { Order: [1] }
 
-const open = (options: SqliteJournal.Options) =>
+const open = (options: SqliteOptions) =>
   Effect.map(Layer.build(SqliteJournal.layer(options)), (services) => Context.get(services, Journal))
 
 /** A connection of a program that is none of ours. */

@@ -90,9 +90,12 @@ const places = {
   ],
   "a callee": [
     (bank: Bank) =>
-      Order.call("Pay", Transfer, () => 1, {
-        Sent: (context) => Effect.as(bank.pay("receipt", context), context.to.Ship())
-      }),
+      Order.task(
+        "Pay",
+        Workflow.call(Transfer, () => 1, {
+          Sent: (context) => Effect.as(bank.pay("receipt", context), context.to.Ship())
+        })
+      ),
     ...["hold 1", "send 1", "receipt"]
   ],
   "items that call": [
@@ -105,10 +108,21 @@ const places = {
     ...["hold 1", "send 1", "hold 2", "send 2"]
   ],
   "a callee that fails": [
-    () => Order.call("Pay", Transfer, () => 0, { Sent: ({ to }) => to.Ship() }),
+    () =>
+      Order.task(
+        "Pay",
+        Workflow.call(Transfer, () => 0, { Sent: ({ to }) => to.Ship() })
+      ),
     ...["hold 0", "send 0"]
   ],
-  "a callee in memory": [() => Order.call("Pay", Mail, () => undefined, { Posted: ({ to }) => to.Ship() }), "stamp"]
+  "a callee in memory": [
+    () =>
+      Order.task(
+        "Pay",
+        Workflow.call(Mail, () => undefined, { Posted: ({ to }) => to.Ship() })
+      ),
+    "stamp"
+  ]
 } as const
 
 interface Options {
@@ -248,10 +262,13 @@ describe("a retry that goes back", () => {
         (context) => Effect.as(bank.pay(`payout ${context.results.price.get("cents")}`, context), context.to.Ship())
       ),
     "the function for an outcome": (bank: Bank, next: () => number) =>
-      Order.call("Pay", Quote, next, {
-        Low: (context) => Effect.as(bank.pay("payout 1", context), context.to.Ship()),
-        High: (context) => Effect.as(bank.pay("payout 2", context), context.to.Ship())
-      })
+      Order.task(
+        "Pay",
+        Workflow.call(Quote, next, {
+          Low: (context) => Effect.as(bank.pay("payout 1", context), context.to.Ship()),
+          High: (context) => Effect.as(bank.pay("payout 2", context), context.to.Ship())
+        })
+      )
   }
 
   it.effect.each(Object.entries(afterInput))(
@@ -333,7 +350,10 @@ describe("a retry that goes back", () => {
 
   it.effect("keeps the key of the state in which a callee has failed, if it is called again in one visit", () => {
     const bank = new Bank()
-    const Pay = Order.call("Pay", Transfer, () => -1, { Sent: ({ to }) => to.Ship() }).retry({ times: 2 })
+    const Pay = Order.task(
+      "Pay",
+      Workflow.call(Transfer, () => -1, { Sent: ({ to }) => to.Ship() })
+    ).retry({ times: 2 })
     return Effect.map(play(layerOf(bank, Pay), failed), () => bank.check("send -1", "try"))
   })
 

@@ -43,7 +43,7 @@ const Input = Schema.Struct({ way: Schema.Literals(ways), end: Schema.Literals(e
 
 class Trip extends Workflow.define("Trip")
   .failure(Failure)
-  .store({ steps: Workflow.cell(Schema.Number, { initial: 0 }) })
+  .store({ steps: Schema.Number }, { steps: 0 })
   .signal("Go", Schema.String)
   .state("Plan", Input, ways)
   .state("Act", Schema.String, ["Pay"])
@@ -133,18 +133,27 @@ const trip = {
   )
     .journal(Schema.String)
     .join(Join.all, ({ results, to }) => to.Pay(results.join("-"))),
-  Call: Trip.call("Call", Hotel, ({ payload }) => payload, {
-    Booked: ({ result, to }) => to.Pay(result),
-    Full: ({ to }) => to.Pay("full")
-  }),
-  CallFull: Trip.call("CallFull", Hotel, () => "full", {
-    Booked: ({ result, to }) => to.Pay(result),
-    Full: ({ to }) => to.Pay("full")
-  }),
-  CallClosed: Trip.call("CallClosed", Hotel, () => "closed", {
-    Booked: ({ result, to }) => to.Pay(result),
-    Full: ({ to }) => to.Pay("full")
-  }).catch(({ error, to }) => to.Pay(`${error}`)),
+  Call: Trip.task(
+    "Call",
+    Workflow.call(Hotel, ({ payload }) => payload, {
+      Booked: ({ result, to }) => to.Pay(result),
+      Full: ({ to }) => to.Pay("full")
+    })
+  ),
+  CallFull: Trip.task(
+    "CallFull",
+    Workflow.call(Hotel, () => "full", {
+      Booked: ({ result, to }) => to.Pay(result),
+      Full: ({ to }) => to.Pay("full")
+    })
+  ),
+  CallClosed: Trip.task(
+    "CallClosed",
+    Workflow.call(Hotel, () => "closed", {
+      Booked: ({ result, to }) => to.Pay(result),
+      Full: ({ to }) => to.Pay("full")
+    })
+  ).catch(({ error, to }) => to.Pay(`${error}`)),
   Pay: Trip.task("Pay", ({ input, payload, store, to }) =>
     Effect.gen(function* () {
       yield* note(`pay ${payload}`)
@@ -163,7 +172,7 @@ const travel = (input: typeof Input.Type) =>
     return { outcome: yield* Fiber.join(run), did: deeds.takeAll() }
   })
 
-const inMemory = Layer.provideMerge(Trip.layer(trip), Hotel.layer(hotel))
+const inMemory = Layer.provideMerge(Workflow.layer(Trip.implement(trip)), Workflow.layer(Hotel.implement(hotel)))
 const durable = Layer.provideMerge(Durable.layer(Trip.implement(trip)), Durable.layer(Hotel.implement(hotel)))
 
 /** A process that works on runs. */

@@ -92,7 +92,10 @@ describe("a signal that a durable run answers", () => {
       assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
     }).pipe(
       Effect.provide(
-        Layer.provide(Durable.layer(busy, { stopWithin: 0 }), Layer.succeed(Durable.Journal, { ...journal, commit }))
+        Layer.provide(
+          Durable.layer(busy, { shutdownTimeout: 0 }),
+          Layer.succeed(Durable.Journal, { ...journal, commit })
+        )
       )
     )
   })
@@ -159,7 +162,7 @@ describe("a signal that a durable run answers", () => {
               isBack || ++refusals < 10 ? Effect.void : Effect.die("The journal is asked again and again")
             )
         })
-      const works = Layer.provide(Durable.layer(failing, { stopWithin: 0 }), journalOf())
+      const works = Layer.provide(Durable.layer(failing, { shutdownTimeout: 0 }), journalOf())
       const mine = { works, looks: Layer.provide(Durable.client(Order), journalOf()) }[who]
       return Effect.gen(function* () {
         yield* Durable.start(Order, undefined, { id: "o-1" })

@@ -21,15 +21,19 @@ const nothing = () => undefined
 const agent = Agent.implement({ Ship: Workflow.call(Parcel, () => 0, { Done: ({ to }) => to.Done() }) })
 const callsAgent = Order.task("Ship", Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done() }))
 const order = Order.implement({ Ship: callsAgent.retry({ times: 1 }) })
-const agentInMemory = Agent.layer({ Ship: Workflow.call(Parcel, () => 0, { Done: ({ to }) => to.Done() }) })
-const orderInMemory = Order.layer({ Ship: callsAgent.retry({ times: 1 }) })
+const agentInMemory = Workflow.layer(
+  Agent.implement({ Ship: Workflow.call(Parcel, () => 0, { Done: ({ to }) => to.Done() }) })
+)
+const orderInMemory = Workflow.layer(Order.implement({ Ship: callsAgent.retry({ times: 1 }) }))
 
-const byAttempt = Order.layer({
-  Ship: Order.task(
-    "Ship",
-    Workflow.call(Parcel, ({ attempt }) => attempt, { Done: ({ to }) => to.Done() })
-  ).retry({ times: 1 })
-})
+const byAttempt = Workflow.layer(
+  Order.implement({
+    Ship: Order.task(
+      "Ship",
+      Workflow.call(Parcel, ({ attempt }) => attempt, { Done: ({ to }) => to.Done() })
+    ).retry({ times: 1 })
+  })
+)
 
 const families = [
   ["a parent with another input for each attempt", byAttempt],

@@ -23,7 +23,7 @@ const bags = Trip.forEach(
 describe("a workflow that is to be durable", () => {
   it("has a schema for all that a run stores", () => {
     class Upload extends Workflow.define("Upload")
-      .store({ seen: Workflow.cell(Workflow.type<Date>(), { initial: new Date(0) }), count: Schema.Number })
+      .store({ seen: Workflow.type<Date>(), count: Schema.Number }, { seen: new Date(0) })
       .signal("More", Workflow.type<Blob>())
       .failure(Workflow.type<Error>())
       .state("Send", Workflow.type<Blob>(), ["Done"])

@@ -114,7 +114,7 @@ it.effect.each(["the workflow that it calls is worked on here", "that is done el
           isAway = true
           return to.Stay()
         },
-        Stay: Trip.call("Stay", Hotel, () => undefined, { Booked: ({ to }) => to.Pack() }),
+        Stay: Workflow.call(Hotel, () => undefined, { Booked: ({ to }) => to.Pack() }),
         Pack: ({ to }) => {
           isAway = true
           return to.Off()

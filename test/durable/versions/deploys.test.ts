@@ -199,7 +199,7 @@ const deploy = (table: Table, version: number, cases: object | undefined, isCanc
       for (const id of stands.slice(1)) yield* Durable.start(old.definition, { sum: 1 }, { id })
       yield* signal(old, "waits for a time")
       yield* TestClock.adjust("1 hour")
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(old.workflow, { stopWithin: 0 }), journal)))
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(old.workflow, { shutdownTimeout: 0 }), journal)))
     yield* Effect.gen(function* () {
       yield* signal(old, "has a signal")
       if (isCancelled) for (const id of stands) yield* Durable.cancel(old.definition, id)

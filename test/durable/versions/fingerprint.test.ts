@@ -13,7 +13,7 @@ import { storedClient } from "../storedClient.ts"
 const order = (payload: Schema.Codec<unknown, unknown>) =>
   Workflow.define("Order", { version: 2 })
     .signal("Approval", Schema.String)
-    .store({ total: Workflow.cell(Schema.Number, { initial: 0 }) })
+    .store({ total: Schema.Number }, { total: 0 })
     .state("Charge", payload, ["Done"])
     .exit("Done", Schema.Void)
 const charged = Schema.Struct({ sum: Schema.Number, at: Schema.Date })

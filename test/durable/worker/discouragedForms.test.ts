@@ -141,7 +141,11 @@ describe("a forEach", () => {
   })
 })
 
-const calling = () => Pay.call("Work", Child, () => undefined, { Done: ({ to }) => to.Done() })
+const calling = () =>
+  Pay.task(
+    "Work",
+    Workflow.call(Child, () => undefined, { Done: ({ to }) => to.Done() })
+  )
 
 const compensated = Child.implement({
   Act: Child.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
@@ -183,7 +187,7 @@ describe("a child in memory under a durable parent", () => {
     const local = Local.implement({
       Act: Local.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
     })
-    const pay = Pay.implement({ Work: Pay.call("Work", Local, () => 1, { Done: ({ to }) => to.Done() }) })
+    const pay = Pay.implement({ Work: Workflow.call(Local, () => 1, { Done: ({ to }) => to.Done() }) })
     expect(remarksOn(pay, local)).toEqual([expect.stringMatching(/state 'Work' calls 'Local'.* make it durable/)])
   })
 })

@@ -2,9 +2,10 @@
 import { assert, describe, it } from "@effect/vitest"
 import { DateTime, Effect, Exit, Layer, Logger, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import { type Event, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
+import type { RunEvent } from "sluice/types"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { collecting, step } from "../../support/events.ts"
 import { keepUp } from "../../support/processes.ts"
@@ -26,14 +27,14 @@ const orderOf = (work: Effect.Effect<void>) =>
 /** Processes over one memory that tell a list what happens; each has a Layer of its own. */
 const setUp = (work: Effect.Effect<void> = Effect.void, instead: (journal: Durable.Journal) => object = () => ({})) => {
   const memory = new MemoryDatabase()
-  const events: Array<Event.RunEvent> = []
+  const events: Array<RunEvent> = []
   const logged: Array<unknown> = []
   const journal = Layer.sync(Durable.Journal, () => {
     const journal = make(memory)
     return { ...journal, ...instead(journal) }
   })
   const logger = Logger.layer([Logger.make(({ message }) => void logged.push(...[message].flat()))])
-  const process = Durable.layer(orderOf(work), { stopWithin: "5 seconds" }).pipe(
+  const process = Durable.layer(orderOf(work), { shutdownTimeout: "5 seconds" }).pipe(
     Layer.provide([collecting(events), logger])
   )
   const told = () =>

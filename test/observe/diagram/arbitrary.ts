@@ -1,7 +1,7 @@
 /** Graphs whose places have the names that a language of pictures, or JavaScript itself, has a use for. */
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import type { Diagram } from "sluice"
+import type { Drawable } from "sluice/types"
 import { character } from "../../support/character.ts"
 
 /** What every object has without having been given it. */
@@ -35,8 +35,8 @@ export const graphOf = (
   title: string,
   names: ReadonlyArray<string>,
   targetsOf: (index: number) => ReadonlyArray<string>,
-  { entries = names.slice(0, 1), fallback = [] }: Partial<Pick<Diagram.Drawable["graph"], "entries" | "fallback">> = {}
-): Diagram.Drawable => ({
+  { entries = names.slice(0, 1), fallback = [] }: Partial<Pick<Drawable["graph"], "entries" | "fallback">> = {}
+): Drawable => ({
   graph: {
     name: title,
     version: 1,
@@ -57,14 +57,12 @@ export const graphOf = (
   }
 })
 
-export const drawable: fc.Arbitrary<Diagram.Drawable> = fc
-  .uniqueArray(name, { minLength: 2, maxLength: 14 })
-  .chain((names) => {
-    const targets = fc.array(fc.array(fc.constantFrom(...names), { maxLength: 6 }), {
-      minLength: names.length,
-      maxLength: names.length
-    })
-    return fc
-      .record({ fallback: fc.subarray(names), entries: fc.subarray(names, { minLength: 1 }), title: name, targets })
-      .map(({ targets, title, ...rest }) => graphOf(title, names, (index) => targets[index]!, rest))
+export const drawable: fc.Arbitrary<Drawable> = fc.uniqueArray(name, { minLength: 2, maxLength: 14 }).chain((names) => {
+  const targets = fc.array(fc.array(fc.constantFrom(...names), { maxLength: 6 }), {
+    minLength: names.length,
+    maxLength: names.length
   })
+  return fc
+    .record({ fallback: fc.subarray(names), entries: fc.subarray(names, { minLength: 1 }), title: name, targets })
+    .map(({ targets, title, ...rest }) => graphOf(title, names, (index) => targets[index]!, rest))
+})

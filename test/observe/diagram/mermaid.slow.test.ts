@@ -5,7 +5,8 @@
  */
 import * as fc from "fast-check"
 import mermaid from "mermaid"
-import { Diagram } from "sluice"
+import * as Diagram from "sluice/diagram"
+import type { Drawable } from "sluice/types"
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { adExchange } from "../../../examples/ad-exchange/handlers.ts"
 import { Flight } from "../../support/travel-booking/flight.ts"
@@ -48,19 +49,19 @@ const collapsed = (text: string): string =>
     .replace(/\s+/g, " ")
     .trim()
 
-const namesOf = ({ graph }: Diagram.Drawable): ReadonlyArray<string> => graph.places.map(({ name }) => collapsed(name))
+const namesOf = ({ graph }: Drawable): ReadonlyArray<string> => graph.places.map(({ name }) => collapsed(name))
 
 /** All edges: also those that lead to an entry, and to the fallback. */
-const edgesOf = ({ graph: { entries, fallback, places } }: Diagram.Drawable): number =>
+const edgesOf = ({ graph: { entries, fallback, places } }: Drawable): number =>
   places.reduce((sum, { targets }) => sum + new Set(targets).size, entries.length + new Set(fallback).size)
 
 /** The nodes that stand for no place: the marks of the entries, and "any state". */
-const marksOf = ({ graph: { entries, fallback } }: Diagram.Drawable): ReadonlyArray<string> => [
+const marksOf = ({ graph: { entries, fallback } }: Drawable): ReadonlyArray<string> => [
   ...entries.map(() => ""),
   ...(fallback.length === 0 ? [] : ["any state"])
 ]
 
-const expectDrawn = async (drawable: Diagram.Drawable) => {
+const expectDrawn = async (drawable: Drawable) => {
   const { edges, groups, nodes, title } = await render(Diagram.mermaid(drawable))
   expect(nodes.toSorted()).toEqual([...namesOf(drawable), ...marksOf(drawable)].toSorted())
   expect({ edges, groups }).toEqual({ edges: edgesOf(drawable), groups: [] })

@@ -1,7 +1,7 @@
 /** Without the package that draws it, there is no SVG, but a failure that says so. */
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { Diagram } from "sluice"
+import * as Diagram from "sluice/diagram"
 import { vi } from "vitest"
 import { chain } from "./graphs.ts"
 

@@ -2,7 +2,9 @@
 import { it as effectIt } from "@effect/vitest"
 import { Cause, Effect, Exit, Schema } from "effect"
 import * as fc from "fast-check"
-import { Diagram, Workflow } from "sluice"
+import { Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
+import type { Drawable } from "sluice/types"
 import { describe, expect, it } from "vitest"
 import { Flight } from "../../support/travel-booking/flight.ts"
 import { Hotel } from "../../support/travel-booking/hotel.ts"
@@ -24,11 +26,7 @@ class Guarded extends Workflow.define("Guarded")
   .start("Ask", "Tell") {}
 
 /** What a picture says of a run: the lines of its nodes, what the run has to do with them, and the way it took. */
-const overlay = (
-  drawable: Diagram.Drawable,
-  run: ReadonlyArray<RunEvent>,
-  callees: ReadonlyArray<Diagram.Drawable> = []
-) => {
+const overlay = (drawable: Drawable, run: ReadonlyArray<RunEvent>, callees: ReadonlyArray<Drawable> = []) => {
   const source = Diagram.mermaid(drawable, { run, callees })
   const before = readMermaid(Diagram.mermaid(drawable, { callees }))
   const { nodes, statuses, taken, unread } = readMermaid(source)

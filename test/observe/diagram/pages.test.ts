@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { Data, Effect, Schema } from "effect"
-import { Diagram, Join, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
 import { expect, it } from "vitest"
 import { adExchange } from "../../../examples/ad-exchange/handlers.ts"
 

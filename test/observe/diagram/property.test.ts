@@ -1,7 +1,7 @@
 /** Whatever its places are called and however they are connected, a diagram has each of them, and each edge, once. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
-import { Diagram } from "sluice"
+import * as Diagram from "sluice/diagram"
 import { expect, it } from "vitest"
 import { drawable } from "./arbitrary.ts"
 import { contentsOf, decodeId, readMermaid, readSvg, withoutPort } from "./read.ts"

@@ -1,5 +1,5 @@
 /** Reading a diagram back: the nodes and edges that are in it. */
-import type { Diagram } from "sluice"
+import type { Drawable } from "sluice/types"
 import { type Element, elementsOf, parseXml } from "./xml.ts"
 
 export interface Node {
@@ -106,7 +106,7 @@ export const readMermaid = (source: string) => {
 }
 
 /** Every place of a graph, and every edge, as the ids of an SVG have them. */
-export const contentsOf = ({ graph }: Diagram.Drawable, path = "") => ({
+export const contentsOf = ({ graph }: Drawable, path = "") => ({
   places: graph.places.map(({ name }) => path + name),
   edges: graph.places.flatMap(({ name, targets }) =>
     [...new Set(targets)].map((target) => `${path}${name}->${path}${target}`)

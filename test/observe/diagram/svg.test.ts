@@ -1,7 +1,8 @@
 /** An SVG shows every state and edge once, and no node lies upon another. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { Diagram } from "sluice"
+import * as Diagram from "sluice/diagram"
+import type { DiagramOptions, Drawable } from "sluice/types"
 import { adExchange } from "../../../examples/ad-exchange/handlers.ts"
 import { Flight } from "../../support/travel-booking/flight.ts"
 import { Hotel } from "../../support/travel-booking/hotel.ts"
@@ -9,8 +10,7 @@ import { trip } from "../../support/travel-booking/trip.ts"
 import { chain, countdown, diamond, everything, Inner, middle, outer, sixty } from "./graphs.ts"
 import { contentsOf, decodeId, readSvg } from "./read.ts"
 
-const draw = (drawable: Diagram.Drawable, options?: Diagram.DiagramOptions) =>
-  Effect.map(Diagram.svg(drawable, options), readSvg)
+const draw = (drawable: Drawable, options?: DiagramOptions) => Effect.map(Diagram.svg(drawable, options), readSvg)
 
 const placesIn = ({ nodes }: ReturnType<typeof readSvg>) =>
   nodes.map(({ id }) => id).filter((id) => !/(^|\/)~(to|any)/.test(id))

@@ -1,6 +1,6 @@
 /** Whatever happened, it is drawn: in lines that are wide enough, as SVG that is well-formed, with nothing upon another. */
 import * as fc from "fast-check"
-import { Timeline } from "sluice"
+import * as Timeline from "sluice/timeline"
 import { describe, expect, it } from "vitest"
 import { anything, runs } from "./arbitrary.ts"
 import { readTimeline } from "./read.ts"

@@ -28,7 +28,7 @@ it("does not count the compensation of a step that leaves the loop", () => {
 it("counts the steps that a callee passes to its caller", () => {
   const Monthly = Workflow.define("Monthly").state("Renew", Schema.Void, ["Renew"]).start("Renew")
   const { graph } = Monthly.implement({
-    Renew: Monthly.call("Renew", Payment, () => "paid" as const, {
+    Renew: Workflow.call(Payment, () => "paid" as const, {
       Paid: ({ to }) => to.Renew(),
       Held: ({ to }) => to.Renew()
     })

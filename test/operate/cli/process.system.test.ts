@@ -4,7 +4,7 @@
  */
 import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
-import { Diagram } from "sluice"
+import * as Diagram from "sluice/diagram"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { isLong, long } from "../../support/long.ts"
 import { trip } from "../../support/travel-booking/trip.ts"

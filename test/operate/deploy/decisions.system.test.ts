@@ -14,7 +14,7 @@ import { postgresJournal, serverOfTests } from "../../durable/postgres.ts"
 const Sorted = Schema.Struct({ cents: Schema.Int, shelf: Schema.String })
 
 class Order extends Workflow.define("Order")
-  .store({ limit: Workflow.cell(Schema.Int, { initial: 500 }) })
+  .store({ limit: Schema.Int }, { limit: 500 })
   .signal("Approval", Schema.Struct({ upTo: Schema.Int }))
   .state("Check", Schema.Struct({ cents: Schema.Int, score: Schema.Finite }), ["Sort", "Declined"])
   .state("Sort", Sorted, ["Approve", "Charge"])

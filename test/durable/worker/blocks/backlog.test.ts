@@ -2,11 +2,12 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Array, Clock, Effect, Layer, Logger, Metric, Schema, type Scope } from "effect"
 import { PrometheusMetrics } from "effect/observability"
-import { type Event, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as Diagram from "sluice/diagram"
 import * as Durable from "sluice/durable"
 import * as Metrics from "sluice/metrics"
 import * as Observer from "sluice/observer"
+import type { RunEvent } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
 import { peakOf } from "../../../support/rates.ts"
@@ -114,9 +115,9 @@ play("retrying a parent names its blocked child", function* (memory) {
 })
 
 describe("`RunParked`", () => {
-  const observed = <A, E>(events: Array<Event.RunEvent>, layer: Layer.Layer<A, E, Durable.Journal>) =>
+  const observed = <A, E>(events: Array<RunEvent>, layer: Layer.Layer<A, E, Durable.Journal>) =>
     Layer.provide(layer, [Observer.layer((event) => void events.push(event)), Metrics.layer])
-  const parks = (events: ReadonlyArray<Event.RunEvent>) => events.filter((event) => event._tag === "RunParked")
+  const parks = (events: ReadonlyArray<RunEvent>) => events.filter((event) => event._tag === "RunParked")
 
   play("has the reason of a block, and comes after the journal has stored it", function* (memory) {
     const journal = make(memory)
@@ -140,7 +141,7 @@ describe("`RunParked`", () => {
     const cancel = Effect.orDie(Effect.provide(Durable.cancel(Bill, "b"), inProcess(memory, Durable.client(Bill))))
     const commit: typeof journal.commit = (change) =>
       Effect.andThen(change.standing?.status === "blocked" ? cancel : Effect.void, journal.commit(change))
-    const events: Array<Event.RunEvent> = []
+    const events: Array<RunEvent> = []
     const bills = Layer.provide(
       observed(events, Durable.layer(declined)),
       Layer.succeed(Durable.Journal, { ...journal, commit })
@@ -152,7 +153,7 @@ describe("`RunParked`", () => {
   })
 
   play("makes a diagram of the events show the run as blocked until it is retried", function* (memory) {
-    const events: Array<Event.RunEvent> = []
+    const events: Array<RunEvent> = []
     yield* Effect.gen(function* () {
       yield* Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.sleep(5000))
       expect(Diagram.mermaid(Bill, { run: events })).toContain("class Pay blocked")
@@ -175,7 +176,7 @@ describe("`RunParked`", () => {
           : waiting.after(fee * 1000, ({ run, stay }) => Effect.as(Effect.log(run.idempotencyKey), stay()))
       return Durable.layer(Invoice.implement({ Open: charged.after(deadline * 1000, ({ to }) => to.Closed()) }))
     }
-    const events: Array<Event.RunEvent> = []
+    const events: Array<RunEvent> = []
     const started = Effect.andThen(Durable.start(Invoice, undefined), Effect.sleep("1 minute"))
     yield* Effect.provide(started, inProcess(memory, withTimers(10, 300)))
     yield* Effect.provide(Effect.sleep("10 minutes"), inProcess(memory, observed(events, withTimers(undefined, 200))))
@@ -188,7 +189,7 @@ describe("`RunParked`", () => {
   play("reports a run that a deploy has blocked once, and leaves no run counted as active", function* (memory) {
     class Changed extends Workflow.define("Bill").state("Pay", Schema.String, ["Paid"]).exit("Paid").start("Pay") {}
     yield* Effect.provide(Durable.start(Bill, 1, { id: "b" }), inProcess(memory, Durable.client(Bill)))
-    const events: Array<Event.RunEvent> = []
+    const events: Array<RunEvent> = []
     const changed = Durable.layer(Changed.implement({ Pay: ({ to }) => to.Paid() }))
     yield* Effect.gen(function* () {
       yield* Effect.sleep(5000)

@@ -51,7 +51,7 @@ const processes = (Copy_: typeof all | typeof first, report: "done" | "full" = "
   })
   const memory = new MemoryDatabase()
   const live = Layer.suspend(() =>
-    Durable.layer(backup, { stopWithin: 0 }).pipe(
+    Durable.layer(backup, { shutdownTimeout: 0 }).pipe(
       Layer.provideMerge(Durable.layer(copy)),
       Layer.provide(Layer.sync(Durable.Journal, () => make(memory)))
     )

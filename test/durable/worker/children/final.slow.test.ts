@@ -62,14 +62,20 @@ const setUp = () => {
           place
         ]
     ).compensate({ Pay: () => Effect.void }),
-    Call: Order.call("Call", Charge, ({ payload }) => payload, {
-      Paid: ({ to }) => to.Done("paid"),
-      Mailed: ({ to }) => to.Done("paid")
-    })
+    Call: Order.task(
+      "Call",
+      Workflow.call(Charge, ({ payload }) => payload, {
+        Paid: ({ to }) => to.Done("paid"),
+        Mailed: ({ to }) => to.Done("paid")
+      })
+    )
       .timeout("1 hour")
       .retry({ times: 1 })
       .catchTag("StateTimeout", ({ to }) => to.Done("late")),
-    Nested: Order.call("Nested", Middle, ({ payload }) => payload, { Done: ({ to }) => to.Done("paid") })
+    Nested: Order.task(
+      "Nested",
+      Workflow.call(Middle, ({ payload }) => payload, { Done: ({ to }) => to.Done("paid") })
+    )
       .timeout("1 hour")
       .retry({ times: 1 })
       .catchTag("StateTimeout", ({ to }) => to.Done("late")),

@@ -48,7 +48,7 @@ const next = ({ to }: Choosing<"Charge">, isFinal = false) => (isFinal ? to.Sett
 const pay = ({ to }: Choosing<"Confirm">) => Effect.as(Effect.sleep("10 seconds"), to.Paid())
 const slowly = { Confirm: pay, Settle: pay }
 
-const order = Order.implement({ Pay: Order.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() }) })
+const order = Order.implement({ Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() }) })
 
 /** Starts an order, and kills its process after five seconds. `then` comes before the next process. */
 const killed = <E>(
@@ -178,10 +178,10 @@ describe("a callee in memory whose process dies", () => {
         ...slowly
       })
       const checkout = Checkout.implement({
-        Pay: Checkout.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+        Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
       })
       const outer = Order.implement({
-        Pay: Order.call("Pay", Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
+        Pay: Workflow.call(Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
       })
       const layer = Layer.provide(
         Durable.layer(outer),
@@ -197,10 +197,10 @@ describe("a callee in memory whose process dies", () => {
     Effect.gen(function* () {
       const bank = partner()
       const checkout = Checkout.implement({
-        Pay: Checkout.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+        Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
       })
       const outer = Order.implement({
-        Pay: Order.call("Pay", Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
+        Pay: Workflow.call(Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
       })
       const callees = Layer.provide(Workflow.layer(checkout), Durable.layer(charging(bank)))
       expect(yield* killed(Layer.provide(Durable.layer(outer), callees), "cancel")).toMatchObject({
@@ -267,7 +267,10 @@ describe.each([
   ["in memory", Workflow.layer as unknown as typeof Durable.layer],
   ["that is durable", Durable.layer]
 ])("a callee %s whose first refund fails", (_, provide) => {
-  const call = Order.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+  const call = Order.task(
+    "Pay",
+    Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+  )
 
   it.effect.each([
     ["a retry", call.retry({ times: 1 }), Effect.die("no van")],

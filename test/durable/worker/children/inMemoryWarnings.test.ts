@@ -27,10 +27,10 @@ const twice = (durable: ReadonlyArray<"Order" | "Checkout" | "Payment">, hasRefu
     })
     const payment = Payment.implement({ Work: hasRefund ? charge.compensate({}, { unfinished: () => {} }) : charge })
     const checkout = Checkout.implement({
-      Work: Checkout.call("Work", Payment, () => undefined, { Done: ({ to }) => to.Done() })
+      Work: Workflow.call(Payment, () => undefined, { Done: ({ to }) => to.Done() })
     })
     const order = Order.implement({
-      Work: Order.call("Work", Checkout, () => undefined, { Done: ({ to }) => to.Done() })
+      Work: Workflow.call(Checkout, () => undefined, { Done: ({ to }) => to.Done() })
     })
     const layers = (durable.includes("Order") ? Durable.layer(order) : Workflow.layer(order)).pipe(
       Layer.provide(durable.includes("Checkout") ? Durable.layer(checkout) : Workflow.layer(checkout)),
@@ -75,11 +75,15 @@ it.live("a delayed transition to a final state with `.on` makes the steps of a c
     let refunds = 0
     const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
     const plan = Plan.implement({
-      Charge: Plan.call("Charge", Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
+      Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
       Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
     })
     const layer = Durable.layer(plan).pipe(
-      Layer.provide([Bill.layer({ Charge }), Layer.succeed(Durable.Journal, make()), Logger.layer([])])
+      Layer.provide([
+        Workflow.layer(Bill.implement({ Charge })),
+        Layer.succeed(Durable.Journal, make()),
+        Logger.layer([])
+      ])
     )
     assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
   })

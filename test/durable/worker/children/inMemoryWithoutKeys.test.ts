@@ -22,7 +22,11 @@ class Order extends Workflow.define("Order")
   .start("Price") {}
 
 const calls = {
-  "a call": () => Quote.call("AddTax", Tax, ({ payload }) => payload, { Ok: ({ to }) => to.Ok() }),
+  "a call": () =>
+    Quote.task(
+      "AddTax",
+      Workflow.call(Tax, ({ payload }) => payload, { Ok: ({ to }) => to.Ok() })
+    ),
   "items that call": () =>
     Quote.forEach(
       "AddTax",
@@ -43,7 +47,7 @@ const restarted = (
     Rate: ({ to }) => to.AddTax(++rate),
     AddTax: untyped<ReturnType<(typeof calls)["a call"]>>(AddTax)
   })
-  const order = Order.implement({ Price: Order.call("Price", Quote, () => rate, { Ok: ({ to }) => to.Ok() }) })
+  const order = Order.implement({ Price: Workflow.call(Quote, () => rate, { Ok: ({ to }) => to.Ok() }) })
   const children = Layer.provide(Workflow.layer(quote), Workflow.layer(tax))
   const layer = Layer.provide(Durable.layer(order, options), children)
   return Effect.andThen(
@@ -85,7 +89,7 @@ it.effect("items whose function cannot see its key are not read", () =>
         ({ index }) => index
       ).join(Join.all, ({ to }) => to.Ok())
     })
-    const order = Order.implement({ Price: Order.call("Price", Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
+    const order = Order.implement({ Price: Workflow.call(Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
     const layer = Layer.provide(Durable.layer(order, options), Workflow.layer(quote))
     const run = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Durable.wait(Order, "o"))
     yield* new Office().process(layer, run)

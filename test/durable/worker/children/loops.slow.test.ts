@@ -36,7 +36,7 @@ it.live.each([0, 1, 2])("the charge of month %i blocks its repetition", (paidMon
     Reserve: Plan.task("Reserve", ({ to }) => to.Month({ month: 0, hold: ++holds })).compensate({
       Month: () => Effect.void
     }),
-    Month: Plan.call("Month", Bill, ({ payload }) => payload, {
+    Month: Workflow.call(Bill, ({ payload }) => payload, {
       Done: ({ payload, to }) => (payload.month < 2 ? to.Month({ ...payload, month: payload.month + 1 }) : to.Close())
     }),
     Close: ({ to }) => (holds === 1 ? Effect.die("down") : Effect.succeed(to.Done()))

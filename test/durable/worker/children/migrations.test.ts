@@ -26,7 +26,10 @@ const child = Durable.layer(
   Approval.implement({ Wait: Approval.wait("Wait", {}).after("10 minutes", ({ to }) => to.Approved()) }),
   options
 )
-const Ask = V1.call("Ask", Approval, () => undefined, { Approved: ({ to }) => to.Done() })
+const Ask = V1.task(
+  "Ask",
+  Workflow.call(Approval, () => undefined, { Approved: ({ to }) => to.Done() })
+)
 const first = (timeout: "5 minutes" | "1 hour") =>
   Layer.provideMerge(
     Durable.layer(V1.implement({ Ask: Ask.timeout(timeout).catch(() => Effect.die("late")) }), options),

@@ -76,7 +76,10 @@ const play = ({ input = () => 1, kind, place, trouble }: Case) => {
   const receipt = (context: Context & Pick<Workflow.Context<typeof Order, "Pay">, "to">) =>
     pay("receipt", context, context.to.Done(), "outcome")
   // Both callees have the same input and the same exit.
-  const call = Order.call("Pay", (place === "nested" ? Middle : Transfer) as typeof Transfer, input, { Sent: receipt })
+  const call = Order.task(
+    "Pay",
+    Workflow.call((place === "nested" ? Middle : Transfer) as typeof Transfer, input, { Sent: receipt })
+  )
   const branch = Workflow.call(Transfer, input)
   const work = {
     branch: () => Order.split("Pay", { branch }).join(Join.all, receipt),
@@ -160,10 +163,13 @@ it.effect("`unfinished` around the retries of a call undoes the key of its outco
   const flaky = Flaky.implement({ Try: ({ to }) => (calls++ === 0 ? Effect.fail("down") : Effect.succeed(to.Tried())) })
   const order = Order.implement({
     Reserve: ({ to }) => to.Pay(),
-    Pay: Order.call("Pay", Flaky, () => undefined, {
-      Tried: (context) =>
-        Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
-    })
+    Pay: Order.task(
+      "Pay",
+      Workflow.call(Flaky, () => undefined, {
+        Tried: (context) =>
+          Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
+      })
+    )
       .retry({ times: 2 })
       .compensate({}, { unfinished: bank.refund })
   })
@@ -184,9 +190,12 @@ it.effect("each signal of a repeated callee in memory has a key of its own", () 
     let calls = 0
     const order = Order.implement({
       Reserve: ({ to }) => to.Pay(),
-      Pay: Order.call("Pay", Card, () => undefined, {
-        Paid: ({ to }) => (++calls < 3 ? Effect.fail("down") : Effect.succeed(to.Done()))
-      }).retry({ times: 2 })
+      Pay: Order.task(
+        "Pay",
+        Workflow.call(Card, () => undefined, {
+          Paid: ({ to }) => (++calls < 3 ? Effect.fail("down") : Effect.succeed(to.Done()))
+        })
+      ).retry({ times: 2 })
     })
     const sending = Effect.forEach(["a", "b", "c"], (name) =>
       Effect.delay(card.signal("o/Pay", "Card", name), "1 minute")

@@ -26,7 +26,7 @@ const live = (deeds: Deeds) =>
   Layer.provideMerge(
     Durable.layer(
       Trip.implement({
-        Stay: Trip.call("Stay", Hotel, () => undefined, { Booked: ({ to }) => to.Off() })
+        Stay: Workflow.call(Hotel, () => undefined, { Booked: ({ to }) => to.Off() })
       })
     ),
     Durable.layer(

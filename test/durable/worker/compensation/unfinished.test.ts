@@ -17,7 +17,7 @@ class Order extends Workflow.define("Order")
 
 const charging = (log: Array<string>, end: Effect.Effect<void>) =>
   Order.task("Charge", ({ payload, run, to }) => {
-    log.push(`charge ${payload} as ${short(run.key)}`)
+    log.push(`charge ${payload} as ${short(run.idempotencyKey)}`)
     return Effect.as(end, to.Ship(payload))
   }).compensate({}, { unfinished: ({ payload, workKey }) => void log.push(`undo ${payload} of ${short(workKey)}`) })
 
@@ -26,7 +26,7 @@ const ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) => to.Shi
 const process = <R>(
   memory: MemoryDatabase,
   order: Workflow.Workflow<typeof Order, Errors.CompensationFailed | "sold out", R>
-) => Durable.layer(order, { stopWithin: 0 }).pipe(Layer.provide(Layer.sync(Durable.Journal, () => make(memory))))
+) => Durable.layer(order, { shutdownTimeout: 0 }).pipe(Layer.provide(Layer.sync(Durable.Journal, () => make(memory))))
 
 const start = Durable.start(Order, "card", { id: "o-1" })
 const ending = Effect.exit(Durable.wait(Order, "o-1"))
@@ -123,7 +123,7 @@ it.effect("work that the next process begins again is undone as that, and what i
           to.Ship(payload)
         )
       )
-        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.key)) })
+        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
         .retry({ times: 1 })
       const Ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
         payload === "" ? Effect.succeed(to.Shipped(payload)) : Effect.die("no address")
@@ -142,7 +142,7 @@ it.effect("an attempt that the option `rollback` spares is undone when another o
     const Charge = Order.task("Charge", ({ payload, to }) =>
       Effect.suspend(() => (++count < 3 ? Effect.fail("sold out" as const) : Effect.succeed(to.Ship(payload))))
     )
-      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.key)) })
+      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
       .retry({ times: 2, schedule: Schedule.spaced("1 hour") })
     const order = Order.implement({ Charge, Ship: ship }, { rollback: () => count === 2 })
     yield* Effect.provide(Effect.andThen(start, ending), process(new MemoryDatabase(), order))
@@ -161,7 +161,7 @@ it.effect("work that is undone while its run waits is undone once more when it h
   Effect.gen(function* () {
     const log: Array<string> = []
     const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
-      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.key)) })
+      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
       .timeout("1 hour")
       .retry({ times: 1 })
     const live = Layer.provide(
@@ -199,8 +199,8 @@ describe("each time that the work of a state has come to nothing", () => {
       {
         unfinished: ({ run, workKey }) => {
           // Each is another one to whoever is asked by that.
-          assert.notInclude(log, short(run.key))
-          log.push(short(run.key), `undo ${short(workKey)}`)
+          assert.notInclude(log, short(run.idempotencyKey))
+          log.push(short(run.idempotencyKey), `undo ${short(workKey)}`)
         }
       }
     )

@@ -43,7 +43,7 @@ it.effect("undoes branches and called runs of earlier processes", () =>
         .journal(Schema.Number)
         .compensate(({ item, value }) => say(`unfly ${item} ${value}`))
         .join(Join.all, ({ to }) => to.Hotel("Ritz")),
-      Hotel: Trip.call("Hotel", Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Pay(result) }),
+      Hotel: Workflow.call(Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Pay(result) }),
       Pay: Trip.pause("Pay", "1 day", ({ payload, to }) =>
         payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("broke")
       )
@@ -86,7 +86,7 @@ it.effect("cancels a called run with its caller, also when the process of that h
       Confirm: Hotel.pause("Confirm", "1 day", ({ payload, to }) => to.Booked(payload))
     })
     const rest = Rest.implement({
-      Sleep: Rest.call("Sleep", Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Rested(result) })
+      Sleep: Workflow.call(Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Rested(result) })
     })
     const memory = new MemoryDatabase()
     const journal = make(memory)
@@ -209,7 +209,7 @@ it.effect("begins the policies of branches anew in the next process, but not wha
       })
       return Layer.fresh(
         Layer.provide(
-          Durable.layer(search, { stopWithin: 0 }),
+          Durable.layer(search, { shutdownTimeout: 0 }),
           Layer.sync(Durable.Journal, () => make(memory))
         )
       )
@@ -254,7 +254,7 @@ it.effect("does all items again in the next attempt, also those that an earlier 
     const memory = new MemoryDatabase()
     const process = (ends: ReadonlyArray<Effect.Effect<number, string>>) =>
       Layer.provide(
-        Durable.layer(trip(ends), { stopWithin: 0 }),
+        Durable.layer(trip(ends), { shutdownTimeout: 0 }),
         Layer.sync(Durable.Journal, () => make(memory))
       )
     const begun = Effect.andThen(Durable.start(Trip, ["a", "b"], { id: "t" }), Effect.sleep("1 minute"))

@@ -18,7 +18,7 @@ class Hotel extends Workflow.define("Hotel")
 
 class Trip extends Workflow.define("Trip")
   .failure(Schema.Union([Schema.String, Errors.CompensationFailed]))
-  .store({ steps: Workflow.cell(Schema.Number, { initial: 0 }) })
+  .store({ steps: Schema.Number }, { steps: 0 })
   .signal("Go", Schema.String)
   .state("Plan", Schema.String, ["Work"])
   .state("Work", Schema.String, ["Pay"])
@@ -62,7 +62,7 @@ const fails = Effect.andThen(note("try"), Effect.fail("busy"))
 /** Each ends in the state `Pay`. */
 const kinds = {
   "does a task": Trip.task("Work", ({ payload, run, to }) =>
-    Effect.as(note(short(run.key)), to.Pay(payload))
+    Effect.as(note(short(run.idempotencyKey)), to.Pay(payload))
   ).compensate(undo),
   "takes a while": Trip.task("Work", ({ payload, to }) =>
     Effect.delay(Effect.as(note("work"), to.Pay(payload)), "1 minute")
@@ -112,24 +112,36 @@ const kinds = {
     ({ payload }) => [...payload],
     ({ item }) => Effect.as(note(item), item)
   ).join(Join.all, ({ results, to }) => to.Pay(results.join("-"))),
-  "calls a workflow": Trip.call("Work", Hotel, ({ payload }) => payload, {
-    Booked: ({ result, to }) => to.Pay(result),
-    Full: ({ to }) => to.Pay("full")
-  }),
-  "calls one that is full": Trip.call("Work", Hotel, () => "", {
-    Booked: ({ result, to }) => to.Pay(result),
-    Full: ({ to }) => to.Pay("full")
-  }),
-  "calls one for too long": Trip.call("Work", Hotel, ({ payload }) => payload, {
-    Booked: ({ result, to }) => to.Pay(result),
-    Full: ({ to }) => to.Pay("full")
-  })
+  "calls a workflow": Trip.task(
+    "Work",
+    Workflow.call(Hotel, ({ payload }) => payload, {
+      Booked: ({ result, to }) => to.Pay(result),
+      Full: ({ to }) => to.Pay("full")
+    })
+  ),
+  "calls one that is full": Trip.task(
+    "Work",
+    Workflow.call(Hotel, () => "", {
+      Booked: ({ result, to }) => to.Pay(result),
+      Full: ({ to }) => to.Pay("full")
+    })
+  ),
+  "calls one for too long": Trip.task(
+    "Work",
+    Workflow.call(Hotel, ({ payload }) => payload, {
+      Booked: ({ result, to }) => to.Pay(result),
+      Full: ({ to }) => to.Pay("full")
+    })
+  )
     .timeout("10 minutes")
     .catch(({ to }) => Effect.as(note("caught"), to.Pay("late"))),
-  "calls one that fails, again and again": Trip.call("Work", Hotel, () => "closed", {
-    Booked: ({ result, to }) => to.Pay(result),
-    Full: ({ to }) => to.Pay("full")
-  })
+  "calls one that fails, again and again": Trip.task(
+    "Work",
+    Workflow.call(Hotel, () => "closed", {
+      Booked: ({ result, to }) => to.Pay(result),
+      Full: ({ to }) => to.Pay("full")
+    })
+  )
     .retry({ times: 2, schedule: Schedule.spaced("1 hour") })
     .catch(({ error, to }) => Effect.as(note("caught"), to.Pay(String(error)))),
   "has a guard": Trip.task("Work", ({ payload, to }) => Effect.as(note("work"), to.Pay(payload)))
@@ -149,7 +161,7 @@ describe.each(["ok", "no", "off"])("a run whose processes die at every boundary,
   it.effect.each(Object.entries(kinds))("%s", ([, Work]) =>
     Effect.gen(function* () {
       const trip = { Plan, Work, Pay }
-      const inMemory = Layer.provideMerge(Trip.layer(trip), Hotel.layer(hotel))
+      const inMemory = Layer.provideMerge(Workflow.layer(Trip.implement(trip)), Workflow.layer(Hotel.implement(hotel)))
       const expected = yield* passing(Effect.provide(outcomeOf(Trip.run(input, { id: "t" })), inMemory))
       const done = deeds.takeAll()
       const durable = Layer.provideMerge(Durable.layer(Trip.implement(trip)), Durable.layer(Hotel.implement(hotel)))

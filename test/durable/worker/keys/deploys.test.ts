@@ -131,7 +131,7 @@ const payout = (office: Office, where: Where, readAt: () => number, isItem = fal
     ? Payout.forEach("Pay", () => ["seller"], Workflow.call(Transfer, input))
         .join(Join.all, ({ to }) => to.Done())
         .retry({ times: 1 })
-    : Payout.call("Pay", Transfer, input, { Sent: ({ to }) => to.Done() })
+    : Payout.task("Pay", Workflow.call(Transfer, input, { Sent: ({ to }) => to.Done() }))
   const transfer = where === "durable" ? Durable.layer(office.transfer(), options) : Workflow.layer(office.transfer())
   return Layer.provideMerge(Durable.layer(Payout.implement({ Pay }), options), transfer)
 }

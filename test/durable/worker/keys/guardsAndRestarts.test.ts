@@ -47,11 +47,17 @@ it.effect("a guarded call in a repeated callee keeps its keys", () => {
   const [bank, once] = [new Bank(), failingOnce()]
   const charge = Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() })
   const middle = Middle.implement({
-    First: Middle.call("First", Charge, () => "card", { Done: ({ to }) => to.Second("") }).guard((work) => work),
+    First: Middle.task(
+      "First",
+      Workflow.call(Charge, () => "card", { Done: ({ to }) => to.Second("") })
+    ).guard((work) => work),
     Second: ({ to }) => Effect.as(once, to.Done())
   })
   const order = Order.implement({
-    First: Order.call("First", Middle, () => "", { Done: ({ to }) => to.Second("") }).retry({ times: 1 }),
+    First: Order.task(
+      "First",
+      Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
+    ).retry({ times: 1 }),
     Second: ({ to }) => to.Done()
   })
   const callees = Layer.provide(Workflow.layer(middle), Workflow.layer(charge))
@@ -77,7 +83,10 @@ it.effect("a callee that has succeeded on its second call, and was undone, gets 
     Second: ({ to }) => Effect.as(down, to.Done())
   })
   const order = Order.implement({
-    First: Order.call("First", Middle, () => "", { Done: ({ to }) => to.Second("") }).retry({ times: 1 }),
+    First: Order.task(
+      "First",
+      Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
+    ).retry({ times: 1 }),
     Second: ({ to }) => to.Done()
   })
   const layer = Durable.layer(order).pipe(Layer.provide(Durable.layer(middle)), Layer.provide(Durable.layer(charge)))

@@ -101,7 +101,10 @@ const setUp = (guard: Guard) => {
       .policy((item) => item.guard(guard))
       .compensate(refund)
       .join(Join.all, ship),
-    "a call": Order.call("Pay", Payment, () => undefined, { Paid: ship }).guard(guard),
+    "a call": Order.task(
+      "Pay",
+      Workflow.call(Payment, () => undefined, { Paid: ship })
+    ).guard(guard),
     "a split that calls": calling.join(Join.all, ship).guard(guard),
     "a branch that calls": calling.policy({ pay: (branch) => branch.guard(guard) }).join(Join.all, ship)
   }

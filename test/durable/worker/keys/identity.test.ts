@@ -26,7 +26,7 @@ const journal = () => {
 const log: Array<string> = []
 const say = (text: string) => Effect.sync(() => void log.push(text))
 const charge = Order.task("Charge", ({ payload, run, to }) =>
-  Effect.as(say(`charge ${short(run.key)}`), to.Ship(payload))
+  Effect.as(say(`charge ${short(run.idempotencyKey)}`), to.Ship(payload))
 )
 const charged = charge.compensate({ Ship: ({ run }) => say(`refund ${short(run.workKey)}`) })
 const start = (sum = 5) => Effect.andThen(Durable.start(Order, sum, { id: "o-1" }), TestClock.adjust("1 minute"))
@@ -40,7 +40,7 @@ describe("work", () => {
     const workflow = Order.implement({
       Charge: charged,
       Ship: Order.split("Ship", {
-        shelf: ({ run }) => Effect.as(say(`hold ${short(run.key)}`), 1),
+        shelf: ({ run }) => Effect.as(say(`hold ${short(run.idempotencyKey)}`), 1),
         courier: () =>
           Effect.delay(
             Effect.suspend(() => (isBusy ? Effect.fail(new Busy({})) : Effect.succeed(0))),
@@ -90,7 +90,7 @@ describe("a run of format 1", () => {
     const workflow = Order.implement({
       Charge: charged,
       Ship: Order.split("Ship", {
-        shelf: ({ run }) => Effect.as(say(run.key), 1),
+        shelf: ({ run }) => Effect.as(say(run.idempotencyKey), 1),
         courier: () => (tries++ === 0 ? Effect.delay(Effect.fail(new Busy({})), 1) : Effect.succeed(1))
       })
         .journal({ shelf: Schema.Int })

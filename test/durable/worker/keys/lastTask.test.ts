@@ -153,7 +153,10 @@ it.effect("`.retry` around a durable child ships once, without an operator", () 
   Effect.gen(function* () {
     const shop = new Shop()
     const Cart = Workflow.define("Cart").failure(Failure).state("Buy", Schema.Void, ["Done"]).exit("Done").start("Buy")
-    const Buy = Cart.call("Buy", Order, () => undefined, { Done: ({ to }) => to.Done() }).retry({ times: 3 })
+    const Buy = Cart.task(
+      "Buy",
+      Workflow.call(Order, () => undefined, { Done: ({ to }) => to.Done() })
+    ).retry({ times: 3 })
     const Ship = Order.task("Ship", (c) => {
       if (c.payload === 3) shop.failing.clear()
       return Effect.as(shop.pay("parcel", c), c.to.Done())

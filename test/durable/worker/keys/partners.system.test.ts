@@ -7,6 +7,7 @@ import { CompensationFailed, Join, NotWaiting, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import type { CatchContext, RunInfo } from "sluice/types"
 import { Journal, type Part } from "../../../../src/durable/journal/Journal.ts"
 import { newFile } from "../../files.ts"
 import { memoryJournal, type Open, sqliteJournal } from "../../kinds.ts"
@@ -49,7 +50,7 @@ const payment = (bank: Bank, isBusy = () => false) =>
     Payment.implement({
       Charge: Payment.task("Charge", ({ payload, run, to }) => {
         if (isBusy()) return Effect.fail(new Busy())
-        const paid = Effect.map(bank.pay(run.key), to.Confirm)
+        const paid = Effect.map(bank.pay(run.idempotencyKey), to.Confirm)
         return payload % 2 === 1 ? paid : Effect.delay(paid, 1)
       }).compensate({ Confirm: ({ run }) => bank.refund(run.workKey) }),
       Confirm: Payment.wait("Confirm", { Confirmed: ({ payload, to }) => to.Paid(payload) }).after(
@@ -57,7 +58,7 @@ const payment = (bank: Bank, isBusy = () => false) =>
         ({ payload, to }) => to.Paid(payload)
       )
     }),
-    { stopWithin: 0 }
+    { shutdownTimeout: 0 }
   )
 
 const Failure = Schema.Union([Busy, CompensationFailed])
@@ -90,10 +91,13 @@ class Renamed extends Workflow.define("Order", { version: 2 })
 
 const deposit = Durable.layer(
   Deposit.implement({
-    Pay: Deposit.call("Pay", Payment, ({ payload }) => payload, { Paid: ({ result, to }) => to.Held(result) })
+    Pay: Workflow.call(Payment, ({ payload }) => payload, { Paid: ({ result, to }) => to.Held(result) })
   })
 )
-const Pay = Order.call("Pay", Payment, ({ payload }) => payload, { Paid: ({ result, to }) => to.Ship(result) })
+const Pay = Order.task(
+  "Pay",
+  Workflow.call(Payment, ({ payload }) => payload, { Paid: ({ result, to }) => to.Ship(result) })
+)
 const Ship = Order.task("Ship", ({ payload, to }) => to.Shipped(payload))
 const id = "c-1"
 
@@ -184,7 +188,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
       const bank = new Bank()
       let isBusy = true
       const order = Order.implement({
-        Pay: Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.key), to.Ship)).compensate({
+        Pay: Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.idempotencyKey), to.Ship)).compensate({
           Ship: ({ run }) => bank.refund(run.workKey)
         }),
         Ship: ({ payload, to }) => (isBusy ? Effect.fail(new Busy()) : Effect.succeed(to.Shipped(payload)))
@@ -209,7 +213,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
       let tries = 0
       const order = Order.implement({
         Pay: Order.task("Pay", ({ run, to }) =>
-          Effect.flatMap(bank.pay(run.key), (key) =>
+          Effect.flatMap(bank.pay(run.idempotencyKey), (key) =>
             tries++ === 0 ? Effect.fail(new Busy()) : Effect.succeed(to.Ship(key))
           )
         )
@@ -261,14 +265,14 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     Effect.gen(function* () {
       const open = yield* make
       const bank = new Bank()
-      const before = Durable.layer(Order.implement({ Pay, Ship }), { stopWithin: 0 })
+      const before = Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 })
       const first = yield* begin(open, Layer.provideMerge(before, payment(bank)))
       yield* Effect.provide(Durable.start(Order, 2, { id }), first.services)
       const paying = until(Durable.list(Payment), ([run]) => run?.state === "Confirm" && run.status === "waiting")
       const [called] = yield* Effect.provide(paying, first.services)
       yield* first.end
       const renamed = Renamed.implement({
-        TakePayment: Renamed.call("TakePayment", Payment, ({ payload }) => payload + 50, {
+        TakePayment: Workflow.call(Payment, ({ payload }) => payload + 50, {
           Paid: ({ result, to }) => to.Ship(result)
         }),
         Ship: Renamed.task("Ship", ({ payload, to }) => to.Shipped(payload))
@@ -318,7 +322,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
       const charge = Order.task("Pay", ({ to }) => to.Ship("paid"))
       const waiting = Order.wait("Ship", { Approved: ({ payload, to }) => to.Shipped(payload) })
       const late = {
-        StateTimeout: ({ to }: Workflow.CatchContext<typeof Order, "Ship", unknown>) => to.Shipped("late")
+        StateTimeout: ({ to }: CatchContext<typeof Order, "Ship", unknown>) => to.Shipped("late")
       }
       const before = Order.implement({ Pay: charge, Ship: waiting.timeout("1 hour").catchTags(late) })
       const after = Order.implement({
@@ -374,7 +378,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
       const bank = new Bank()
       const order = (call: () => Effect.Effect<number, Busy>) =>
         Order.implement({
-          Pay: Order.split("Pay", { shelf: ({ run }) => bank.pay(run.key), courier: call })
+          Pay: Order.split("Pay", { shelf: ({ run }) => bank.pay(run.idempotencyKey), courier: call })
             .journal({ shelf: Schema.String })
             .compensate({ shelf: ({ run }) => bank.refund(run.workKey) })
             .join(Join.all, ({ results, to }) => to.Ship(results.shelf))
@@ -401,7 +405,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
       const { isKept, open } = keeping(yield* make, "branch")
       const bank = new Bank()
       const banks = (other: Effect.Effect<string>) =>
-        Order.split("Pay", { other: () => other, first: ({ run }) => bank.pay(run.key) })
+        Order.split("Pay", { other: () => other, first: ({ run }) => bank.pay(run.idempotencyKey) })
           .journal({ first: Schema.String })
           .compensate({ first: ({ value }) => bank.refund(value) })
       const before = banks(Effect.never).join(Join.all, ({ to }) => to.Ship("both"))
@@ -455,7 +459,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     Effect.gen(function* () {
       const open = yield* make
       const bank = new Bank()
-      const charge = Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.key), to.Ship))
+      const charge = Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.idempotencyKey), to.Ship))
       const rest = Order.pause("Ship", "1 hour", ({ payload, to }) => to.Shipped(payload))
       const before = Order.implement({
         Pay: charge.compensate({ Ship: ({ run }) => bank.refund(run.workKey) }),
@@ -475,8 +479,8 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     Effect.gen(function* () {
       const open = yield* make
       const keys: Array<string> = []
-      const hour = ({ run }: { readonly run: Workflow.RunInfo }) => {
-        keys.push(run.key)
+      const hour = ({ run }: { readonly run: RunInfo }) => {
+        keys.push(run.idempotencyKey)
         return "1 hour" as const
       }
       const before = Order.implement({
@@ -546,7 +550,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
       ]
       const order = Order.implement({
         Pay: Order.task("Pay", ({ payload, run, to }) =>
-          Effect.as(bank.pay(run.key), to.Ship(String(payload)))
+          Effect.as(bank.pay(run.idempotencyKey), to.Ship(String(payload)))
         ).compensate({ Ship: ({ run }) => bank.refund(run.workKey) }),
         Ship: ({ payload, to }) =>
           payload === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Busy({ cause: causes[Number(payload)] }))
@@ -580,7 +584,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
         }
       }))
       const order = Order.implement({
-        Pay: Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.key), to.Ship)).compensate({
+        Pay: Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.idempotencyKey), to.Ship)).compensate({
           Ship: ({ run }) => bank.refund(run.workKey)
         }),
         Ship
@@ -637,7 +641,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
         Effect.gen(function* () {
           yield* Durable.start(Order, 2, { id })
           yield* until(Durable.list(Payment), ([run]) => run?.status === "waiting")
-          yield* Durable.terminate(Order, id)
+          yield* Durable.cancel(Order, id, { compensate: false })
           yield* until(Durable.list(Payment), ([run]) => run?.status === "cancelled")
         })
       )
@@ -673,8 +677,8 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
       const paid = Latch.makeUnsafe()
       const order = Order.implement({
         Pay: Order.split("Pay", {
-          slow: ({ run }) => Effect.andThen(paid.await, Effect.delay(bank.pay(run.key), 40)),
-          fast: ({ run }) => Effect.delay(Effect.tap(bank.pay(run.key), paid.open), 10)
+          slow: ({ run }) => Effect.andThen(paid.await, Effect.delay(bank.pay(run.idempotencyKey), 40)),
+          fast: ({ run }) => Effect.delay(Effect.tap(bank.pay(run.idempotencyKey), paid.open), 10)
         })
           .journal({ slow: Schema.String, fast: Schema.String })
           .compensate(

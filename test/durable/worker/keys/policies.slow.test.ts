@@ -53,7 +53,10 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
     Mail: ({ to }) => Effect.as(later(way === "fails"), to.Done())
   })
   const middle = Middle.implement({
-    Pay: Middle.call("Pay", Charge, () => undefined, { Done: ({ to }) => to.Done() }).retry({ times: 1 })
+    Pay: Middle.task(
+      "Pay",
+      Workflow.call(Charge, () => undefined, { Done: ({ to }) => to.Done() })
+    ).retry({ times: 1 })
   })
   // Both callees have the same input and the same exit.
   const Callee = (isNested ? Middle : Charge) as typeof Charge
@@ -63,7 +66,10 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
     return policy === "retry" ? retry.call(step, { times: 1 }) : guard.call(step, guards[policy])
   }
   const rule = (isTolerant ? Join.allSettled : Join.all) as typeof Join.all
-  const call = Order.call("Pay", Callee, () => undefined, { Done: ({ to }) => to.Done("done") })
+  const call = Order.task(
+    "Pay",
+    Workflow.call(Callee, () => undefined, { Done: ({ to }) => to.Done("done") })
+  )
   const pay = Workflow.call(Callee, () => undefined)
   const [split, each] = [Order.split("Pay", { pay }), Order.forEach("Pay", () => ["a.b/c"], pay)]
   const Pay = {

@@ -17,9 +17,12 @@ class Order extends Workflow.define("Order")
 const task = (office: Office) => Order.task("Pay", (c) => Effect.as(office.pay("seller", c), c.to.Ship(c.payload)))
 const split = (office: Office) => Order.split("Pay", { seller: (c) => office.pay("seller", c) })
 const call = () =>
-  Order.call("Pay", Transfer, ({ payload }) => ({ to: "seller", readAt: payload }), {
-    Sent: ({ payload, to }) => to.Ship(payload)
-  })
+  Order.task(
+    "Pay",
+    Workflow.call(Transfer, ({ payload }) => ({ to: "seller", readAt: payload }), {
+      Sent: ({ payload, to }) => to.Ship(payload)
+    })
+  )
 
 const uncompensated = {
   "a task": task,

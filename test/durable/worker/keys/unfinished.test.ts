@@ -94,7 +94,7 @@ it.effect("the next process refunds the charge after a late one", () =>
     const given = partner("late", "hangs")
     const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })
     const memory = new MemoryDatabase()
-    const process = () => Layer.provide(Durable.layer(order, { stopWithin: 0 }), journalOf(memory))
+    const process = () => Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journalOf(memory))
     const start = Durable.start(Order, undefined, { id: "o-1" })
     yield* Effect.provide(Effect.andThen(start, Effect.sleep("90 seconds")), process())
     yield* Effect.provide(Durable.cancel(Order, "o-1"), Layer.provide(Durable.client(Order), journalOf(memory)))

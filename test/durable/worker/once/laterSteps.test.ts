@@ -91,9 +91,12 @@ it.effect("a caller in memory that repeats a durable callee finds the rows of th
     const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
     const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
     const root = Root.implement({
-      Call: Root.call("Call", Outer, () => undefined, {
-        Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
-      }).retry({ times: 1 })
+      Call: Root.task(
+        "Call",
+        Workflow.call(Outer, () => undefined, {
+          Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
+        })
+      ).retry({ times: 1 })
     })
     const callees = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
     yield* Effect.provide(root.run(), callees)

@@ -157,9 +157,12 @@ it.live("a callee writes its SQL once if the callee that it repeats is deleted m
       .state("Sell", Schema.Void, ["Done"])
       .exit("Done")
       .start("Sell")
-    const Sell = Shop.call("Sell", Order, () => undefined, {
-      Done: ({ attempt, to }) => Effect.as(attempt === 1 ? Effect.fail("lost") : Effect.void, to.Done())
-    })
+    const Sell = Shop.task(
+      "Sell",
+      Workflow.call(Order, () => undefined, {
+        Done: ({ attempt, to }) => Effect.as(attempt === 1 ? Effect.fail("lost") : Effect.void, to.Done())
+      })
+    )
     const shop = Shop.implement({ Sell: Sell.retry({ times: 1 }) })
     const live = Layer.provide(Durable.layer(Order.implement({ ...around(0).states, Pay })), layerOf(real))
     yield* Effect.provide(shop.run(), live)

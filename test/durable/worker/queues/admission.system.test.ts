@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Clock, DateTime, Duration, Effect, Fiber, Latch, Layer, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { DurableStartOptions } from "sluice/types"
 import type { TagOptions } from "../../../../src/core/builder/Builder.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
@@ -48,7 +49,7 @@ const setUp = (journal: Journal, limits: TagOptions) =>
     /** Starts a worker, and executes an Effect with its service. */
     const working = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
       Effect.flatMap(worker, (live) => Effect.provide(effect, live))
-    const start = (n: number, options?: Durable.StartOptions) => Durable.start(Copy, { shop: "s-1", n }, options)
+    const start = (n: number, options?: DurableStartOptions) => Durable.start(Copy, { shop: "s-1", n }, options)
     const reaches = (id: string, status: Durable.RunStatus) =>
       until(Durable.get(Copy, id), (run) => run.status === status)
     const hasBegun = (count: number) => until(Effect.void, () => begun.length >= count)

@@ -31,7 +31,7 @@ const printing = Durable.layer(
 
 const writing = Durable.layer(
   Letter.implement({
-    Write: Letter.call("Write", Print, ({ payload }) => payload, { Printed: ({ to }) => to.Sent() })
+    Write: Workflow.call(Print, ({ payload }) => payload, { Printed: ({ to }) => to.Sent() })
   })
 )
 

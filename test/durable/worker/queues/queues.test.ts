@@ -4,6 +4,7 @@ import { Cause, Clock, DateTime, Duration, Effect, Exit, Fiber, Layer, Schema } 
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { DurableStartOptions } from "sluice/types"
 import type { TagOptions } from "../../../../src/core/builder/Builder.ts"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp } from "../../../support/processes.ts"
@@ -46,7 +47,7 @@ const paying = <A, E>(use: (kill: () => void) => Effect.Effect<A, E, Payment>) =
     return yield* Effect.provide(use(kill), outside)
   })
 
-const start = (id: string, customer: string, options: Durable.StartOptions = {}) =>
+const start = (id: string, customer: string, options: DurableStartOptions = {}) =>
   Effect.andThen(Durable.start(Payment, { customer, takes: 1000 }, { id, ...options }), TestClock.adjust(1))
 
 it.effect("each run begins when the one before it has ended, also when a process dies", () =>

@@ -64,7 +64,7 @@ const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: ty
     Race: Sync.split("Race", { slow: work, fast: () => Effect.sleep("1 second") })
       .join(Join.any, ({ to }) => to.Done())
       .catch(({ to }) => to.Done()),
-    Call: Sync.call("Call", Child, () => undefined, { Done: ({ to }) => to.Done() })
+    Call: Workflow.call(Child, () => undefined, { Done: ({ to }) => to.Done() })
   })
   const logger = Logger.layer([
     Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))

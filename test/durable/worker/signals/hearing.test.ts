@@ -21,7 +21,7 @@ class Order extends Workflow.define("Order")
   .signal("Cancel", Schema.Void, { reply: Schema.String })
   .signal("Add", Schema.Int, { reply: Schema.Int })
   .signal("Skip", Schema.Void, { early: "drop" })
-  .store({ count: Workflow.cell(Schema.Int, { initial: 0 }) })
+  .store({ count: Schema.Int }, { count: 0 })
   .state("Charge", Schema.String, ["Pack"])
   .state("Pack", Schema.String, ["Call"])
   .state("Call", Schema.String, ["Sent"])
@@ -75,7 +75,10 @@ const order = Order.implement(
   }
 )
 
-const live = Layer.provideMerge(Durable.layer(order, { stopWithin: 0 }), Durable.layer(parcel, { stopWithin: 0 }))
+const live = Layer.provideMerge(
+  Durable.layer(order, { shutdownTimeout: 0 }),
+  Durable.layer(parcel, { shutdownTimeout: 0 })
+)
 const client = Layer.mergeAll(Durable.client(Order), Durable.client(Parcel))
 
 /** Does something beside processes that die where the pattern says. */
@@ -308,7 +311,7 @@ describe("the times of a durable run", () => {
       const done = yield* passing(
         Effect.gen(function* () {
           // Its work takes longer than a process that dies again and again is up.
-          yield* keepUp(memory, Durable.layer(job, { stopWithin: 0 }), undefined, pattern && everywhere(pattern))
+          yield* keepUp(memory, Durable.layer(job, { shutdownTimeout: 0 }), undefined, pattern && everywhere(pattern))
           const id = yield* Durable.start(Job, undefined)
           return yield* Durable.wait(Job, id)
         }).pipe(Effect.provide(Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))))
@@ -327,7 +330,7 @@ describe("the times of a durable run", () => {
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const journal = Layer.sync(Durable.Journal, () => make(memory))
-      const process = Layer.fresh(Layer.provide(Durable.layer(job, { stopWithin: 0 }), journal))
+      const process = Layer.fresh(Layer.provide(Durable.layer(job, { shutdownTimeout: 0 }), journal))
       deeds.takeAll()
       yield* Effect.provide(Effect.andThen(Durable.start(Job, undefined), TestClock.adjust("30 hours")), process)
       yield* Effect.provide(TestClock.adjust("1 hour"), process)
@@ -358,8 +361,8 @@ describe("a deadline that counts from the first visit of a state", () => {
   })
   const migration = Durable.migrate(Watch, Renamed, { states: { Look: ({ to }) => to.Observe() } })
   const processes: Record<string, Layer.Layer<never, never, Durable.Journal>> = {
-    "the same code": Durable.layer(watch, { stopWithin: 0 }),
-    "code with another name for the state": Durable.layer(renamed, { migrations: [migration], stopWithin: 0 })
+    "the same code": Durable.layer(watch, { shutdownTimeout: 0 }),
+    "code with another name for the state": Durable.layer(renamed, { migrations: [migration], shutdownTimeout: 0 })
   }
 
   it.effect.each(
@@ -374,7 +377,7 @@ describe("a deadline that counts from the first visit of a state", () => {
         Effect.gen(function* () {
           yield* Effect.scoped(
             Effect.gen(function* () {
-              yield* keepUp(memory, Durable.layer(watch, { stopWithin: 0 }))
+              yield* keepUp(memory, Durable.layer(watch, { shutdownTimeout: 0 }))
               yield* Durable.start(Watch, undefined, { id: "w" })
               yield* Effect.sleep(Duration.hours(hours))
             })
@@ -411,14 +414,14 @@ describe("a durable wait with several times", () => {
         Effect.gen(function* () {
           yield* Effect.scoped(
             Effect.gen(function* () {
-              yield* keepUp(memory, Durable.layer(request, { stopWithin: 0 }))
+              yield* keepUp(memory, Durable.layer(request, { shutdownTimeout: 0 }))
               yield* Durable.start(Request, undefined, { id: "r" })
               yield* Effect.sleep("2 days")
             })
           )
           yield* Durable.signal(Request, "r", { signal: "Approval", payload: undefined })
           yield* Effect.sleep("20 days")
-          yield* keepUp(memory, Durable.layer(request, { stopWithin: 0 }))
+          yield* keepUp(memory, Durable.layer(request, { shutdownTimeout: 0 }))
           return yield* Durable.wait(Request, "r")
         }).pipe(Effect.provide(Layer.provide(Durable.client(Request), journal)))
       )
@@ -458,7 +461,7 @@ describe("in a durable wait, each function", () => {
     deeds.takeAll()
     return passing(
       Effect.gen(function* () {
-        const kill = yield* keepUp(memory, Durable.layer(bill, { stopWithin: 0 }))
+        const kill = yield* keepUp(memory, Durable.layer(bill, { shutdownTimeout: 0 }))
         yield* Durable.start(Bill, undefined, { id: "b" })
         yield* act(memory, kill)
         yield* Durable.wait(Bill, "b")

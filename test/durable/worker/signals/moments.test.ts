@@ -51,7 +51,7 @@ const order = (commits: number, told: (process: Scope.Closeable) => Effect.Effec
       const journal = make(memory)
       const commit: typeof journal.commit = (change) =>
         Effect.tap(journal.commit(change), () => (isFirst && ++written === commits ? tell : Effect.void))
-      const live = Durable.layer(shopOf(log), { stopWithin: 0 })
+      const live = Durable.layer(shopOf(log), { shutdownTimeout: 0 })
       return Layer.fresh(Layer.provide(live, Layer.succeed(Durable.Journal, { ...journal, commit })))
     }
     const services = yield* Layer.buildWithScope(open(true), process)
@@ -111,7 +111,7 @@ const processes = (delayed: (journal: Durable.Journal) => Partial<Durable.Journa
   return {
     process: Layer.fresh(
       Layer.provide(
-        Durable.layer(shopOf(log), { stopWithin: "1 second" }),
+        Durable.layer(shopOf(log), { shutdownTimeout: "1 second" }),
         Layer.succeed(Durable.Journal, { ...journal, ...delayed(journal) })
       )
     ),
@@ -176,7 +176,7 @@ it.effect.each(["create", "take"] as const)(
         take: (served, now, limit) => late(journal.take(served, now, limit))
       }
       const watch = Watch.implement({ Look: ({ to }) => Effect.as(Effect.never, to.Seen()) })
-      const live = Layer.provide(Durable.layer(watch, { stopWithin: 0 }), Layer.succeed(Durable.Journal, slow))
+      const live = Layer.provide(Durable.layer(watch, { shutdownTimeout: 0 }), Layer.succeed(Durable.Journal, slow))
       const outside = Layer.provide(Durable.client(Watch), Layer.succeed(Durable.Journal, make(memory)))
       yield* Effect.gen(function* () {
         // The process has looked for runs.
@@ -228,7 +228,7 @@ it.effect("a run that is to pause when its process stops is paused, and one that
     const memory = new MemoryDatabase()
     const journal = Layer.sync(Durable.Journal, () => make(memory))
     const watch = Watch.implement({ Look: ({ to }) => Effect.as(Effect.sleep("1 day"), to.Seen()) })
-    const live = Layer.fresh(Layer.provide(Durable.layer(watch, { stopWithin: "1 second" }), journal))
+    const live = Layer.fresh(Layer.provide(Durable.layer(watch, { shutdownTimeout: "1 second" }), journal))
     const statuses = Effect.forEach(["paused", "cancelled"], (id) =>
       Effect.map(Durable.get(Watch, id), ({ status }) => status)
     )

@@ -53,7 +53,7 @@ const notes = (till = Till) => Effect.replicateEffect(Durable.signal(till, "t", 
 const retry = Durable.retry(Till, "t")
 
 describe.each(["cancel", "terminate"] as const)("after `%s` and a retry", (name) => {
-  const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.terminate(Till, "t"))
+  const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.cancel(Till, "t", { compensate: false }))
 
   it.effect("the next request has another key, if the end came during a read", () =>
     Effect.gen(function* () {

@@ -171,7 +171,11 @@ describe.each(["first", "second"])("a deploy that replaces the %s timer of a wai
         Effect.as(Effect.andThen(Effect.log(run.id), store.get("count")), stay())
       )
     ],
-    ["blocked", "has read its key", base.after(limit, ({ run, stay }) => Effect.as(Effect.log(run.key), stay()))],
+    [
+      "blocked",
+      "has read its key",
+      base.after(limit, ({ run, stay }) => Effect.as(Effect.log(run.idempotencyKey), stay()))
+    ],
     [
       "blocked",
       "has changed the store",

@@ -97,8 +97,8 @@ const program = (hasUnfinished = false) => {
       { Done: refund },
       ofState
     ),
-    Child: Order.call("Child", Payment, () => false, { Paid: ({ to }) => to.Done(), Undone: ({ to }) => to.Done() }),
-    ChildUndo: Order.call("ChildUndo", Payment, () => true, {
+    Child: Workflow.call(Payment, () => false, { Paid: ({ to }) => to.Done(), Undone: ({ to }) => to.Done() }),
+    ChildUndo: Workflow.call(Payment, () => true, {
       Paid: ({ to }) => to.Done(),
       Undone: ({ to }) => to.Done()
     }),

@@ -148,7 +148,7 @@ describe.each([
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const order = Order.implement({
-          Pay: Order.call("Pay", Parcel, () => 1, { Arrived: ({ to }) => to.Ship("sold out") }),
+          Pay: Workflow.call(Parcel, () => 1, { Arrived: ({ to }) => to.Ship("sold out") }),
           Ship
         })
         const { calls, end } = yield* play(Layer.provide(Durable.layer(order, { keep }), parcels))
@@ -358,7 +358,10 @@ describe.each([
   test("parks a call within a guard", () =>
     Effect.gen(function* () {
       const { lines, parcels } = diary()
-      const Pay = Order.call("Pay", Parcel, () => 1, { Arrived: ({ to }) => to.Ship("lamp") }).guard((work) => work)
+      const Pay = Order.task(
+        "Pay",
+        Workflow.call(Parcel, () => 1, { Arrived: ({ to }) => to.Ship("lamp") })
+      ).guard((work) => work)
       const { calls, end } = yield* play(
         Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
       )

@@ -23,9 +23,9 @@ const note = (what: string) => Effect.sync(() => void log.push(what))
 const reportOf = (writing: Effect.Effect<void>) =>
   Report.implement({
     Write: Report.task("Write", ({ run, to }) =>
-      note(`write ${short(run.key)}`).pipe(Effect.andThen(writing), Effect.as(to.Send()))
+      note(`write ${short(run.idempotencyKey)}`).pipe(Effect.andThen(writing), Effect.as(to.Send()))
     ).compensate({ Send: () => note("undone") }),
-    Send: ({ run, to }) => Effect.as(note(`send ${short(run.key)}`), to.Sent())
+    Send: ({ run, to }) => Effect.as(note(`send ${short(run.idempotencyKey)}`), to.Sent())
   })
 
 describe("a process that stops", () => {
@@ -36,7 +36,7 @@ describe("a process that stops", () => {
     Effect.gen(function* () {
       log.length = 0
       const memory = new MemoryDatabase()
-      const layer = Durable.layer(reportOf(Effect.sleep("20 seconds")), { stopWithin })
+      const layer = Durable.layer(reportOf(Effect.sleep("20 seconds")), { shutdownTimeout: stopWithin })
       const live = Layer.fresh(
         Layer.provide(
           layer,
@@ -119,7 +119,7 @@ it.effect("a process that stops leaves an attempt that has waited for its turn t
       Send: ({ to }) => to.Sent()
     })
     const journal = Layer.sync(Durable.Journal, () => make(memory))
-    const live = Layer.fresh(Layer.provide(Durable.layer(report, { stopWithin: 0 }), journal))
+    const live = Layer.fresh(Layer.provide(Durable.layer(report, { shutdownTimeout: 0 }), journal))
     const start = Durable.start(Report, undefined, { id: "r" })
     yield* Effect.provide(Effect.andThen(start, Effect.sleep("2 hours")), live)
     assert.deepStrictEqual(attempts, [1, 2])
@@ -136,12 +136,15 @@ it.effect("a process that stops interrupts what undoes a step, and the next one 
     const report = Report.implement({
       Write: Report.task("Write", ({ to }) => to.Send()).compensate({
         Send: ({ run }) =>
-          Effect.andThen(note(`undo ${short(run.key)}`), Effect.delay(note(`undone ${short(run.key)}`), "20 seconds"))
+          Effect.andThen(
+            note(`undo ${short(run.idempotencyKey)}`),
+            Effect.delay(note(`undone ${short(run.idempotencyKey)}`), "20 seconds")
+          )
       }),
       Send: ({ to }) => Effect.as(Effect.die("no"), to.Sent())
     })
     const journal = Layer.sync(Durable.Journal, () => make(memory))
-    const live = Layer.fresh(Layer.provide(Durable.layer(report, { stopWithin: "5 seconds" }), journal))
+    const live = Layer.fresh(Layer.provide(Durable.layer(report, { shutdownTimeout: "5 seconds" }), journal))
     const process = yield* Scope.make()
     yield* Effect.provide(Durable.start(Report, undefined, { id: "r" }), yield* Layer.buildWithScope(live, process))
     yield* TestClock.adjust("1 second")

@@ -28,7 +28,7 @@ class Parent extends Workflow.define("Parent")
   .start("Call") {}
 
 const parent = Parent.implement({
-  Call: Parent.call("Call", Task, ({ payload }) => payload, { Done: ({ to }) => to.Done() })
+  Call: Workflow.call(Task, ({ payload }) => payload, { Done: ({ to }) => to.Done() })
 })
 
 /** A task that notes its payload, and ends after a time. */

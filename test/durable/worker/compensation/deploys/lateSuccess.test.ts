@@ -52,7 +52,7 @@ it.effect("its compensation receives the migrated payload when the next version 
       Logger.layer([])
     )
     const start = Effect.andThen(Durable.start(Old, undefined, { id: "o-1" }), Effect.sleep("1 second"))
-    yield* Effect.provide(start, Layer.provide(Durable.layer(old, { stopWithin: 0 }), journal))
+    yield* Effect.provide(start, Layer.provide(Durable.layer(old, { shutdownTimeout: 0 }), journal))
     const next = Layer.provide(Durable.layer(order, { migrations }), journal)
     const error = yield* Effect.provide(Effect.flip(Durable.wait(Order, "o-1")), next)
     assert.deepStrictEqual([error._tag, refunds], ["StateTimeout", [{ cents: 500 }]])
