@@ -30,7 +30,7 @@ const startupGraceMillis = 5_000
 export const startupGraceEnd = ({ timetable }: JobSetup, now: number): number =>
   Math.min(now + startupGraceMillis, (timetable.after(now) ?? Number.POSITIVE_INFINITY) - 1)
 
-interface TakeOptions {
+interface TakeSettings {
   readonly now: number
   /** Computes the job's scheduled times. Default: the job's timetable. */
   readonly ticks?: Pick<Timetable, "after">
@@ -44,7 +44,7 @@ interface TakeOptions {
  * Queues or skips each scheduled run that is due. With `missed: "all"`, a missed run that does not fit in the queue is
  * left for later, and the job is marked `behind`. Call this repeatedly until the state stops changing.
  */
-export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, options: TakeOptions): JobState => {
+export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, options: TakeSettings): JobState => {
   const { isFinal = false, now, ticks = job.timetable, triggered = 0 } = options
   const { missed = "last", overlap = "skip" } = job.options
   const { backoffUntil, paused, run, tripped } = state

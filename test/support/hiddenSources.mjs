@@ -2,8 +2,8 @@
  * Replaces `sourceAnalysis.ts` when `SLUICE_HIDE_SOURCES` is set. The engine then sees every handler as a bound function, which has no source, so
  * it takes the general path that a wrapped handler would take.
  */
-import * as reach from "../../src/core/engine/userCode/sourceAnalysis.ts"
+import * as analysis from "../../src/core/engine/userCode/sourceAnalysis.ts"
 
-export const reachOf = (f) => reach.reachOf(f.bind(undefined))
+export const analyzeContextUsage = (f) => analysis.analyzeContextUsage(f.bind(undefined))
 
-export const fieldsRead = (f, part) => reach.fieldsRead(f.bind(undefined), part)
+export const fieldsRead = (f, property) => analysis.fieldsRead(f.bind(undefined), property)

@@ -19,13 +19,13 @@ type PlatformEnv = Cloudflare.Env
 type IfKnown<Platform, Otherwise> = symbol extends keyof Platform ? Otherwise : Platform
 
 /** The subset of `ctx` that is available to applications that do not have Cloudflare's types. */
-type FallbackState = {
+type State = {
   readonly id: { readonly name?: string; toString(): string }
   readonly storage: { deleteAll(): Promise<void>; deleteAlarm(): Promise<void> }
 }
 
 /** The type of a Durable Object's `ctx`. */
-export type ObjectState = IfKnown<PlatformState, FallbackState>
+export type ObjectState = IfKnown<PlatformState, State>
 
 /** This is a class rather than an interface because only classes can declare protected members. */
 declare class WithContext<Env> {

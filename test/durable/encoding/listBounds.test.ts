@@ -28,7 +28,7 @@ it.each(
     ArkType: type({ at: "string.date.iso.parse" }).array()
   })
 )("knows a list of any length: %s", (_, schema) => {
-  expect(bounds(schema)).toEqual({ least: 0, most: Number.POSITIVE_INFINITY })
+  expect(bounds(schema)).toEqual({ min: 0, max: Number.POSITIVE_INFINITY })
 })
 
 it.each(
@@ -43,7 +43,7 @@ it.each(
     ArkType: type("1 <= string[] <= 50")
   })
 )("reads the bounds: %s", (_, schema) => {
-  expect(bounds(schema)).toEqual({ least: 1, most: 50 })
+  expect(bounds(schema)).toEqual({ min: 1, max: 50 })
 })
 
 it.each(

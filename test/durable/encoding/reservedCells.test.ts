@@ -11,7 +11,7 @@ import { Migrations } from "../../../src/durable/versions/Migrations.ts"
 import { readData } from "../../../src/operate/cli/describeRun.ts"
 
 const fixed = Object.entries(names).flatMap(([key, name]) =>
-  key.endsWith("Cell") && typeof name === "string" ? [name] : []
+  key.endsWith("EntryName") && key !== "onceEventsEntryName" && typeof name === "string" ? [name] : []
 )
 const reserved = [...fixed, names.finalChildEntryName("o-1/3"), names.actionEntryName(5, "retry")]
 
