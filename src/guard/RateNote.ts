@@ -4,9 +4,10 @@
  *
  *     [["1x9f2k", 1700000000450, 1700000000000], ["8c01mq", 1700000060000]]
  *
- * The first entry's third number is the time of writing, which version 0.3 omits and ignores. It lets every process
- * adopt the clock that is furthest ahead. Otherwise the process with that clock would always see a limit become free
- * first, and starve the others.
+ * The first entry also holds the time at which the record was written. Sluice 0.3.0 neither writes nor reads that time.
+ *
+ * A process whose clock is ahead would always be the first to see a limit become free, and would starve the other
+ * processes. To prevent this, each process uses the time of writing to catch up with the clock that is furthest ahead.
  */
 import { Clock, Effect } from "effect"
 import type { Journal } from "../durable/journal/Journal.ts"
@@ -32,8 +33,8 @@ interface Usage {
 }
 
 /**
- * When the service asks us to back off, we store a pause this much longer than it asked for. Other calls that are
- * rejected at about the same time then need no write of their own.
+ * When the service asks us to pause, we add this margin to the stored pause. If several calls are rejected at almost
+ * the same time, the first call's pause then covers them all, which saves journal writes.
  */
 const closingMarginMillis = 100
 
@@ -42,8 +43,8 @@ export class RateNote {
   /** How far this process's clock is behind the clock of the process that is furthest ahead. */
   private skewMillis = 0
   /**
-   * Limits under which this process has paused calls because of a `Retry-After`. The pause applies here immediately,
-   * even if writing it to the journal is slow or interrupted.
+   * The limits that this process has paused because of a `Retry-After` response, by name. Keeping them in memory makes
+   * a pause apply immediately, even if the journal write is slow or interrupted.
    */
   private readonly closed = new Map<string, { readonly reopensAt: number; readonly usedUntil: number }>()
 
@@ -59,16 +60,16 @@ export class RateNote {
       read: Effect.andThen(Effect.yieldNow, retryWhileUnavailable(journal, name, read)),
       replace: (before, text) => {
         const replace = Effect.suspend(() => journal.replaceNote(name, before, text))
-        // After a journal outage, the start times that we wanted to reserve are stale. Report a conflict, so that the
-        // caller computes new ones.
+        // If the write fails, wait for the journal to recover, and then return `false`. The start times in `text` are
+        // out of date by then, so the caller must compute new ones.
         return Effect.catch(replace, (error) => Effect.as(retryAfterFailure(journal, name, replace, error, {}), false))
       }
     })
   }
 
   /**
-   * The in-memory storage never yields. If it did, a test could advance its `TestClock` before the first call has begun
-   * to sleep.
+   * Keeps the rate limits in memory. Reads and writes are synchronous, so that a test cannot advance its `TestClock`
+   * before a waiting call has begun to sleep.
    */
   static inMemory(): RateNote {
     let stored: string | undefined
@@ -114,13 +115,14 @@ export class RateNote {
   }
 
   /**
-   * Stops calls under this limit from starting for `millis`. Other processes still use any start times that they have
-   * already reserved.
+   * Pauses all calls under the given limit for `millis` milliseconds. Calls that other processes have already scheduled
+   * still start.
    */
   close({ burstMillis, name }: Charge, millis: number): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const reopensAt = (yield* Clock.currentTimeMillis) + this.skewMillis + millis
-      // Calls may start up to `burstMillis` before `usedUntil`, so add that much to keep them from starting early.
+      // To allow bursts, a call may start `burstMillis` before `usedUntil`. Compensate for this, so that no call starts
+      // before `reopensAt`.
       const usedUntil = reopensAt + burstMillis
       if (reopensAt > (this.closed.get(name)?.reopensAt ?? 0)) this.closed.set(name, { reopensAt, usedUntil })
       while (true) {
@@ -133,8 +135,8 @@ export class RateNote {
   }
 
   /**
-   * Whether a call with the reserved start time `at` must not start after all, because this process has since paused
-   * one of the call's limits.
+   * Whether a call must not start at the time `at`, because this process has paused one of the call's rate limits until
+   * later.
    */
   isClosed(charges: () => ReadonlyArray<Charge>, at: number): boolean {
     return this.closed.size > 0 && charges().some(({ name }) => at < (this.closed.get(name)?.reopensAt ?? 0))

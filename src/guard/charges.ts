@@ -11,15 +11,15 @@ import type { SharedRateOptions } from "./options.ts"
 
 type Limits = SharedRateOptions["limits"]
 
-/** What one call costs under one limit. */
+/** How much of one rate limit a single call uses up. */
 export interface Charge {
-  /** The name under which the limit is stored in the record that all processes share. */
+  /** The key of the limit in the journal's rate limit record. */
   readonly name: string
   /** The call's cost, as time. With a limit of 10 calls per second, each call costs about 100 milliseconds. */
   readonly millis: number
   /** Allows short bursts: a call may start this many milliseconds earlier than it would if calls were evenly spaced. */
   readonly burstMillis: number
-  /** Whether all tenants share the limit. */
+  /** Whether all tenants (customers) share the limit, rather than each having their own. */
   readonly isCommon: boolean
   readonly retryAfter: Limits[string]["retryAfter"]
 }
@@ -29,9 +29,9 @@ const rereadIntervalMillis = 1000
 /**
  * Reads the options of a rate-limited call, and throws `InvalidOptions` if they are invalid.
  *
- * A call can wait for hours, so the returned `charges` function rereads each `limit` and `window` once they are a
- * second old. That happens on a shared background fiber, so we restore the caller's async context first. Otherwise
- * options that come from an `AsyncLocalStorage` could be another tenant's.
+ * A call can wait for hours, and its limits may change meanwhile. So the returned `charges` function calls
+ * `readOptions` again, at most once a second, to update each `limit` and `window`. It does so in the caller's original
+ * async context, because `readOptions` may read per-customer settings from an `AsyncLocalStorage`.
  */
 export const readCall = (
   readOptions: () => SharedRateOptions,
@@ -53,7 +53,7 @@ export const readCall = (
     const now = clock.currentTimeMillisUnsafe()
     if (Math.abs(now - readAt) < rereadIntervalMillis) return current
     readAt = now
-    // The call was valid when it began to wait, so a later mistake in the settings must not fail it.
+    // If the options have become invalid, keep the last valid ones rather than fail a call that is already waiting.
     current = Result.getOrElse(Result.try(reread), () => current)
     return current
   }
@@ -78,8 +78,8 @@ const computeCharges = (limits: Limits, tenant: string): ReadonlyArray<Charge> =
     return {
       // Hash the name, because it may contain a tenant's name, and the journal does not encrypt the rate limit record.
       name: hash(JSON.stringify(perTenant ? [name, tenant] : [name])),
-      // Spread the calls over a slightly longer window, so that the limit holds even when a burst of calls starts
-      // early.
+      // Calls may start up to `burstMillis` early. Spreading them over a window that is `burstMillis` longer keeps them
+      // within the limit.
       millis: ((windowMillis + burstMillis) * tokens) / limit,
       burstMillis,
       isCommon: !perTenant,

@@ -3,7 +3,7 @@ import { type LoggerOption, makeLoggerServices } from "../core/base/loggerAdapte
 import { realSchedulerServices } from "../core/base/realTimers.ts"
 
 /**
- * The logger and scheduler for all fibers started by `open`, `work` or `toPromise`. `functionName` is used in error
+ * Returns the logger and Effect's fiber scheduler for `open`, `work` and `toPromise`. `functionName` is used in error
  * messages.
  */
 export const rootServices = (functionName: string, logger: LoggerOption["logger"]): Context.Context<never> =>

@@ -37,8 +37,10 @@ export class Backoff {
 
   /**
    * Returns the milliseconds to wait after the `n`th consecutive failure. Once the schedule ends or dies, its last
-   * delay is reused. If earlier failures happened in another process, the schedule is first advanced once for each,
-   * with an empty cause.
+   * delay is reused.
+   *
+   * Earlier failures may have happened in another process. To catch up, the schedule is advanced once for each of those
+   * failures, with an empty `Cause`.
    */
   delayAfter(n: number, failure: Cause.Cause<unknown>): Effect.Effect<number> {
     return Effect.gen({ self: this }, function* () {

@@ -11,7 +11,7 @@ export interface StartedRun {
   /** When the run was due. */
   readonly scheduled: number
   readonly started: number
-  /** Whether the run came from a `trigger` call rather than a scheduled tick. */
+  /** Whether the run was started manually with `trigger`, rather than by the schedule. */
   readonly triggered: boolean
   /**
    * Set once the run has been written to the journal. If the journal later lacks the run, it was deleted and must not
@@ -40,8 +40,8 @@ export interface JobState {
   /** The ids of manually triggered runs that are still queued in some process. */
   readonly triggers?: ReadonlyArray<string> | undefined
   /**
-   * Set while a job with `missed: "all"` is catching up on missed runs. Runs due after `last` then wait for room in the
-   * queue instead of being skipped.
+   * Set while a job with `missed: "all"` is catching up on missed runs. Meanwhile, runs that do not fit in the queue
+   * are postponed rather than skipped.
    */
   readonly behind?: true | undefined
   /** How many scheduled runs have been skipped in total. */
@@ -71,9 +71,11 @@ export const initialJobState = (now: number): JobState => ({
 export const hasStarted = ({ ended, run }: JobState, id: string): boolean => run?.id === id || ended.includes(id)
 
 /**
- * Records that `run` has started. Returns the state unchanged if another run is in progress, the job has stopped after
- * too many failures, or `run` has already ended. A pause or a backoff also holds back a scheduled run, but not a
- * manually triggered one.
+ * Records that `run` has started. Returns the state unchanged if:
+ *
+ * - another run is in progress, or `run` has already ended
+ * - the job has stopped after too many failures
+ * - the job is paused or backing off, unless `run` was triggered manually
  */
 export const recordRunStart = (state: JobState, run: StartedRun): JobState => {
   const { backoffUntil, ended, paused, tripped } = state

@@ -76,8 +76,8 @@ export class RunQueue {
   }
 
   /**
-   * Empties the queue, and returns the manually triggered runs that were dropped. Runs of other processes are just
-   * forgotten.
+   * Empties the queue, and returns the manually triggered runs that were dropped. Runs that other processes have
+   * started are not returned, because they continue there.
    */
   clear(): ReadonlyArray<DueRun> {
     const dropped = this.remove(() => true)
@@ -127,8 +127,8 @@ export class RunQueue {
   }
 
   /**
-   * With `overlap: "cancel"`, a queued scheduled run replaces the runs that were due before it. This cancels or drops
-   * those runs.
+   * With `overlap: "cancel"`, cancels or drops the runs that were due before a queued scheduled run, which replaces
+   * them.
    */
   cancelSuperseded(): void {
     const tick = findSupersedingTick(this.job, this.shared.state)

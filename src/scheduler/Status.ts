@@ -42,8 +42,8 @@ export interface Status<out Id extends string, out D extends AnyDefinition> {
   /** The run in progress. */
   readonly running: Option.Option<RunInProgress>
   /**
-   * The number of runs that are due but have not started. Missed runs that are not queued yet are only counted up to
-   * 1,000.
+   * The number of runs that are due but have not started. It includes the queued runs, and up to 1,000 missed runs that
+   * the job has yet to queue.
    */
   readonly waiting: number
   /** When the backoff after a failure ends. Until then, no scheduled run starts. */
@@ -52,7 +52,7 @@ export interface Status<out Id extends string, out D extends AnyDefinition> {
   readonly failures: number
   /**
    * How many scheduled runs were skipped. Each skip is logged with its reason. A durable job counts the skips of all
-   * processes. Runs that become due while the job is paused, tripped or stopped do not count.
+   * processes. Runs that become due while the job is paused or stopped do not count.
    */
   readonly missed: number
   /** The last run that ended. */
@@ -62,8 +62,8 @@ export interface Status<out Id extends string, out D extends AnyDefinition> {
 /** Options for triggering a job manually. */
 export interface TriggerOptions<Input> {
   /**
-   * The input for this run. Default: the job's input. `undefined` only counts as an input if the start state's schema
-   * accepts it.
+   * The input for this run. Default: the job's input. An explicit `undefined` overrides the default only if the start
+   * state's schema accepts `undefined`.
    */
   readonly input?: Input | undefined
 }

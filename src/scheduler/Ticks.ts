@@ -11,8 +11,8 @@ interface Interval {
 }
 
 /**
- * If the clock is set back by up to this much, scheduled times that come round again are skipped. After a larger jump
- * they run again, because the job would otherwise not run for too long.
+ * If the clock is set back by up to this much, the job skips the scheduled times that it has already run. After a
+ * larger jump, it repeats them, because skipping them would leave the job idle for too long.
  */
 const maxSkipMillis = 3_600_000
 

@@ -16,16 +16,16 @@ import { storedTrigger, type Timetable, timetable } from "./Trigger.ts"
 const missedAfterMillis = 60_000
 
 /**
- * Limits how many scheduled times one update of the job's state processes, because millions may be due after a long
- * downtime.
+ * The maximum number of scheduled runs to queue or skip in one update of the job's state. Millions may be due after a
+ * long downtime.
  */
 const maxTicksPerChange = 5_000
 
 const startupGraceMillis = 5_000
 
 /**
- * If a job still has a run in progress when a process starts, the process waits until the returned time before handling
- * newly due runs. This lets the old run finish, since it may only be late because no process was up.
+ * Returns the time until which a newly started process lets a job's existing run finish, before it handles newly due
+ * runs. The existing run gets this grace period because it could make no progress while no process was up.
  */
 export const startupGraceEnd = ({ timetable }: JobSetup, now: number): number =>
   Math.min(now + startupGraceMillis, (timetable.after(now) ?? Number.POSITIVE_INFINITY) - 1)
@@ -61,8 +61,8 @@ export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, o
   const mayStartNext = isFree || overdue <= now
   const places =
     (overlap === "cancel" || overlap === "skip" ? Number(mayStartNext) : queueOf(overlap) + immediatePlaces) - triggered
-  // If a run that was started to catch up takes longer than the job's interval, the job will never catch up. In that
-  // case, give up on the missed runs, and let newer runs replace older ones.
+  // If a late run takes longer than the job's interval, the job will never catch up on its missed runs. In that case,
+  // give up on the missed runs, and let newer runs replace older ones.
   const isReplacing =
     overdue <= now &&
     now - overdue < missedAfterMillis &&
@@ -135,7 +135,7 @@ export const beginTick = (job: JobSetup, state: JobState, scheduled: number, now
 
 /**
  * With `overlap: "cancel"`, returns the due time of the queued run that should cancel earlier runs. While the job is
- * catching up on missed runs, returns `undefined` until the current run has had its time (see `overdueAt`).
+ * catching up on missed runs, returns `undefined` until the current run has had at least one full interval to finish.
  */
 export const findSupersedingTick = (job: JobSetup, state: JobState): number | undefined => {
   if (job.options.overlap !== "cancel") return undefined
@@ -144,8 +144,8 @@ export const findSupersedingTick = (job: JobSetup, state: JobState): number | un
 }
 
 /**
- * Returns when the current run may be cancelled to make way for a missed run. That is the second scheduled time after
- * the current run started, so that it gets at least one full interval.
+ * Returns the time from which the current run may be cancelled to make way for a missed run. This is the second
+ * scheduled time after the current run started, which gives that run at least one full interval.
  */
 const overdueAt = ({ options, timetable }: JobSetup, { run }: JobState): number => {
   const nextTick =

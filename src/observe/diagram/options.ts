@@ -18,9 +18,10 @@ export interface DiagramOptions {
    */
   readonly callees?: ReadonlyArray<Drawable> | undefined
   /**
-   * The events of a run, finished or not, to draw over the diagram. This shows the run's path, and its current state or
-   * its end. Each state shows the number and duration of its steps, and its failures, interruptions, waits, retries and
-   * compensations. Child runs are shown too, if their workflows are in `callees`.
+   * The events of a run, finished or not, to draw over the diagram. The diagram highlights the run's path, and where
+   * the run is now or where it ended. Each state shows how often it was entered, the time spent in it, and any
+   * failures, interruptions, waits, retries and compensations. Child runs are shown too, if their workflows are in
+   * `callees`.
    */
   readonly run?: ReadonlyArray<RunEvent> | undefined
   /**

@@ -18,8 +18,8 @@ export interface History {
 export interface Period {
   start: number
   /**
-   * The time of the event that announced the start, if we have that event. If the run was unloaded from memory and
-   * resumed, the start is announced again, and this is the latest time.
+   * The time of the event that reported the start, unless that event is missing. A run that is unloaded from memory
+   * reports the start again when it resumes, which overwrites this time.
    */
   reportedAt?: number
   end?: number | undefined
@@ -88,12 +88,12 @@ export interface RecordedBranch extends Period {
   undoing?: RecordedUndo
 }
 
-/** A status that keeps a run from working even though its state is not waiting for anything. */
+/** A reason why a run makes no progress, other than waiting for a signal, a timer or the like. */
 export type Hold = "blocked" | "paused" | "queued"
 
 /**
- * An event saying that a run is blocked, paused or queued. The engine only reports blocked runs, so the dashboard
- * creates this event for paused and queued runs, based on the journal.
+ * An event saying that a run is blocked, paused or queued. The engine emits no event when a run is paused or queued, so
+ * the dashboard creates one from the journal.
  */
 export interface RunHeld extends RunParked {
   readonly hold: Hold

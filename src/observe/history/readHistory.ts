@@ -56,8 +56,8 @@ class Recorder {
     const event = correctClock(rawEvent, clock, existingRun && this.findReportedStart(existingRun, rawEvent))
     this.end = Math.max(this.end, event.time)
     const run = existingRun ?? this.addRun(event, clock)
-    // If the run's first events are missing, estimate its start time: an event with a duration shows that the run was
-    // already going that long before.
+    // If the run's first events are missing, estimate its start: the run began no later than this event's time minus
+    // its duration.
     if (run.entry === undefined) run.start = Math.min(run.start, startTimeOf(event))
     switch (event._tag) {
       case "RunStarted":
@@ -155,8 +155,8 @@ class Recorder {
   }
 
   /**
-   * Finds the latest unfinished run with the event's id. If all have ended, picks the last, because it may still be
-   * undoing steps.
+   * Finds the latest run in progress with the event's run id. If all runs with that id have ended, returns the last of
+   * them, because its compensations may still be running.
    */
   private findRun(event: Caller | RunEvent): RecordedRun | undefined {
     const runs = this.byId.get(runKeyOf(event)) ?? []
@@ -268,7 +268,7 @@ const makeUndo = ({ branch, state, target, unfinished }: UndoEvent, start: numbe
   start
 })
 
-/** Finds the interrupted step or branch that a compensation for unfinished work is undoing. */
+/** Finds the interrupted step or branch that the given compensation event is undoing. */
 const findUnfinishedWork = (run: RecordedRun, { branch, state }: UndoEvent): Undoable | undefined => {
   const visit = run.steps.findLast((step) => isVisit(step) && step.state === state)
   if (visit?.kind !== "visit") return undefined
@@ -276,16 +276,16 @@ const findUnfinishedWork = (run: RecordedRun, { branch, state }: UndoEvent): Und
   return work && { run, work }
 }
 
-/**
- * Event times and durations come from two clocks that are not read at the same instant, so they may disagree by this
- * much.
- */
+/** An event's timestamp and its duration come from different clocks, so we allow them to disagree by this much. */
 const clockToleranceMillis = 1000
 
 /**
- * Corrects an event's time as if the system clock had never been set back. We notice that it was set back when an
- * event's time is before the previous event's, or before the start of the work (`beginning`) plus its duration.
- * Durations are reliable, because they come from a monotonic clock.
+ * Corrects an event's time as if the system clock had never been set back. There are two signs that the clock was set
+ * back:
+ *
+ * - The event is earlier than the previous event.
+ * - The event is earlier than `beginning` (when its work started) plus its duration. Durations are reliable, because
+ *   they come from a monotonic clock.
  */
 const correctClock = (event: RunEvent, clock: EventClock, beginning: number | undefined): RunEvent => {
   const time = event.time + clock.setBackMillis
@@ -360,8 +360,8 @@ const recordJoin = (run: RecordedRun, event: EventOf<"Joined">): void => {
 
 const recordWait = (run: RecordedRun, event: EventOf<"Waiting">): void => {
   const last = run.steps.findLast(isVisit)
-  // If a transition has a delay, the transition is reported first and the wait afterwards. So the wait reopens the step
-  // that has just ended.
+  // A delayed transition emits `TransitionTaken` before `Waiting`. So the wait may belong to the step that has just
+  // ended, which we reopen.
   const visit = last?.state === event.state ? last : getOrAddVisit(run, event)
   endWait(visit, event.time)
   visit.end = undefined

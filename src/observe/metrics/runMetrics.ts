@@ -4,15 +4,15 @@ import { Metric } from "effect"
 const counter = (name: string, description: string) => Metric.counter(name, { description, incremental: true })
 
 /**
- * Ended runs, by workflow and status. The status is `completed` (labelled with the exit), `failed` or `died` (labelled
- * with the error type), or `interrupted`. A run whose rollback failed counts as failed with `CompensationFailed`,
- * whatever originally ended it.
+ * Counts ended runs, by workflow and status: `completed`, `failed`, `died` or `interrupted`. A completed run is also
+ * labelled with its exit state, and a run that failed or died with its error type. If a run's rollback fails, the run
+ * always counts as failed with `CompensationFailed`.
  */
 export const runs = counter("workflow.runs", "Ended runs")
 
 export const activeRuns = Metric.gauge("workflow.active_runs", { description: "Runs in progress" })
 
-/** Seconds from entering a state until it chooses a transition, by workflow and state. */
+/** The seconds from when a run enters a state until its handler chooses a transition, by workflow and state. */
 export const stateDuration = Metric.histogram("workflow.state.duration", {
   description: "Duration of the steps in a state",
   attributes: { unit: "s" },

@@ -11,7 +11,7 @@ export interface ObserverOptions {
    */
   readonly capacity?: number | undefined
   /**
-   * When the Layer closes, how long it waits for the observer to receive the remaining events. It must not be negative.
+   * How long to wait during shutdown for the observer to receive the remaining events. It must not be negative.
    * Default: 3 seconds.
    */
   readonly shutdownTimeout?: Duration.Input | undefined

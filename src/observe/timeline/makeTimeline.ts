@@ -20,8 +20,8 @@ import { type OpenEnd, spanKindOf, spansOfAttempt, spansOfVisit } from "./spans.
 import { findIdlePeriods } from "./timeScale.ts"
 
 /**
- * With `cutsWaits`, periods in which everything waits are drawn compressed. `marks` are moments to mark on the first
- * row. Those outside the timeline's range are dropped.
+ * If `cutsWaits` is set, idle periods are drawn compressed. `marks` are labelled points in time to show on the first
+ * row. Marks outside the timeline's range are dropped.
  */
 export const makeTimeline = (
   { end, runs, start }: History,

@@ -5,8 +5,8 @@
 /** Options of a timeline. */
 export interface TimelineOptions {
   /**
-   * The width of the timeline. For text, in columns, at least 60. Default: 100. For SVG, in pixels, at least 600.
-   * Default: 960.
+   * The width of the timeline. Text is measured in columns (at least 60, default 100), and SVG in pixels (at least 600,
+   * default 960).
    */
   readonly width?: number | undefined
   /**

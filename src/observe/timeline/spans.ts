@@ -34,7 +34,7 @@ const workSpans = (visit: RecordedVisit, now: OpenEnd): ReadonlyArray<Span> => {
   const spans: Array<Span> = []
   let time = visit.start
   for (const attempt of visit.attempts) {
-    // Gaps between attempts still count as running: a guard may delay an attempt, and a `catch` may run after one.
+    // Gaps between attempts still count as running, because a rate limiter or a `catch` handler may be at work in them.
     if (attempt.start > time) spans.push({ kind: "ran", start: time, end: attempt.start })
     time = Math.max(time, attempt.start, attempt.end ?? end)
     spans.push({ kind: spanKindOf(attempt), start: attempt.start, end: time })
