@@ -10,8 +10,8 @@ export class MutationSnapshot {
   /** Recorded values in batches, such as the elements of one array. `before[i]` is a shallow copy of `values[i]`. */
   private groups: Array<{ readonly values: ReadonlyArray<unknown>; readonly before: ReadonlyArray<unknown> }> = []
   /**
-   * The objects recorded so far, to avoid recording one twice. Objects with only primitive fields normally skip this
-   * set, because copying them again is cheaper than a lookup.
+   * Avoids recording an object twice. Objects with only primitive fields are normally not added, because copying them
+   * again is cheaper than a lookup.
    */
   private readonly visited = new Set<object>()
   private recordCount = 0

@@ -64,9 +64,9 @@ export const deepCopy = <A>(
 }
 
 /**
- * If an object is both a Map key and a value elsewhere, as `lamp` is in
- * `{ lines: [lamp], discounts: new Map([[lamp, 5]]) }`, makes the copied Map use the object's copy as its key. Lookups
- * by the original object still work, because user code may hold it in a constant.
+ * Replaces a copied Map's keys with their copies, if those objects were also copied elsewhere in the value. For
+ * example, after copying `{ lines: [lamp], discounts: new Map([[lamp, 5]]) }`, `discounts.get(lines[0])` must still
+ * work. `discounts.get(lamp)` keeps working too, because user code may still hold `lamp`.
  */
 const remapKeys = (map: Map<unknown, unknown>, copies: ReadonlyMap<unknown, object>): void => {
   if (![...map.keys()].some((key) => copies.has(key))) return

@@ -16,9 +16,10 @@ type ApplicationLogger =
 /** Chooses where Sluice writes its logs. */
 export interface LoggerOption {
   /**
-   * A logger such as pino, winston or `console`, or `false` to disable logging. Sluice calls `info`, `warn` or `error`
-   * with the message and its fields, or passes the fields to `child` if the logger has that method. Default: plain text
-   * on standard output.
+   * A logger such as pino, winston or `console`, or `false` to disable logging. Default: plain text on standard output.
+   *
+   * Sluice calls `logger.child(fields).info(message)` if `child` exists, and otherwise `logger.info(message, fields)`.
+   * The same goes for `warn` and `error`.
    */
   readonly logger?: ApplicationLogger | false | undefined
 }

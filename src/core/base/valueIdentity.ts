@@ -23,8 +23,8 @@ interface Limits {
 const defaultLimits: Limits = { depth: 250_000, size: Number.POSITIVE_INFINITY }
 
 /**
- * Release 0.1.0c overflowed the stack when hashing deeper values, and so stored an in-memory child workflow's steps
- * without a hash. We must give up on those values too, to match the stored steps.
+ * Sluice 0.1.0c could not hash deeper values, and stored the steps of an in-memory child workflow without a hash in
+ * that case. We keep the same depth limit, so that we still recognize those stored steps.
  */
 const inMemoryChildLimits: Limits = { ...defaultLimits, depth: 5000 }
 
@@ -37,8 +37,8 @@ const smallValueLimits: Limits = { ...defaultLimits, size: 8192 }
 export const identityOf = (value: unknown): string => computeIdentity(defaultLimits, value)
 
 /**
- * Hashes a value's content to a number. `cache` is only passed for in-memory child workflows. All the children that one
- * step calls share one cache.
+ * Hashes a value's content to a number. Pass `cache` only when hashing for an in-memory child workflow, because passing
+ * it also lowers the depth limit. Children called from the same step share a cache.
  */
 export const fingerprintOf = (value: unknown, cache?: IdentityCache): number =>
   fingerprintOfIdentity(computeIdentity(cache === undefined ? defaultLimits : inMemoryChildLimits, value, cache))

@@ -4,9 +4,8 @@ import { type AnyWorkflow, CalleeKey } from "./Implementation.ts"
 type Service = Pick<AnyWorkflow, "run" | "fork" | "signal" | typeof CalleeKey>
 
 /**
- * Creates the service that runs a workflow in memory, and provides its handlers with the result of `getServices`. That
- * result includes the service being created, so that the workflow can call itself. It must therefore be computed
- * lazily.
+ * Creates the service that runs a workflow in memory. `getServices` returns the services for the handlers. It is called
+ * lazily, because those services include the one being created, so that the workflow can call itself.
  */
 export const makeInMemoryService = (workflow: AnyWorkflow, getServices: () => Context.Context<never>): Service => {
   let handlerServices: Context.Context<never> | undefined

@@ -9,8 +9,8 @@ const stripUniqueSuffix = (key: string): string => key.replace(/#\d+$/, "")
 
 /**
  * Returns a function that looks up the definition's service and passes it to a callback. After a hot reload, the
- * context may only have the service of another definition with the same name. The Effect then dies with an error that
- * explains this.
+ * service may belong to a different definition with the same name. The lookup then dies with an error that explains the
+ * mismatch.
  */
 export const makeServiceAccessor = (
   graph: Graph

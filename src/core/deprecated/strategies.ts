@@ -92,8 +92,9 @@ type OneOf<F, R> = [F] extends [never]
 export const settled: Settled = { _tag: "settled" }
 
 /**
- * Continues when all branches have ended. After `duration`, it continues with the ended branches, and interrupts the others. `results` is
- * `{ successes, failures, interrupted }`. Fails with `NoBranchCompleted` if no branch has ended in time.
+ * Continues when all branches have ended, or when `duration` has passed. Branches that are still running are
+ * interrupted. `results` is `{ successes, failures, interrupted }`. Fails with `NoBranchCompleted` if no branch has
+ * ended in time.
  *
  * @deprecated Write `Join.allSettled({ within })`, which does not fail.
  */

@@ -1,8 +1,8 @@
 /**
  * Deprecated aliases in the `Workflow` namespace, for types that have moved to `sluice/types`.
  *
- * Most are declared as new aliases, because editors do not strike out a deprecated re-export. Types that are themselves
- * generic aliases are re-exported anyway, because a second alias would stop the compiler from inferring their type
+ * Most are declared as new aliases, because editors do not strike out a deprecated re-export. Generic type aliases are
+ * the exception, and are re-exported. Wrapping them in a second alias would stop the compiler from inferring their type
  * arguments.
  */
 import type { Duration } from "effect"

@@ -7,8 +7,8 @@ import { Cause, Effectable, Exit, Function } from "effect"
 type AnyExit = Exit.Exit<unknown, unknown>
 
 /**
- * The running call to a user function that created a store or `emit` operation. Only needed until we know whether that
- * function returns an Effect or a Promise.
+ * The call of a user's function during which a store or `emit` operation was created. It is tracked only until we know
+ * whether that function returns an Effect or a Promise.
  */
 export interface OperationOwner {
   /** Called just before an awaited operation runs, to report that the user's function is async. */

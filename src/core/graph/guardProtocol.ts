@@ -15,15 +15,17 @@ export interface QueuedCall {
 }
 
 /**
- * Wraps the time that a call spends queued at a service's rate limiter, so that the durable run counts as idle
- * meanwhile.
+ * Runs `wait`, in which a call queues at the rate limiter for `service`. The durable run counts as idle until `wait`
+ * ends.
  */
 export type Queueing = (service: string, wait: (call: QueuedCall) => Effect.Effect<void>) => Effect.Effect<void>
 
 /**
- * A built-in guard has a factory under this symbol, which creates a variant of the guard that tells the run when it is
- * merely waiting. A user function that wraps the guard deliberately lacks the symbol: it may do other work during the
- * wait, so the run must not count as idle.
+ * Built-in guards, such as rate limiters, have a factory function under this symbol. The factory creates a version of
+ * the guard that marks the run as idle while a call is queued.
+ *
+ * A user's function that wraps such a guard lacks the symbol. That is intended, because the function may do other work
+ * while the call is queued.
  */
 export const WithQueueing: unique symbol = Symbol.for("sluice/WithQueueing")
 
@@ -34,8 +36,8 @@ export const WithQueueing: unique symbol = Symbol.for("sluice/WithQueueing")
 export type Progress = "stored" | "begun"
 
 /**
- * Tells a guard whether its branch is being replayed after a restart. A replayed branch passes through its guards
- * again, but does not repeat its external call.
+ * Tells a guard, such as a rate limiter, whether the branch that it wraps is being replayed after a restart. A replayed
+ * branch passes through the guard again, but does not repeat its external call.
  */
 export const EarlierProgress: Context.Reference<() => Progress | undefined> = Context.Reference<
   () => Progress | undefined

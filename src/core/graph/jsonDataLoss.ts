@@ -84,8 +84,8 @@ export const readPrimitiveGetters = (value: object): Properties =>
   )
 
 /**
- * Returns an object's data as properties. If its class has methods or getters, and so may have private fields, returns
- * the result of `toJSON`, or `undefined` if there is no `toJSON`.
+ * Returns an object's data as properties. An instance of a class with methods or getters may have private fields, so we
+ * use its `toJSON`, and return `undefined` if it has none.
  */
 export const extractData = (value: Properties): Properties | undefined => {
   if (isPlainObject(value) || inheritedMembers(value).length === 0) return value
@@ -225,8 +225,8 @@ const compareInstances: Compare<object> = (value, copy, untyped) => {
 }
 
 /**
- * Compares getter values, because they reveal lost private fields. A getter that changes between two reads, such as an
- * age, is ignored.
+ * Compares the getters of a value and its copy, to detect private fields that the copy has lost. Ignores a getter whose
+ * result changes between two reads, such as an elapsed time.
  */
 const compareGetters = (value: object, copy: object): DataLoss | undefined => {
   if (typeTagOf(value) !== "[object Object]") return undefined

@@ -11,6 +11,6 @@ export type AnyPlaceKey<D extends AnyDefinition> = keyof WithAnyKey<D[typeof Def
 
 export type AnyEventKey<D extends AnyDefinition> = keyof WithAnyKey<D[typeof DefinitionTypes]["written"]["events"]>
 
-// The condition is always true. Without it, the compiler would expand `keyof` into a union, and editors could no longer
-// find the keys' declarations.
+// The condition is always true. Without it, the compiler would expand `keyof WithAnyKey<...>` into a union, and editors
+// could no longer find the keys' declarations.
 type WithAnyKey<Written> = Written extends unknown ? Written & Readonly<Record<PropertyKey, unknown>> : never

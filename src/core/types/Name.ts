@@ -9,8 +9,9 @@ export type Literal<N extends string> = string extends N ? NonLiteralNameMessage
  * Evaluates to `N` if it is a string literal that no state or exit uses yet, otherwise to an error message.
  *
  * If an earlier name had the type `string`, every name would look like a duplicate. That mistake was already reported,
- * so we accept `N`. The checks of `Literal` and `Twice` are inlined, because each extra type slows down compiling every
- * state.
+ * so we accept `N`.
+ *
+ * This type repeats the logic of `Literal` and `Twice`, because using them would slow down compilation for every state.
  */
 export type NewPlace<N extends string, Places extends string> = N extends Places
   ? string extends Places
@@ -43,8 +44,7 @@ export type ReservedName<N extends string> = N extends string
 export type NameOf<Key> = Key extends number ? `${Key}` : Key
 
 /**
- * `Function` if `N` is a member that all objects inherit, such as `constructor`, otherwise `never`. Add it to the type
- * of an optional handler named `N`. Otherwise an object without that handler would be rejected, because its inherited
- * member has the wrong type.
+ * `Function` if all objects inherit a member named `N`, such as `constructor`, otherwise `never`. Add this to the type
+ * of an optional handler named `N`. Without it, the compiler would mistake the inherited member for an invalid handler.
  */
 export type Inherited<N> = N extends keyof Object ? Function : never

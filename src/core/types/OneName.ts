@@ -28,6 +28,6 @@ export type OneName<Names, Any, Takes> = [Fine<Differing<Any, Takes>>] extends [
   ? Problem<readonly ["these names have different payloads: pass one name, not a union", Names]>
   : unknown
 
-// Detects whether the names have different payload types. A union of functions only accepts an argument that fits every
-// function, so `Takes` accepts the union of all payloads (`Any`) only if those types are the same.
+// Detects whether several names have different payload types. `Takes` is a union with one function per payload type,
+// and `Any` is the union of those types. Every function accepts `Any` only if the types are all the same.
 type Differing<Any, Takes> = [Takes] extends [(payload: Any) => void] ? never : "differing"

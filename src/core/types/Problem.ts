@@ -22,8 +22,7 @@ export type Unchecked = any
  * For an object of callbacks: if a key is misspelt (not in `Known`), types its callback's parameter as `any`. The user
  * then sees one error about the key, and no further errors about untyped parameters.
  *
- * The keys in `Known` are excluded explicitly. Otherwise, in generic code, the compiler would apply the index signature
- * to valid callbacks too.
+ * The keys in `Known` must be listed explicitly, or valid callbacks in generic code would get `any` too.
  */
 export type Misnamed<Known extends PropertyKey = never> = {
   readonly [K in Known | AnyKey]?: string extends K ? UncheckedHandler : K extends Known ? unknown : UncheckedHandler
@@ -43,8 +42,8 @@ export type CheckedOptions<O, Options> = {
 }
 
 /**
- * The compile error for a misspelt key, such as an unknown state name. There is no error if `Key` is `string`, because
- * that key comes from the index signature of `Misnamed`, not from the user.
+ * The compile error for a misspelt key, such as an unknown state name. The key type `string` causes no error, because
+ * the user did not write it: it comes from the index signature of `Misnamed`.
  */
 export type MisnamedProblem<Key, Message> = string extends Key ? unknown : Problem<Message>
 

@@ -20,8 +20,8 @@ export type ReachedName<D extends AnyDefinition> =
   | Extract<DeclaredTarget<D, StateName<D>>, string>
 
 /**
- * Finds the payloads that cannot be generated, because they have neither a schema nor a fast-check arbitrary from the
- * user. This is an interface so that compile errors show the messages instead of an alias name.
+ * Reports the payloads for which no test data can be generated, because the user gave neither a schema nor a fast-check
+ * arbitrary. This is an interface so that compile errors show the messages instead of an alias name.
  */
 export interface MissingArbitraries<D extends AnyDefinition, Payloads extends string, Signals extends string> {
   /** An error message for each payload that cannot be generated, or `never`. */

@@ -13,8 +13,8 @@ const isNode = (value: unknown): value is Node =>
   Predicate.hasProperty(value, "transform") && Predicate.isFunction(value.transform)
 
 /**
- * Returns `undefined` if the schema has no refinements. We work on its `internal` node, because only that can be
- * transformed.
+ * Removes a schema's refinements, or returns `undefined` if it has none. ArkType only offers `transform` on the
+ * schema's `internal` node.
  */
 export const relaxArkType = (schema: ForeignSchema): ForeignSchema | undefined => {
   const root = Predicate.hasProperty(schema, "internal") ? schema.internal : undefined
@@ -26,8 +26,8 @@ export const relaxArkType = (schema: ForeignSchema): ForeignSchema | undefined =
         hasRefinements = true
         return null
       }
-      // `transform` does not descend into the types passed to `.pipe`, so we recurse ourselves, and drop any that
-      // consisted only of a refinement.
+      // `transform` does not descend into the types passed to `.pipe`, so we recurse ourselves. A piped type that was
+      // only a refinement is dropped.
       const morphs = inner.morphs?.flatMap((morph) => (isNode(morph) ? (relax(morph) ?? []) : [morph]))
       return morphs === undefined ? inner : { ...inner, morphs }
     })

@@ -1,7 +1,8 @@
 /**
- * Detects and removes a schema's refinements, by which we mean date bounds and checks that call user code. A refinement
- * can depend on the time or on external state, so a value that was valid when it was stored might be rejected when it
- * is read back. Refinements also do not affect a schema's fingerprint. All other checks count as structure.
+ * Detects and removes a schema's refinements: date bounds, and checks that call user code. A refinement can depend on
+ * the time or on external state, so it might reject a stored value that was valid when written.
+ *
+ * All other checks count as the schema's structure. Only the structure affects the schema's fingerprint.
  */
 import { Function, Predicate, Schema, SchemaAST } from "effect"
 import { someReachable } from "../../base/graphSearch.ts"
@@ -14,8 +15,8 @@ type Check = SchemaAST.Check<unknown>
 const descriptiveSchemas = new WeakSet<AST>()
 
 /**
- * Marks a schema that was rebuilt from a definition that another application has published. Its checks are only
- * descriptive, so we do not treat them as refinements.
+ * Marks a schema that was rebuilt from another application's published definition. The checks in such a schema only
+ * describe the original's checks, so they don't count as refinements.
  */
 export const markAsDescriptive = (schema: Schema.Top): Schema.Top => {
   descriptiveSchemas.add(schema.ast)
@@ -135,8 +136,8 @@ const withRelaxedChildren = (ast: AST): AST => {
 }
 
 /**
- * Replaces each refinement with a check that always passes. We cannot remove them, because the last check carries the
- * schema's annotations.
+ * Replaces each refinement with a check that always passes. Removing the refinements could lose the schema's
+ * annotations, which Effect keeps on the last check.
  */
 const disableRefinements = (checks: SchemaAST.Checks | undefined): SchemaAST.Checks | undefined =>
   checks && [disableIfRefinement(checks[0]), ...checks.slice(1).map(disableIfRefinement)]

@@ -75,8 +75,8 @@ const stripRefinements = (schema: ForeignSchema): ForeignSchema | undefined => {
 }
 
 /**
- * `relaxed` is `schema` without its refinements, and is tried if `schema` rejects a value. `schema` goes first, because
- * a refinement may decide which member of a union matches.
+ * If `schema` rejects a value, the codec tries `relaxed`, which is `schema` without its refinements. The order matters,
+ * because a refinement may decide which member of a union matches.
  */
 const makeCodec = (schema: ForeignSchema, readJson: typeof decodeJson, relaxed?: ForeignSchema): Schema.Top => {
   const withFallback = (operation: typeof decodeJson): ((value: unknown) => ValidationResult) =>

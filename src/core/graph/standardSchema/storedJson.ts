@@ -15,16 +15,16 @@ export const decodeJson = (schema: ForeignSchema, json: unknown): ValidationResu
 }
 
 /**
- * Validates an already decoded value. The value passes if the schema accepts it as input, can encode it, or can decode
- * the value's JSON.
+ * Validates an already decoded value. It passes if the schema can do any of these: accept the value as input, encode
+ * it, or decode it from its JSON.
  */
 export const checkDecoded = (schema: ForeignSchema, value: unknown): ValidationResult => {
   const checked = validate(schema, value)
   if (Result.isSuccess(checked) || encodeWithZod(schema, value) !== undefined) return Result.succeed(value)
   const stored = encodeAndVerify(schema, value)
   if (Result.isSuccess(stored)) return Result.succeed(value)
-  // If the JSON round trip lost data, report that instead of the validation error, which may mislead: a schema that
-  // parses strings into Dates rejects every Date.
+  // If converting to JSON and back lost data, report that loss. The validation error could mislead, because a schema
+  // that parses strings into Dates rejects even a valid Date as input.
   return "_tag" in stored.failure ? checked : Result.fail(issueOf(stored.failure))
 }
 

@@ -144,8 +144,8 @@ const checkType = (node: Node, json: unknown): string | undefined => {
 const dateTime = /^(\d{4}-\d\d-\d\d)([T ]([01]\d|2[0-3]):\d\d(:\d\d(\.\d+)?)? ?(Z|UTC|[+-]\d\d(:?\d\d)?))?$/i
 
 /**
- * Checks strings that stand for a Date or a bigint. Zod's own string formats have a `pattern`, and are left for Zod to
- * check.
+ * Checks a string that represents a Date or a bigint. A date-time schema with a `pattern` is one of Zod's string
+ * formats, which Zod checks itself.
  */
 const checkString = ({ format, pattern }: Node, json: unknown): string | undefined => {
   if (!Predicate.isString(json)) return undefined

@@ -9,9 +9,10 @@ import { flattenUnion, type ObjectType, type OutputType, type UnionMember, union
 type Properties = Readonly<Record<string, unknown>>
 
 /**
- * Removes the properties that `type` does not declare. For a union, keeps every property that some matching member
- * declares. Objects of unknown structure are left unchanged, and those declared as `unknown` are also added to
- * `untyped`.
+ * Removes the properties that `type` does not declare. For a union, a property stays if any matching member declares
+ * it.
+ *
+ * Objects of unknown structure are left unchanged. Objects declared as `unknown` are collected in `untyped`.
  */
 export const stripUndeclared = (type: OutputType, value: unknown, untyped: Set<unknown>): unknown => {
   if (typeof value !== "object" || value === null) return value
@@ -56,8 +57,8 @@ const typesAt = (objects: ReadonlyArray<ObjectType>, key: string): ReadonlyArray
 }
 
 /**
- * Returns an object's properties, including getters that the schema declares as properties. Returns `undefined` if the
- * schema declares no properties and the object's class may have private fields.
+ * Returns an object's properties, including the values of getters that the schema names. Returns `undefined` if we
+ * cannot tell what data the object holds: it may have private fields, and the schema names no properties.
  */
 const propertiesOf = (objects: ReadonlyArray<ObjectType>, value: Properties): Properties | undefined => {
   if (isPlainObject(value)) return value

@@ -1,9 +1,9 @@
 /**
  * Validates with Yup synchronously.
  *
- * Yup's Standard Schema always returns a Promise. Its `validateSync` would drop the Promise of an asynchronous test,
- * whose rejection would then end the process. So we call the internal `_validate`, which calls back immediately unless
- * a test is asynchronous, and handles that test's rejection.
+ * Neither public API works for us. Yup's Standard Schema always returns a Promise. `validateSync` ignores the Promise
+ * of an async test, so a rejection would crash the process. We call the internal `_validate`, which handles such
+ * rejections, and calls back immediately if no test is async.
  */
 import { Function, Predicate, type StandardSchema } from "effect"
 
