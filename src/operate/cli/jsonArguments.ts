@@ -7,7 +7,6 @@ import { rememberRawRequest } from "../../core/graph/rawRequests.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
 import { describeFormats } from "./stringFormats.ts"
 
-/** Returns the string unchanged if it is valid JSON, and `None` otherwise. */
 export const validateJson = (text: string): Option.Option<string> =>
   Option.as(Option.liftThrowable((text: string): unknown => JSON.parse(text))(text), text)
 

@@ -35,7 +35,6 @@ export interface ModuleExports {
   readonly migrations: ReadonlyArray<AnyMigration>
 }
 
-/** Imports a module and collects its definitions and workflows. Fails if it exports none. */
 export const loadExports = Effect.fnUntraced(function* (source: ModuleSource) {
   const { file } = source
   const module = yield* loadModule(source)
@@ -79,8 +78,7 @@ export const chooseExport = (
       ? Effect.fail(cliErrors.exportNotFound(file, name.value, names.includes(name.value), descriptions))
       : Effect.succeed(chosen)
   }
-  // A module that exports both a definition and its workflow is not ambiguous, because the workflow includes the
-  // definition.
+  // Exporting both a definition and the workflow that implements it is not ambiguous: choose the workflow.
   const [first = found[0], ...others] = found.filter((exported) => findImplementations(exported, found).length === 0)
   return others.length === 0 ? Effect.succeed(first) : Effect.fail(cliErrors.severalFound(file, descriptions))
 }

@@ -9,8 +9,8 @@ import type { SqlError } from "effect/sql/SqlError"
 import { quoteIdentifier } from "../../durable/backends/postgres/quoting.ts"
 
 /**
- * Returns `requestedSchema`, unless it seems to be Prisma's schema and has no journal in use. In that case returns the
- * default, `sluice`.
+ * Returns the database schema to use for the journal. This is normally `requestedSchema`. If that schema seems to be
+ * Prisma's and holds no journal that is in use, returns the default, `sluice`.
  */
 export const disambiguateSchema = Effect.fnUntraced(function* (
   sql: PgClient,

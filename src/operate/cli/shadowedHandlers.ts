@@ -17,8 +17,8 @@ export const getWorkflowParts = (value: unknown): Option.Option<WorkflowParts> =
   Predicate.hasProperty(value, PartsKey) ? Option.some(value[PartsKey] as WorkflowParts) : Option.none()
 
 /**
- * Returns a problem for each state that has several exported handlers, at least one of which no workflow in the module
- * uses.
+ * Returns a problem for each state that has several exported handlers, if any of those handlers is not used by a
+ * workflow in the module.
  */
 export const findShadowedHandlers = (
   graph: Graph,
@@ -85,8 +85,8 @@ const handlerRecordEntries = (value: unknown, { places }: Graph): ReadonlyArray<
 const tryGetEntries = Option.liftThrowable((value: unknown) => (Predicate.isObject(value) ? Object.entries(value) : []))
 
 /**
- * Returns a value that identifies a handler's code, and stays the same when a policy such as a retry is wrapped around
- * it.
+ * Returns a value that identifies a handler's code. Adding a policy, such as a retry, to the handler does not change
+ * this value.
  */
 const workIdentity = ({ work }: HandlerSpec): unknown => {
   if (work._tag === "task") return work.run

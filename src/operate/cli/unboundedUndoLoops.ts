@@ -6,8 +6,8 @@
 import { type Graph, type GraphPlace, type GraphPolicy, targetsOf } from "../../core/graph/Graph.ts"
 
 /**
- * Returns each loop, as a list of state names, that has a step with a compensation and no final state. Child workflows
- * are looked up in `knownGraphs`, and any that are missing are assumed to have no compensations.
+ * Returns the state names of each loop that contains a step with a compensation, but no state marked `final`. A child
+ * workflow that is missing from `knownGraphs` is assumed to have no compensations.
  */
 export const findUnboundedUndoLoops = (
   graph: Graph,

@@ -19,8 +19,8 @@ export class Alarm {
   private readonly work: Effect.Effect<number | undefined>
   private readonly isDeleted: () => boolean
   /**
-   * Whether a client has written to the journal since the object last began executing due runs. If so, either an alarm
-   * is set, or `workLoop` will execute them again.
+   * Whether a client has written to the journal since the object last looked for due runs. If so, the object will look
+   * again, either at the next alarm or in the current `workLoop`.
    */
   private hasPendingWrites = false
   /** Whether the current alarm is only a watchdog, set to restart the work in case the object crashes. */
@@ -38,7 +38,8 @@ export class Alarm {
   }
 
   /**
-   * Signals that new work may be due. Only the first call sets the alarm, because setting it again would postpone it.
+   * Tells the object that new work may be due. Only the first call sets the alarm, because setting it again would
+   * postpone it.
    */
   wake(): void {
     if (!this.hasPendingWrites && this.workLoop === undefined) void this.storage.setAlarm(Date.now())
@@ -46,10 +47,11 @@ export class Alarm {
   }
 
   /**
-   * Handles an alarm. If the object crashes meanwhile, Cloudflare retries the alarm only six times, but it takes more
-   * crashes than that (`maxRecoveries`) to block the run that causes them. The object would be left without an alarm,
-   * and all its runs would stop. So each retry first sets a new alarm. The first attempt skips this, because setting an
-   * alarm is billed.
+   * Handles an alarm. If the object crashes during an alarm, Cloudflare retries the alarm only six times. Sluice allows
+   * more crashes than that (`maxRecoveries`) before it blocks the run that causes them.
+   *
+   * So each retry first sets a new alarm, to keep the object's runs from stopping once Cloudflare gives up. The first
+   * attempt sets no such alarm, because setting one costs money.
    */
   async handleAlarm(isRetry: boolean): Promise<void> {
     if (this.isDeleted()) return

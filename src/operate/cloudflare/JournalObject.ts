@@ -18,7 +18,7 @@ type PlatformEnv = Cloudflare.Env
  */
 type IfKnown<Platform, Otherwise> = symbol extends keyof Platform ? Otherwise : Platform
 
-/** The subset of `ctx` that is available to applications that do not have Cloudflare's types. */
+/** A minimal type for a Durable Object's `ctx`, used if the application has not installed Cloudflare's types. */
 type State = {
   readonly id: { readonly name?: string; toString(): string }
   readonly storage: { deleteAll(): Promise<void>; deleteAlarm(): Promise<void> }

@@ -70,8 +70,8 @@ export class Tenant {
   }
 
   /**
-   * Storage is opened on first use rather than in the constructor, because callers would mistake a constructor error
-   * for a Cloudflare failure.
+   * Opens the storage on first use. If the constructor did this, callers would mistake any error for a failure of
+   * Cloudflare itself.
    */
   private open(): OpenStorage {
     if (this.openedStorage !== undefined) return this.openedStorage

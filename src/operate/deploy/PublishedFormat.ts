@@ -5,8 +5,12 @@
 export interface PublishedFormat {
   readonly number: number
   /**
-   * True from format 2 on. Format 1 omits codecs, `oneOf` unions, alternative start states, the signals that branches
-   * wait for, which store keys have initial values, and compensations for branches and unfinished work.
+   * True for format 2 and later. Format 1 does not record:
+   * - codecs and `oneOf` unions
+   * - alternative start states
+   * - the signals that branches wait for
+   * - which store keys have initial values
+   * - compensations for branches, or for work that started but produced no result
    */
   readonly isExact: boolean
 }

@@ -21,8 +21,8 @@ export const astOf = (payload: PayloadSchema): SchemaAST.AST => {
 const refinement = placeholderCheck()
 
 /**
- * Another library's refinements are invisible to us, so we probe for them with sample values. If the library rejects a
- * value of the right shape, we add a placeholder check to record that a refinement exists.
+ * We cannot inspect the refinements of a schema from another library, such as Zod, so we probe with sample values. If
+ * the schema rejects a value of the right shape, a placeholder check records that a refinement exists.
  */
 const inferInputAst = Function.memoize((source: ForeignSchema): SchemaAST.AST => {
   const shape = inputShapeOf(source)

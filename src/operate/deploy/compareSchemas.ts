@@ -108,8 +108,8 @@ class Comparison {
   }
 
   /**
-   * A schema is compatible with a union if it is compatible with any member. Otherwise we report the mismatches with
-   * the most similar member.
+   * The old schema is compatible with a new union if it is compatible with any member. If no member is compatible,
+   * returns the mismatches of the most similar member.
    */
   private compareWithUnion(
     before: AST,
@@ -146,10 +146,6 @@ class Comparison {
     depth: number
   ): ReadonlyArray<PossibleIncompatibility> {
     const { indexSignatures, propertySignatures } = before
-    /**
-     * Returns the old object schema with one property's type replaced, or with the property removed if no type is
-     * given.
-     */
     const withProperty = (name: PropertyKey, type?: AST): AST =>
       new SchemaAST.Objects(
         propertySignatures.flatMap((property) => {
@@ -179,8 +175,8 @@ class Comparison {
           ]
         }
         if (!mayBeMissing(type)) return [{ depth, narrowed: before }]
-        // The property is new and optional, but if the old schema was a record, it may have stored a value under that
-        // name.
+        // The property is new and optional. But if the old schema was a record, stored values may already have a key
+        // with the property's name.
         return indexSignatures.flatMap((index) => this.attributeTo(before, this.compare(index.type, type, depth)))
       }),
       ...now.indexSignatures.flatMap(({ parameter, type }) => [
@@ -223,8 +219,8 @@ class Comparison {
         : [...before.elements.slice(now.elements.length), ...before.rest].flatMap((type) =>
             this.compare(type, rest, depth).map((incompatibility) => ({
               ...incompatibility,
-              // Make the possibly incompatible item a required first element, so that every generated sample array
-              // contains one.
+              // Require a first element of the possibly incompatible type, so that every generated sample array
+              // contains such an element.
               narrowed: new SchemaAST.Arrays(false, [incompatibility.narrowed], before.rest, undefined, before.checks)
             }))
           ))
@@ -232,8 +228,8 @@ class Comparison {
   }
 
   /**
-   * Makes each mismatch use the whole enclosing schema for generating samples, for when we cannot narrow that schema to
-   * the failing values.
+   * Sets `narrowed`, the schema from which samples are generated, on each mismatch. Callers pass the whole enclosing
+   * schema when they cannot isolate the failing values.
    */
   private attributeTo(
     narrowed: AST,

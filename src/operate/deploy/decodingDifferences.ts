@@ -10,8 +10,8 @@ import { astOf } from "./astOf.ts"
 import { hasHiddenCodec } from "./hiddenCodecs.ts"
 
 /**
- * Returns the fields that are lost when a sample is decoded and re-encoded, for the first sample that loses any. This
- * happens, for example, when a union now picks a member with fewer fields.
+ * Decodes and re-encodes samples until one loses fields, and returns those fields. Fields are lost, for example, when a
+ * union now picks a member with fewer fields.
  */
 export const findLostFields = (now: PayloadSchema, samples: ReadonlyArray<string>): ReadonlyArray<string> => {
   const { decode, encodeLenient: rewrite } = textCodec(now)

@@ -22,8 +22,8 @@ const findDroppedPaths = (
   const visited = [...ancestors, before]
   return flattenUnion(before).flatMap((oldType) => {
     const sameKind = now.flatMap(flattenUnion).filter(({ _tag }) => _tag === oldType._tag)
-    // The new schema has no alternative of the same kind (object, array and so on). It then rejects the value or
-    // accepts it whole, so no field is dropped.
+    // If no alternative of the new schema has the same kind (object, array and so on), the new schema either rejects
+    // the value or accepts all of it. Either way, no field is dropped.
     if (sameKind.length === 0) return []
     if (!SchemaAST.isObjects(oldType))
       return itemsOf(oldType).flatMap((item) => findDroppedPaths(item, sameKind.flatMap(itemsOf), visited))

@@ -14,7 +14,8 @@ export interface MigrationNames {
 }
 
 /**
- * Whether a migration could fix the problem. Migrations cannot convert exits, unfinished work or stored branch results.
+ * Whether a migration could fix the problem. Migrations cannot convert exit states, stored branch results, or records
+ * of work that started but produced no result.
  */
 export const isMigratable = ({ kind, lacksCompensation }: Problem): boolean =>
   kind === "branch" ? lacksCompensation : kind !== "exit" && kind !== "unfinished"
@@ -30,8 +31,8 @@ export const writeMigration = (
   const namesOfKind = (kind: Problem["kind"]) =>
     problems.filter((problem) => problem.kind === kind).map(({ name }) => name)
   const states = [...namesOfKind("state"), ...statesOf(before).filter((name) => !statesOf(now).includes(name))]
-  // Migrating a state's payload also migrates the completed steps that passed a payload to that state, so those steps
-  // need no separate stub.
+  // Completed steps are stored with the payload that they passed to the next state. The migration function for that
+  // state also converts those payloads, so such steps need no function of their own.
   const steps = problems.filter(
     ({ kind, lacksCompensation, part = "" }) => kind === "step" && (lacksCompensation || !states.includes(part))
   )

@@ -50,9 +50,7 @@ const pureEffectModules: ReadonlyArray<object> = [
   ...[EffectRecord, Redacted, Result, Schedule, Schema, EffectString, Struct, Tuple]
 ]
 
-/**
- * Built-ins that only compute values or describe work. Effect's `run…` functions are excluded, because they execute it.
- */
+/** Built-ins without side effects. Effect's `run…` functions are excluded, because they execute Effects. */
 const pureBuiltIns: ReadonlySet<unknown> = new Set([
   ...pureGlobalNames.split(/\s+/).map((name) => Reflect.get(globalThis, name)),
   ...pureEffectModules
@@ -147,8 +145,9 @@ const deferredCallbackPattern =
   /\bEffect\.(?:callback|gen|promise|suspend|sync|try|tryPromise)\((?=\s*(?:\{\s*try:\s*)?(?:async\s*)?(?:function\b|\(\w*\)\s*=>))/
 
 /**
- * Strips strings, comments and deferred callbacks, none of which execute when the function is called. Source with a
- * template or regex literal is returned unchanged, because quotes and brackets inside those would confuse our patterns.
+ * Strips strings, comments and deferred callbacks, because calling the function executes none of them. Source that
+ * contains a template or regex literal is returned unchanged, because quotes and brackets in the literal would confuse
+ * our patterns.
  */
 const stripInactiveCode = (source: string): string => {
   const code = source.replace(stringOrCommentPattern, " ")

@@ -50,7 +50,6 @@ export const describeSchema = (
   return { text: [...constants, write(schema, format)].join("\n"), isApproximate }
 }
 
-/** Generates code for a set of schemas. Type annotations are only included if `isTyped`. */
 export const writeSchemas = (
   schemas: ReadonlyArray<{ readonly schema: PayloadSchema; readonly format: PublishedFormat }>,
   isTyped: boolean
@@ -97,8 +96,8 @@ type Node = SchemaRepresentation.Representation
 
 class SchemaWriter {
   /**
-   * The type annotation for recursive schemas, or `""` in JavaScript. Migrations see the values of such schemas as
-   * `unknown`.
+   * The type annotation to write on the constants for recursive schemas, or `""` in a JavaScript file. It types their
+   * values as `unknown`.
    */
   readonly typeAnnotation: string
   hasCustomCheck = false

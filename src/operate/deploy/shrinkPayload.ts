@@ -107,7 +107,6 @@ export const shrinkFailure = (
     })
   })
 
-/** Returns every string in a JSON value along with its path. Object keys are included if `withKeys` is set. */
 const findStrings = (json: unknown, path: string, withKeys: boolean): ReadonlyArray<{ path: string; text: string }> => {
   if (typeof json === "string") return [{ path, text: json }]
   if (Array.isArray(json)) return json.flatMap((item) => findStrings(item, path, withKeys))

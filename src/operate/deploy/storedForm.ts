@@ -36,12 +36,12 @@ const findBuiltInCodec = ({ _tag, checks, encoding }: AST): NamedCodec | undefin
       )
   )
 
-/** Marks a spot where the real schema has a custom function, which might reject any value. */
+/** A check that stands in for a custom function of the application's schema. That function might reject any value. */
 const customFunctionMarker = placeholderCheck()
 
 /**
  * Returns a memoized function that strips the application's own code from a schema. Each custom transformation is
- * replaced by the schema of its encoded value, plus a check that marks the spot. Built-in codecs are passed to
+ * replaced by the schema of its encoded value, with `customFunctionMarker` added. Built-in codecs are passed to
  * `convertCodec`.
  */
 export const makeStoredForm = (convertCodec: (ast: AST, codec: NamedCodec) => AST): ((ast: AST) => AST) => {

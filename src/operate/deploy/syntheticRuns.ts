@@ -35,7 +35,7 @@ export interface ElementId {
 export interface StoredElement {
   readonly at: ElementId
   readonly before: PayloadSchema
-  /** The new code's schema for this data, or `undefined` if the new code no longer has it. */
+  /** The new code's schema for this data, or `undefined` if the new code no longer declares the data. */
   readonly now: PayloadSchema | undefined
   /** Whether a migration has a function that converts this data. */
   readonly isConverted: boolean
@@ -44,8 +44,8 @@ export interface StoredElement {
   /** Whether this data is the payload of a signal that a waiting branch has already consumed. */
   readonly isConsumedSignal?: boolean
   /**
-   * Has the new code load a fake run that stores the given JSON as this data. Returns the error, or `undefined` if the
-   * run could continue.
+   * Tests whether the new code can load a fake run in which this data is the JSON `text`. Returns the error, or
+   * `undefined` if the run could continue.
    */
   readonly tryLoad: (text: string) => Pick<Obstacle, "error"> | undefined
 }
@@ -63,8 +63,8 @@ export class SyntheticRuns {
   private readonly withoutInput: DryRun
 
   /**
-   * If there is no migration from the published version, we add an empty one. Loading a run through the empty migration
-   * then fails for exactly the data that needs converting.
+   * Adds an empty migration from the published version if the application has no such migration. An empty migration
+   * converts nothing, so loading a run fails for exactly the data that needs converting.
    */
   constructor(published: Published, deployed: DeployedWorkflow) {
     const { graph: from } = published
@@ -182,16 +182,16 @@ export class SyntheticRuns {
   }
 
   /**
-   * Builds the test for a stored branch result, `forEach` item, or record of unfinished work. The fake run is placed in
-   * the state that started the work.
+   * Builds the test for what the journal stores about a state's work: a branch result, a `forEach` item, or a record
+   * that work started but produced no result. The fake run is placed in `state`.
    */
   private workElement(state: string, [kind, name]: CompensatedWork, isCompensated: boolean): StoredElement {
     const { before, tryLoad } = this.placeElement("state", state)
     const payload = generateSamples(before, [astOf(before)]).find((text) => tryLoad(text) === undefined)
     const visit = this.makeVisit(state, payload ?? "null")
-    // If the new code cannot read any sample of the state's payload, let the state accept any payload, so that its
-    // branches can still be tested. If a migration converts the payload, that does not help, so we skip the branches
-    // and report only the payload.
+    // If the new code cannot read any sample of the state's payload, the state is made to accept any payload, so that
+    // its branches can still be tested. The exception is a payload that a migration converts: the migration would still
+    // fail, so the branches are skipped.
     const isMasked = payload === undefined && this.converts("states", state)
     const dryRun = payload === undefined ? new DryRun(withDummyState(this.deployed, false, state)) : this.withoutInput
     const isDone = kind === "branch" && name !== undefined
@@ -267,10 +267,7 @@ const blankRun: Omit<LoadedRun, "workflow" | "version" | "visit"> = {
   recoveries: 0
 }
 
-/**
- * Builds the journal record for a branch result, `forEach` item or unfinished work. An item's value is stored together
- * with its index.
- */
+/** Builds the journal record for a branch result, a `forEach` item, or work that started but produced no result. */
 const storedWork = (
   [kind, name]: readonly [CompensatedWork[0], string | undefined],
   text: string
@@ -283,9 +280,8 @@ const payloadOf = ({ places }: Graph, name: string): PayloadSchema | undefined =
   places.find((place) => place.name === name)?.payload
 
 /**
- * Adds a dummy state that accepts any payload to the workflow and all its migrations. If `hasInput` is false, the dummy
- * also becomes the start state, so that any input is accepted. `relaxedState` optionally names a real state that should
- * accept any payload too.
+ * Adds a dummy state to the workflow and all its migrations. The dummy state accepts any payload, and so does the real
+ * state `relaxedState`, if given. If `hasInput` is false, runs start in the dummy state, so that any input is accepted.
  */
 const withDummyState = (
   { graph, migrations, specs }: DeployedWorkflow,

@@ -50,8 +50,8 @@ const firstLine = (error: unknown): string =>
   formatErrorLine({ _tag: getErrorName(error), message: getErrorMessage(error)?.split("\n", 1)[0] })
 
 const findWrappedErrors = (schema: Schema.Top, error: unknown): ReadonlyArray<unknown> => {
-  // With a non-Effect schema we cannot tell whether `cause` is declared as a nested error, so assume that it is if it
-  // is an object without a `_tag`.
+  // A schema from another library does not show whether `cause` holds a nested error. Treat `cause` as a nested error
+  // if it is an object without a `_tag`.
   const cause = readProperty(error, "cause")
   const wrappedErrors: Array<unknown> = Predicate.isObject(cause) && !("_tag" in cause) ? [cause] : []
   withStoredErrors(schema, error, (wrapped) => wrappedErrors.push(wrapped))
@@ -61,8 +61,8 @@ const findWrappedErrors = (schema: Schema.Top, error: unknown): ReadonlyArray<un
 const minQuoteLength = 12
 
 /**
- * Whether `message` contains any string from the serialized error, or at least `minQuoteLength` consecutive characters
- * of one.
+ * Whether `message` quotes a string from the serialized error, either in full or for at least `minQuoteLength`
+ * consecutive characters.
  */
 const quotes = (message: string, json: Schema.Json): boolean => {
   if (Array.isArray(json)) return json.some((entry) => quotes(message, entry))

@@ -23,7 +23,6 @@ const withName = (name: string, schema: Schema.Top): Schema.Top =>
 export const toEndpointSchema = (name: string, payload: PayloadSchema): Schema.Top =>
   ensureNamed(name, withoutRefinements(payload as Schema.Top))
 
-/** For each state and exit, returns one schema for requests and one for responses. */
 const payloadSchemasByPlace = Function.memoize(({ name: workflow, places }: Graph) => {
   const payloads = places.map(({ name, payload }) => {
     const schema = toEndpointSchema(`${workflow}${name}`, payload)

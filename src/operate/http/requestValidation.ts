@@ -1,7 +1,8 @@
 /**
  * Checks schema refinements, such as "the date is in the future", on incoming payloads. The endpoints' own schemas skip
- * refinements for two reasons. Responses use the same schemas, and a client that resends a request must get the
- * original run back, even if the date has passed by then.
+ * refinements for two reasons:
+ * - Responses use the same schemas, and may contain a date that has since passed.
+ * - A client that resends a request must get the original run back, even after the date has passed.
  */
 
 import { Effect, Function, Predicate, Result, Schema, SchemaIssue } from "effect"
@@ -22,8 +23,8 @@ interface RequestValue {
 }
 
 /**
- * Validates a value from a request and passes it to `use`. An invalid value is passed on too, because the request may
- * be a duplicate of one that was valid earlier. For a new request, `use` dies with a schema error, which we turn into a
+ * Validates a value from a request and passes it to `use`. Even an invalid value is passed on, because the request may
+ * repeat one that was valid earlier. If the request is not a repeat, `use` dies with a schema error, which becomes a
  * validation error response.
  */
 export const withValidatedValue = <A, E, R>(
@@ -35,8 +36,8 @@ export const withValidatedValue = <A, E, R>(
     const json = key === undefined ? body : Predicate.hasProperty(body, key) ? body[key] : null
     if (!Schema.isSchema(schema) || !hasRefinements(schema)) return use(rememberRawRequest(json, value))
     const decoded = decodeExactly(schema, json)
-    // Use the value decoded here, because with refinements a different union member may match than in the endpoint's
-    // schema.
+    // Use the newly decoded value rather than `value`. The endpoint's schema ignores refinements, so it may have picked
+    // the wrong member of a union.
     if (Result.isSuccess(decoded)) return use(rememberRawRequest(json, decoded.success))
     const { issue } = decoded.failure
     const cause = new Schema.SchemaError(key === undefined ? issue : new SchemaIssue.Pointer([key], issue))

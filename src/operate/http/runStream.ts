@@ -41,8 +41,8 @@ export const respondWithStream = (
       const hasSeenEverything = Effect.flatMap(loadRun, ({ status }) =>
         isEnded(status) && isEventSource ? Effect.map(Stream.runHead(entries), Option.isNone) : Effect.succeed(false)
       )
-      // A 204 tells the browser to stop reconnecting. So does an error status, so a temporary outage must not produce
-      // one.
+      // Status 204 tells the browser to stop reconnecting. An error status would stop the browser too, so during a
+      // temporary outage we open the stream anyway.
       if (yield* Effect.catchTag(hasSeenEverything, ["JournalUnavailable", "RunNotReady"], () => Effect.succeed(false)))
         return HttpServerResponse.empty({ status: 204 })
       const write = makeEntryWriter(definition.graph)
@@ -50,8 +50,8 @@ export const respondWithStream = (
         options = { after: page.at(-1)!.n }
         return [page.map((entry) => write(entry)).join("")]
       })
-      // Do not retry in a Cloudflare Worker, which may have used up its subrequest limit. The browser will reconnect
-      // instead.
+      // Do not retry in a Cloudflare Worker, which may have reached its limit of subrequests. The browser will
+      // reconnect by itself.
       const retried = remoteObjects.has(client.journal) ? chunks : Stream.retry(chunks, whileUnavailable)
       const ended = Stream.catchTag(retried, "RunNotReady", (error) =>
         Stream.succeed(formatBlockedEvent(error, isEventSource))
@@ -62,8 +62,8 @@ export const respondWithStream = (
   )
 
 /**
- * Tells the client which run is blocked, but not why, since the reason may quote private data. Effect's typed HTTP
- * client gets an SSE comment instead of an event, because it would try to decode the event as one that the run emitted.
+ * Tells the client which run is blocked, but not why, since the reason may quote private data. Browsers get a `blocked`
+ * event. Effect's typed HTTP client gets an SSE comment, because it decodes every event as one that the run emitted.
  */
 const formatBlockedEvent = ({ runId, workflow }: RunNotReady, isBrowser: boolean | undefined): string => {
   const data = JSON.stringify({ workflow, runId })
@@ -71,9 +71,9 @@ const formatBlockedEvent = ({ runId, workflow }: RunNotReady, isBrowser: boolean
 }
 
 /**
- * Sends an event id without data to a browser that is still waiting for its first event. If the browser reconnects, it
- * resumes from that id. Otherwise it would send `from` again, which could be applied to a newer run with the same run
- * id.
+ * Sends an event id without data to a browser that is still waiting for its first event, so that a reconnecting browser
+ * resumes from that id. Without the id, the browser would repeat its `from` query parameter, which might by then refer
+ * to a newer run with the same run id.
  */
 const initialPosition = ({ stream, visit }: LoadedRun, { after, from = 0 }: StreamOptions): Stream.Stream<string> =>
   after === undefined && stream !== undefined && stream.next > 0 && stream.seq < from && from <= visit.seq

@@ -1,8 +1,9 @@
 /**
- * A double-submit CSRF token: the same value is in a cookie and a hidden form field, which another site cannot arrange.
+ * Protects forms with a double-submit CSRF token: a cookie and a hidden form field must hold the same value, which
+ * another site cannot know.
  *
- * It is only needed over plain HTTP, where browsers omit `Sec-Fetch-Site`. Comparing `Origin` with the host is not
- * enough there, because a proxy may rewrite the host.
+ * The token is only needed over plain HTTP, where browsers omit `Sec-Fetch-Site`. Comparing `Origin` with the host is
+ * not enough there, because a proxy may rewrite the host.
  */
 import { type HttpServerRequest, HttpServerResponse } from "effect/http"
 import { type Html, html } from "./html.ts"

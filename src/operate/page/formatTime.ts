@@ -3,7 +3,6 @@ import { DateTime } from "effect"
 import { formatMillis } from "../../observe/history/labels.ts"
 import { type Html, html } from "./html.ts"
 
-/** Draws a time such as "5 min ago" or "in 5 min". */
 export const drawRelativeTime = (time: DateTime.Utc, now: number): Html => {
   const age = now - DateTime.toEpochMillis(time)
   return timeElement(time, age < 0 ? `in ${formatMinutes(-age)}` : `${formatMinutes(age)} ago`)

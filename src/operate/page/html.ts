@@ -10,7 +10,6 @@ export class Html {
   }
 }
 
-/** Values that can be inserted into HTML. `undefined` and `false` insert nothing. */
 export type Content = Html | string | number | false | undefined | ReadonlyArray<Content>
 
 export const html = (parts: TemplateStringsArray, ...contents: ReadonlyArray<Content>): Html =>

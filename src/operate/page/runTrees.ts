@@ -15,8 +15,8 @@ export interface ListEntry {
 }
 
 /**
- * A top-level run (`head`) and its descendants. `head` is missing if it is on an older page, or its workflow is not on
- * the dashboard.
+ * A top-level run (`head`) and its descendants. `head` is missing if that run is on an older page of the list, or
+ * belongs to a workflow that the dashboard does not show.
  */
 export interface Family {
   readonly head: ListEntry | undefined
