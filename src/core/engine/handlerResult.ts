@@ -118,8 +118,8 @@ export const invalidResult = (workflow: string, state: string, giver: string, re
 }
 
 /**
- * Attaches a no-op handler to a Promise (or a list of them) that was not accepted as a result. Otherwise an unhandled
- * rejection would crash the process.
+ * Attaches a no-op handler to a Promise (or a list of them) that was not accepted as a result, so that an unhandled
+ * rejection cannot crash the process.
  */
 export const ignoreRejection = (received: unknown): void => {
   for (const value of Array.isArray(received) ? received : [received])

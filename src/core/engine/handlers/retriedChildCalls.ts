@@ -16,10 +16,10 @@ import { parseCallingGeneration, type WorkId } from "../idempotency/idempotencyK
 import type { Run, Visit } from "../model.ts"
 
 /**
- * Checks whether a new child run may start. Returns `undefined` if so, or a failure if it would redo the work of an
- * earlier child that was cancelled or has irreversible steps.
+ * Returns a failure if a new child run would redo the work of an earlier child that was cancelled or has irreversible
+ * steps. Returns `undefined` if the new child may start.
  *
- * Retry policies check for irreversible steps themselves, so that case only arises here under a `.guard` policy or
+ * Retry policies check for irreversible steps themselves, so here that check only matters under a `.guard` policy or
  * after a restart. After a restart, we first replay the earlier child's failure.
  */
 export const checkChildCall = (
@@ -30,8 +30,8 @@ export const checkChildCall = (
   const cancelled = run.keys.cancelledCall(generation?.branch)
   if (cancelled !== undefined && cancelled.id !== run.keys.childId(generation)) {
     const { state, id } = cancelled
-    // Record the cancellation for this execution of the state too. To allow the call again, an operator's retry only
-    // clears the records of the execution that failed.
+    // Record the cancellation again for the current execution of the state. An operator's retry looks only at the
+    // failed execution's records when it re-allows the call.
     const pendingWrite = run.keys.recordCancellation(generation?.branch, id, state) ?? Effect.void
     const beforeFailing = state === "below" ? Effect.andThen(pendingWrite, child.failAgain(id)) : pendingWrite
     return Effect.andThen(beforeFailing, Effect.fail(new RunCancelled({ workflow: child.name, runId: id })))

@@ -1,12 +1,11 @@
 /**
  * Builds idempotency keys and child run ids.
  *
- * A unit of work is a state's work, a branch, or a call of a signal or timer handler. It keeps its key through retries,
- * crashes and deploys. Once it is undone, a counter in the key (its generation) advances. Otherwise an external service
- * would recognize the old key, and return the result that was just undone.
+ * A state's work, a branch, and a call of a signal or timer handler each have their own key, which survives retries,
+ * crashes and deploys. Undoing the work advances a counter in the key (its generation). If the key stayed the same, an
+ * external service would return the result that was just undone.
  *
- * The generation also advances if only the work's child workflow failed or was undone. The next child then gets a new
- * id, but the work keeps its key.
+ * If only the work's child workflow fails or is undone, the next child gets a new id, but the work keeps its key.
  */
 import { continuationMarker } from "../storedNames.ts"
 import { randomUuid } from "./runId.ts"
@@ -33,7 +32,7 @@ export interface WorkId {
   readonly call?: string | undefined
   /**
    * Starts at 1, and increases each time that this branch or handler call is undone. For the state's own work, it
-   * equals `state`.
+   * equals the `state` field.
    */
   readonly number: number
 }
@@ -88,20 +87,21 @@ export const parseCallingVisit = (id: string): number => Number(/\/(\d+)\/[^/]+$
 /** Returns the ids that a run's parent might have, judging by the run's own id. */
 export const possibleParentIds = (id: string): ReadonlyArray<string> => {
   const [, origin] = /^(.+)\/\d+\/\d+(?:\.[^/]+)?$/s.exec(id) ?? []
-  // `origin` is the parent's idempotency key prefix. That is the parent's id if the parent is itself a child, and
-  // otherwise its id plus a random suffix.
+  // `origin` is the parent's idempotency key prefix. For a top-level parent, the prefix is its id plus a random suffix.
+  // For a parent that is itself a child, the prefix is just its id.
   return origin === undefined ? [] : [origin, origin.replace(/\/[0-9a-z]{8}$/, "")]
 }
 
 /**
- * Which of a wait state's handlers owns the state's idempotency key: the first one that returned `stay`. Later handlers
- * get their own keys. `both` comes from an older release, which gave the key to both the first signal and the deadline.
+ * Which kind of handler owns a wait state's idempotency key. The owner is the first handler that returned `stay`, and
+ * later handlers get their own keys. Only an older release wrote `both`, meaning the first signal handler and the
+ * deadline handler.
  */
 export type KeyHolder = "signal" | "time" | "both"
 
 /**
- * The first signal or deadline handler that a wait state called. It owns the state's idempotency key, even if it
- * failed, until that work is undone.
+ * The first signal or deadline handler that a wait state called. Even if that handler failed, it owns the state's
+ * idempotency key until its work is undone.
  */
 export interface FirstCall {
   /**
@@ -125,8 +125,8 @@ const encodeName = (name: string): string =>
   encodeURIComponent(name.replace(/\p{Surrogate}/gu, "\ufffd")).replaceAll(".", "%2E")
 
 /**
- * The stored form of which idempotency key versions (generations) have been retired, per state, branch or handler call.
- * The first number is a range and the rest are single values, so `[2, 5]` means 1, 2 and 5.
+ * The idempotency key versions that must not be reused, per state, branch or handler call. In each array, the first
+ * number ends a range that starts at 1, and the rest are single versions: `[2, 5]` means 1, 2 and 5.
  */
 export type EndedGenerations = Readonly<Record<string, ReadonlyArray<number>>>
 
@@ -139,8 +139,8 @@ export interface GuardAttempt {
   readonly outer: GuardAttempt | undefined
   readonly numbers: Map<string, number>
   /**
-   * Set if the `.guard` policy wraps a single branch. All its attempts then use the same number for the state in their
-   * idempotency keys.
+   * Set if the `.guard` policy wraps a single branch. `state` is the state's undo counter, which is the same in every
+   * attempt's idempotency key.
    */
   readonly branch?: { readonly state: number | undefined } | undefined
   /** Whether any function in this attempt has been given an idempotency key. */
@@ -168,8 +168,8 @@ export class Generations {
   }
 
   /**
-   * Whether some of the state's work was undone. Always false once a child workflow was replaced without its caller
-   * being undone, since that child's steps may still be in effect.
+   * Whether some of the state's work was undone. Always false once a child workflow has been replaced by a new child
+   * run, because the old child's steps may still be in effect.
    */
   get hasUndoneWork(): boolean {
     const names = [...this.ended.keys()]
@@ -223,8 +223,8 @@ export class Generations {
     const name = counterName(branch)
     const next = withNumber(generation, number + 1)
     const attemptNumbers = [...this.openAttempts].map(({ numbers }) => numbers)
-    // If a concurrent attempt has reserved the next number, this work cannot move to that number and keep its
-    // idempotency key.
+    // The work can keep its idempotency key only by moving to the next counter value, which a concurrent attempt may
+    // have reserved.
     if (attemptNumbers.some((numbers) => numbers.get(name) === next.number)) return [generation]
     if (this.hasEnded(next) && !this.isContinued(next)) return [generation]
     for (const numbers of attemptNumbers) if (numbers.get(name) === number) numbers.set(name, next.number)
@@ -233,7 +233,7 @@ export class Generations {
   }
 
   /**
-   * Retires the idempotency key of undone work, including any later versions (generations) that kept the same key.
+   * Marks the idempotency key of undone work as used up, along with any later counter values that share the key.
    * Returns the changes to write to the journal.
    */
   endWork(generation: WorkId): ReadonlyArray<WorkId> {
@@ -244,8 +244,8 @@ export class Generations {
   }
 
   /**
-   * Returns the counter value (generation) that appears in the work's idempotency key. A failed child advances the
-   * counter without changing the key, so the result may be lower than `generation`.
+   * Returns the counter value that appears in the work's idempotency key. It may be lower than the current value
+   * (`generation`), because a failed child workflow advances the counter without changing the key.
    */
   keyGeneration(generation: WorkId): WorkId {
     if (generation.number === 1 || generation.call !== undefined) return generation
@@ -256,9 +256,10 @@ export class Generations {
   }
 
   /**
-   * Yields the earlier attempts at a child call that is now being retried, newest first, and stops at one that was
-   * undone. An older release did not store whether an attempt was undone or only failed, so we assume an undo if the
-   * work has a compensation.
+   * Yields the earlier attempts at a child call, newest first, stopping at the first one that was undone.
+   *
+   * An older release did not record whether an attempt was undone or merely failed. For its records, we assume an undo
+   * if the work has a compensation.
    */
   *repeatedGenerations(generation: WorkId, hasCompensation: boolean): Generator<WorkId> {
     for (let number = generation.number - 1; number > 0; number--) {
@@ -284,8 +285,8 @@ export class Generations {
   }
 
   /**
-   * Returns the number that `attempt` should use in the idempotency key for the work called `name`. We start from the
-   * enclosing attempt's number, if any, and skip numbers that are retired or in use by another attempt.
+   * Returns the counter value that `attempt` should use in the idempotency key for the work called `name`. Starts from
+   * the enclosing attempt's value, if any. Skips values that are used up or reserved by another attempt.
    */
   private currentNumber(name: string, attempt: GuardAttempt | undefined): number {
     const reserved = attempt?.numbers.get(name)
@@ -313,8 +314,8 @@ const withNumber = ({ branch, state }: WorkId, number: number): WorkId =>
   branch === undefined ? { state: number, number } : { state, branch, number }
 
 /**
- * Builds the marker which says that work keeps its idempotency key after its child is replaced. It has the form of a
- * handler call, so that it can be stored in `ended`.
+ * Builds a record which says that work keeps its idempotency key although its child workflow was replaced. The record
+ * imitates a handler call's `WorkId`, so that `Generations` can store it.
  */
 const toContinuationMarker = ({ branch, number }: WorkId): WorkId => ({
   state: 1,

@@ -2,8 +2,8 @@
  * Lets branches and compensations resume their retries and timeouts after a waiting run is unloaded from memory
  * (parked).
  *
- * Their progress is written to the journal once all of the run's work is waiting. After a restart, each record can be
- * resumed only once, so a second execution of the same work starts from the beginning.
+ * Their progress is written to the journal once all of the run's work is waiting. After a restart, saved progress is
+ * used only once. If the same work executes again, it starts from the beginning.
  */
 import { type Cause, Struct } from "effect"
 import { branchRecord, branchRecordKinds, rollbackRecord } from "../storedNames.ts"

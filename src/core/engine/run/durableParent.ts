@@ -9,8 +9,8 @@ import type { Run } from "../model.ts"
 import { logWith, warnOnce } from "../warnOnce.ts"
 
 /**
- * Returns the run whose restart or retry could repeat this run's steps: this run if it is durable, or else its nearest
- * durable ancestor, or else its outermost ancestor.
+ * Returns the run whose restart or retry could repeat this run's steps. That is the nearest durable run among this run
+ * and its ancestors. If none is durable, it is the outermost ancestor.
  */
 export const findRepeatingAncestor = <R extends Run>(run: R): R => {
   // `callingRun` is the parent run, and all runs are instances of the same class.

@@ -39,8 +39,8 @@ const deriveRunContext = (caller: AnyFiber, run: Run): Context.Context<never> =>
   withCallerDispatcher(caller, annotateLogs(caller.context, run))
 
 /**
- * How many times the run's fiber returns synchronously to its caller so that the caller can check for an interruption.
- * After that the fiber yields, which suspends the caller and makes further checks unnecessary.
+ * The run's fiber returns control to its caller between states, so that the caller can check for an interruption. After
+ * this many returns the fiber yields, which suspends the caller and ends the need for checks.
  */
 const maxHandovers = 256
 
@@ -62,8 +62,8 @@ export class RunFiber {
   }
 
   /**
-   * Executes the work in the run's fiber, and then `end` in the caller's fiber, which must be uninterruptible.
-   * Interrupting the caller interrupts the work, but the caller still waits for the work to finish.
+   * Executes the work in the run's fiber, and then calls `end` in the caller's fiber. Call this in an uninterruptible
+   * region. An interruption of the caller is forwarded to the work, and the caller waits for the work to stop.
    */
   execute<R extends Run>(
     run: R,
@@ -91,8 +91,8 @@ export class RunFiber {
   }
 
   /**
-   * Gives the caller a chance to notice an interruption between two states, so that the next state does not start.
-   * `undefined` if the caller is already suspended, because it then forwards interruptions immediately.
+   * An Effect that lets the caller notice an interruption before the next state starts. `undefined` if the caller is
+   * suspended, because a suspended caller forwards interruptions immediately.
    */
   get interruptionCheck(): Effect.Effect<void> | undefined {
     if (!this.isOnCallerStack) return undefined

@@ -13,10 +13,6 @@ import type {
 
 export type BranchSpec = Pick<ForEachWork, "compensation" | "each" | "journal" | "policies">
 
-/**
- * Returns the spec of the named branch, if there is one. For a `forEach`, all items share one spec, so `name` is
- * ignored.
- */
 export const branchSpec = (work: Work | undefined, name: string): BranchSpec | undefined => {
   if (work?._tag !== "split") return work?._tag === "forEach" ? work : undefined
   // Check own properties only, because a branch may be named `constructor`.
