@@ -63,8 +63,8 @@ const buildTemplate = (value: object): CopyTemplate | undefined => {
   }
 
   /**
-   * Returns a function that copies a container's members and passes the copies to `make`. `inRows` is true for the
-   * elements of a collection and anything inside them, whose existing copies may be reused.
+   * Returns a function that copies a container's members and passes the copies to `make`. `inRows` is true inside an
+   * array, Set or Map, where existing copies may be reused.
    */
   const containerCopier = (originals: Members, inRows: boolean, make: (copies: Members) => unknown) => {
     const sources = originals.map((original) => sourceOf(original, inRows))
@@ -87,8 +87,8 @@ const buildTemplate = (value: object): CopyTemplate | undefined => {
   }
 
   /**
-   * Decides how a property or element will be copied. Returns a primitive as it is, a flat object for each copy to
-   * spread, and for anything else a function that makes the copy.
+   * Decides how a property or element will be copied. A primitive is returned unchanged. An object without nested
+   * objects is returned as a template to spread. Anything else becomes a function that makes the copy.
    */
   const sourceOf = (original: unknown, inRow: boolean): unknown => {
     if (!isObject(original)) return typeof original === "function" ? reject() : original
@@ -155,7 +155,7 @@ const assignProperties = (row: Record<string, unknown>, keys: ReadonlyArray<stri
 /** A value only gets a template after this many copies, because building one is expensive. */
 const copiesBeforeTemplate = 8
 
-/** Holds each value's template, or until it has one, the number of times it has been copied. */
+/** Maps each value to its template. A value without a template yet maps to the number of times it has been copied. */
 const templates = new WeakMap<object, CopyTemplate | number | undefined>()
 
 /** Returns the template for copying `value`, or `undefined` if the caller should make an ordinary deep copy. */

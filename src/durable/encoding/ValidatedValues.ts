@@ -20,12 +20,13 @@ export class ValidatedValues {
   private readonly loaded: () => Iterable<StoredValue>
   private readonly seq: () => number
   /**
-   * The last two values written to each store key or payload. The older value is needed because a single write may
-   * replace it and also move it to another key.
+   * The last two values written to each store key or payload. The older value is needed because one write may move a
+   * value to another store key while overwriting the original.
    */
   private readonly written = new Map<string, readonly [StoredValue, StoredValue?]>()
   /**
-   * Signal payloads by message number. Each payload is kept for one more journal write after its signal is consumed.
+   * Signal payloads by message number. After a signal is consumed, its payload stays here until one more journal write
+   * has happened.
    */
   private readonly signals = new Map<number, StoredValue>()
   private taken: ReadonlyArray<number> = []
@@ -33,9 +34,6 @@ export class ValidatedValues {
   private results: { readonly seq: number; readonly all: Array<StoredValue> } | undefined
   private errorCache = new Map<ValueCodec, Map<string, ReadonlySet<string>>>()
 
-  /**
-   * `loaded` returns the values that were loaded from the journal, and `seq` returns the run's current visit number.
-   */
   constructor(run: Run, loaded: () => Iterable<StoredValue>, seq: () => number) {
     this.loaded = loaded
     this.seq = seq
@@ -66,7 +64,6 @@ export class ValidatedValues {
     return this.replaceText(name, codec, this.encode(codec, value))
   }
 
-  /** Remembers an already encoded value as the latest one under `name`. */
   replaceText(name: string, codec: ValueCodec, text: string): string {
     if (!codec.hasRefinements()) return text
     const [last] = this.written.get(name) ?? []

@@ -66,8 +66,8 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
 }
 
 /**
- * Sluice errors that are decoded as their own class, whichever failures the workflow declares. A parent needs the class
- * to see that its child still has work to undo.
+ * Sluice's own errors, which are always decoded as class instances, even if the workflow does not declare them. A
+ * parent run checks the class to see whether its child still has work to undo.
  */
 const libraryErrors = [RunTimeout, RunCancelled, CompensationFailed] as const
 

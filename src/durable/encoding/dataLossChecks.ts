@@ -86,7 +86,6 @@ const nullIfSame = (ast: AST, encoding: SchemaAST.Encoding): Check => {
   }
 }
 
-/** Adds the data loss checks to a schema node that has no transformation of its own. */
 const withStructureChecks = (ast: AST, role: Role): AST => {
   const inner = checked[role === "converted" ? role : "value"]
   if (isUntyped(ast)) {
@@ -159,7 +158,6 @@ const omitted: Result.Result<unknown, DataLoss> = Result.succeed(undefined)
 const failOnLoss = (loss: DataLoss | undefined, value: unknown): Result.Result<unknown, DataLoss> =>
   loss === undefined ? Result.succeed(value) : Result.fail(loss)
 
-/** Wraps a schema node so that `check` runs on each value before it is encoded. */
 const withPrecheck = (ast: AST, check: Check): AST => {
   const part = Schema.make<Codec>(withChanges(ast, { context: undefined }))
   const declared = Schema.declareConstructor<unknown>()([part], ([flipped]) => {
@@ -236,8 +234,8 @@ const misreadLoss: DataLoss = {
 }
 
 /**
- * `first` and `other` are `value` as encoded by two members of a union. Returns the path of a property that `other`
- * keeps but `first` drops.
+ * Returns the path of a property that `other` has but `first` has lost. Both are encodings of `value`, by different
+ * members of a union.
  */
 const findDroppedPath = (first: unknown, other: unknown, value: unknown): DataLoss["path"] | undefined => {
   if (first === other || ![first, other, value].every(Predicate.isObjectKeyword)) return undefined

@@ -79,8 +79,8 @@ export const withStoredErrors = (
   }
 
   /**
-   * Sanitizes the errors in these fields, copying the object if there are any. The object's `message` is then redacted
-   * too, because it may quote those errors.
+   * Sanitizes any errors in these fields, and returns a copy of the object if there were some. The copy's `message` is
+   * redacted too, because it may quote those errors.
    */
   const replaceErrorsInFields = (
     value: unknown,

@@ -16,8 +16,8 @@ const decoderOf = Function.memoize((schema: Schema.Top) =>
 )
 
 /**
- * Returns each error message together with the offending data rather than its path, so that the error still matches if
- * that data moves to another field.
+ * Returns the refinement errors for a stored value. Each error includes the offending data instead of its path, so that
+ * the error stays the same if the data moves to another field.
  */
 export const refinementErrors = (schema: Schema.Top, text: string): ReadonlyArray<string> => {
   const json: unknown = JSON.parse(text)

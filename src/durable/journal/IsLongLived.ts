@@ -1,8 +1,8 @@
 import { Context } from "effect"
 
 /**
- * Whether the process that calls `Journal.own` stays up. If so, `own` can return before it has released the runs of
- * dead processes, because the process will be notified when those runs become available.
+ * Whether the process that calls `Journal.own` keeps running afterwards. If so, `own` need not wait until the runs of
+ * dead processes are released, because the caller is notified of those runs later.
  */
 export const IsLongLived: Context.Reference<boolean> = Context.Reference<boolean>("sluice/IsLongLived", {
   defaultValue: () => false

@@ -102,8 +102,8 @@ const wakeWaiting =
     Effect.gen(function* () {
       const page = yield* readRunsAfter(core, { workflow: which.workflow, statuses: ["waiting"] }, after, limit)
       for (const { id } of page.filter((run) => matchesWaitFilter(which, run))) {
-        // Read the run again, because `revise` also overwrites its checkpoint, which may have changed since the page
-        // was read.
+        // Read the run again, because its checkpoint may have changed since the page was read, and `revise` would write
+        // the stale checkpoint back.
         const run = yield* core.find(which.workflow, id)
         if (run?.status === "waiting")
           yield* core.revise({ run: run.key, seq: run.visit.seq, standing: wokenStatus(run, at) }, ["waiting"])

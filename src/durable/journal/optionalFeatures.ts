@@ -1,6 +1,6 @@
 /**
  * Detects which optional data a journal can store. A backend or wrapper written for an older release would silently
- * drop such data.
+ * drop data that it does not know.
  */
 import type { Journal, StoresAll } from "./Journal.ts"
 

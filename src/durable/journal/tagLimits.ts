@@ -86,8 +86,8 @@ export interface Queue {
   /** Counts the runs that have been given a slot, but that no process has claimed yet. */
   readonly due: () => number
   /**
-   * Returns when the `n`th most recent run began, counting from 1. Returns `undefined` if fewer than `n` runs have
-   * begun since `after`.
+   * Returns the time at which the `n`th most recent run began, counting from 1. Returns `undefined` if fewer than `n`
+   * runs began later than the time `after`.
    */
   readonly begun: (n: number, after: number) => number | undefined
   /**
@@ -102,15 +102,15 @@ export interface Queue {
 }
 
 /**
- * The latest time that a `Date` can represent, in milliseconds since the epoch. A very long rate window could end after
- * it.
+ * The latest time that a `Date` can represent, in milliseconds since the epoch. The end of a very long rate limit
+ * window is capped at this time.
  */
 export const maxDateMillis = 8.64e15
 
 /**
- * Gives slots to the next runs in a queue, as far as its limits allow. If the queue is then full, its remaining due
- * runs are all marked `queued`. Without that, a worker would have to claim each of them before it reached the runs of
- * other queues.
+ * Gives slots to the next runs in a queue, as far as the limits allow. If the queue is then full, its remaining due
+ * runs are all marked `queued`. If they stayed due, a worker would have to claim each one before it reached other
+ * queues' runs.
  */
 export const admitQueuedRuns = ({ concurrency, rate }: QueueLimits, queue: Queue, now: number): void => {
   // Skip counting runs if the queue is too short to reach the limit. The factor is 2 because a rate limit can count a
@@ -132,8 +132,8 @@ export const admitQueuedRuns = ({ concurrency, rate }: QueueLimits, queue: Queue
 }
 
 /**
- * Returns the earliest time at which the rate limit could let another run begin. The real time may be later, because
- * runs that already have a slot only count against the limit from when they begin.
+ * Returns the earliest time at which the rate limit could let another run begin. The real time may be later, because a
+ * run that has a slot only starts to count against the limit once it begins.
  */
 const earliestStartTime = ({ limit, window }: Rate, queue: Queue, now: number): number => {
   const remainingStarts = limit - queue.due()

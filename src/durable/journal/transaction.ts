@@ -11,7 +11,6 @@ import { InvalidOptions } from "../../core/base/Errors.ts"
 export const invalidTransactionError = (problem: string): InvalidOptions =>
   new InvalidOptions({ of: "an operation on runs", problems: [`\`transaction\` ${problem}`] })
 
-/** Dies because a driver transaction was passed to a journal that cannot join one. */
 export const needsPostgres = (): Effect.Effect<never> =>
   Effect.die(invalidTransactionError("needs a journal in PostgreSQL"))
 

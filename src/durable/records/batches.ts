@@ -5,8 +5,9 @@
 import type { Batch, StreamEnd } from "../journal/Journal.ts"
 
 /**
- * Either an event with its payload, or the decision to keep or discard a group of events. If a branch's events are
- * discarded but its result stays stored for a `retry`, `part` is the number of the result's row.
+ * Either an event with its payload, or the decision to keep or discard a group of events. `part` is only set if a
+ * branch's events are discarded while its result is kept for a `retry`. It is the number of the row that stores that
+ * result.
  */
 export type StoredEntry =
   | readonly [group: number, event: string, payload: unknown]
@@ -16,9 +17,9 @@ export type StoredEntry =
 export type GroupLink = readonly [group: number, part: number]
 
 /**
- * Tells the run's next owner where to look for groups of events that may still have to be kept or discarded. It holds
- * only the oldest such group and the `GroupLink`s that are new in this batch, because a full list would be rewritten
- * for every `forEach` item.
+ * Tells the next process that executes the run which groups of events may still have to be kept or discarded. To avoid
+ * rewriting a full list for every `forEach` item, only the oldest undecided group and this batch's new `GroupLink`s are
+ * stored.
  */
 export type OpenGroups = readonly [] | readonly [oldest: number, ...links: ReadonlyArray<GroupLink>]
 

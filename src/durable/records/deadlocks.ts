@@ -18,7 +18,10 @@ const maxRunsPerQueue = 1000
 
 type Runs = Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable>
 
-/** Returns the keys of the `runs` that are deadlocked, either as a queued child or as a parent that holds a slot. */
+/**
+ * Returns the keys of those `runs` that are deadlocked: children that wait for a concurrency slot, and the parents that
+ * hold the slots.
+ */
 export const findDeadlockedRuns = (
   journal: Journal,
   runs: ReadonlyArray<LoadedRun>

@@ -64,8 +64,8 @@ export interface Note<A> {
 }
 
 /**
- * Declares a JSON record (a journal note) that is stored once per workflow, or per whatever else `nameOf` takes.
- * Reading it returns `defaultValue` until it is first written.
+ * Declares a JSON record that is stored outside any run, usually once per workflow. `nameOf` builds the record's name.
+ * Reading returns `defaultValue` until the record is first written.
  */
 export const declareNote =
   <A, Of extends ReadonlyArray<unknown> = [workflow: string]>(nameOf: (...owner: Of) => string, defaultValue: A) =>

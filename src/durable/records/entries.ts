@@ -28,8 +28,8 @@ export type DepartureKind = "aside" | "moved"
 const departureEntry = declareOwnEntry<[seq: number, how: DepartureKind, to?: number]>(departureEntryName)
 
 /**
- * Records that something other than the state's own work chose the transition out of visit `seq`. If an operator moved
- * the run back, `to` is the earliest visit whose work the operator may want repeated.
+ * Records that a `catch`, an operator or the like chose the transition out of visit `seq` (one execution of a state).
+ * If an operator moved the run back, the work from visit number `to` onwards may be meant to be repeated.
  */
 export const writeDeparture = (run: number, seq: number, how: DepartureKind, to?: number): Entries =>
   to === undefined ? departureEntry.write(run, seq, how) : departureEntry.write(run, seq, how, to)
@@ -60,8 +60,8 @@ export const writeOverdue = (run: number, seq: number, description: string | und
 })
 
 /**
- * Describes the interrupted user function whose Promise the run is still waiting for. Ignores a record from an earlier
- * visit, which a retry may have copied.
+ * Describes the interrupted user function whose Promise the run is still waiting for. Ignores a stale record from an
+ * earlier state, which a retry may have copied.
  */
 export const readOverdue = (run: LoadedRun): string | undefined => {
   const [seq, description] = isEncoded(run.cells[overdueFunctionEntryName] ?? "") ? [] : overdueEntry.read(run)
@@ -80,8 +80,8 @@ export const readLastFinalVisit = (run: LoadedRun): number =>
 export const successorEntry = declareOwnEntry<[id: string]>(successorEntryName)
 
 /**
- * The signals that caused the transition out of visit `seq`, or completed its branches. A retry uses this record to
- * decide which signals may be sent again.
+ * The signals that caused the transition out of visit `seq` (one execution of a state), or that completed the state's
+ * branches. A retry uses this record to decide which signals may be sent again.
  */
 export interface TransitionSignals {
   readonly seq: number
@@ -113,8 +113,8 @@ export interface SeparateStore {
   readonly keys: ReadonlyArray<string>
   readonly cells: Readonly<Record<string, string>>
   /**
-   * The definition version of the run's input. Set if the run was moved back to a step of an older version, by a
-   * process that had no migration to convert that step.
+   * The definition version of the run's input. Set if a process moved the run back to a step from an older version, and
+   * had no migration to convert that step.
    */
   readonly inputVersion?: number | undefined
 }
@@ -134,17 +134,18 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
    * ended. Only set together with `lives`.
    */
   readonly isComplete?: boolean
-  /** The names of the work, such as the state itself or a branch, that a later rollback has undone. */
+  /** Which units of work (the state itself, or its branches) a later rollback has undone, by name. */
   readonly undone?: ReadonlyArray<string> | undefined
   /**
-   * The names of the work, such as the state itself or a branch, that has a compensation. Only set together with
-   * `lives`.
+   * Which units of work (the state itself, or its branches) have a compensation, by name. Only set if `lives` is set.
    */
   readonly compensated?: ReadonlyArray<string> | undefined
   /**
-   * The signal whose handler received the state's idempotency key. This is the message number if the signal is still in
-   * the inbox, and `taken` if it was consumed. It is `unknown` if the process that retried the run did not know the
-   * state.
+   * The signal whose handler received the state's idempotency key:
+   *
+   * - a message number, if the signal is still in the inbox;
+   * - `taken`, if the signal was consumed;
+   * - `unknown`, if the process that retried the run did not know the state.
    */
   readonly signal?: number | "taken" | "unknown" | undefined
   /**
@@ -159,23 +160,22 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly isRenewed?: true
   /** The visit's `Durable.once` results. Older releases do not write this. */
   readonly once?: OnceRecord | undefined
-  /** If the run was retried more than once, the even earlier work that this work repeated. */
   readonly before?: EarlierWork | undefined
 }
 
 export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
   readonly work: EarlierWork
   /**
-   * Set if a new execution of this state with the same payload may still be different work. That is so if this
-   * execution belonged to a child run with a different input, if it was blocked partway through, or if an operator
-   * asked for it to be done again.
+   * Set if a new execution of this state may be different work even with the same payload. This happens in three cases:
+   * the saved execution belonged to a child run with a different input, it was blocked partway through, or an operator
+   * asked for it to be redone.
    */
   readonly isOther?: true
 }
 
 /**
- * The executions of states that a retried run may repeat. `origin` is the run's idempotency key prefix, which reveals
- * whether this record was copied from another run.
+ * The executions of states that a retried run may repeat. `origin` is the run's idempotency key prefix. A different
+ * prefix means that this record was copied from another run.
  */
 export const earlierVisitsEntry = declareEntry<
   { readonly origin: string; readonly visits: ReadonlyArray<EarlierVisit> } | undefined

@@ -23,7 +23,6 @@ export interface DeployedWorkflow {
   readonly specs?: ReadonlyMap<string, HandlerSpec> | undefined
 }
 
-/** A step that a rollback would undo, and the visit in which it was completed. */
 export interface StepInVisit {
   readonly step: Step
   readonly visit: Visit | undefined
@@ -106,8 +105,8 @@ export class DryRun {
   }
 
   /**
-   * Whether the new code has no branch that would read this consumed signal. A signal that is no longer declared does
-   * not count as lost.
+   * Whether a signal that a branch has consumed would be lost, because no branch in the new code reads it. Returns
+   * false if the new definition no longer declares the signal.
    */
   private wouldLoseSignal({ part, signal }: TakenSignal, { place }: Visit, run: LoadedRun): boolean {
     const { places, signals } = this.graph

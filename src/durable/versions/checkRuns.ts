@@ -67,7 +67,6 @@ export const checkRuns = (
     return { inFlight, stranded: check.stranded, notLookedAt: check.notLookedAt }
   })
 
-/** An ended child run, with the steps that its parent's rollback would undo. */
 interface EndedChild {
   readonly run: LoadedRun
   readonly steps: ReadonlyArray<StepInVisit>
@@ -139,8 +138,8 @@ class RunsCheck {
   }
 
   /**
-   * Returns the signals that the run's branches have consumed. Older releases did not record which signal a branch
-   * waits for, so any signal whose schema matches the branch's goes into `perhaps`.
+   * Returns the signals that the run's branches have consumed (`taken`). Older releases did not record which signal a
+   * branch waits for. For those branches, `perhaps` lists every signal with a matching schema.
    */
   private readBranchSignals(
     run: LoadedRun

@@ -11,9 +11,9 @@ import { type EncodeMode, encodeAsNew, encodeAsValidated, type ValueCodec } from
 import { differsWithinType, hasPlaceholder, yieldsEncodedValues } from "./schemaPlaceholders.ts"
 
 /**
- * Chooses whether to enforce the new schema's refinements on a migrated value. If the old schema had refinements, we
- * skip the new ones, because they may be the same refinements that the value has already passed. We cannot compare
- * them, because a published definition file omits their code.
+ * Chooses whether to enforce the new schema's refinements on a migrated value. They are skipped if the old schema had
+ * any refinements, because the value may already have passed the same checks. Old and new refinements cannot be
+ * compared, since a published definition file omits their code.
  */
 const encodeModeAfter = (old: ValueCodec): EncodeMode => (old.hasRefinements() ? encodeAsValidated : encodeAsNew)
 
@@ -59,8 +59,8 @@ export const convertStoredValue = (
 }
 
 /**
- * Whether a value may still be in its stored form although it looks decoded, such as cents instead of euros. We suspect
- * this if the new schema decodes some fields to the type that they are stored as, and changes none of those fields.
+ * Whether a value that looks decoded may still be in its stored form, such as cents instead of euros. We suspect this
+ * if some fields have the same type before and after decoding, and decoding changed none of them.
  */
 const mayLackCodec = (encoded: unknown, read: unknown): boolean =>
   !differsWithinType(encoded, read) && hasSameTypedLeaf(encoded, read)
@@ -72,9 +72,9 @@ const hasSameTypedLeaf = (left: unknown, right: unknown): boolean => {
 }
 
 /**
- * Whether to give the stored JSON directly to the new schema, without decoding it with the old schema first. That is
- * needed if the old schema comes from a published definition file, which lacks the application's transformations and
- * may pick a union member with fewer fields. Throws if the JSON is ambiguous.
+ * Whether to decode the stored JSON directly with the new schema, skipping the old schema. An old schema from a
+ * published definition file can be unreliable: it lacks the application's transformations, and may pick a union member
+ * with fewer fields. Throws if the JSON is ambiguous.
  */
 const shouldKeepOriginalJson = (from: ValueCodec, to: ValueCodec, text: string, written: string): boolean => {
   if (from.isStandard) return false
@@ -89,8 +89,8 @@ const shouldKeepOriginalJson = (from: ValueCodec, to: ValueCodec, text: string, 
   )
   rejectDoubleEncoding(sameTypeChanges, to, written, from.decode(text))
   if (suspectChanges.every(isDropped) && !decodesAllFields(() => to, text)) return false
-  // Give up if another changed field has a transformation that only the new schema has, because that field's stored
-  // JSON must not be decoded with it.
+  // Give up if the fields conflict. Some fields need the new schema to decode their stored JSON, while another field
+  // has a new transformation that must not be applied to stored JSON.
   if (
     changes.some((change) => !isDropped(change) && !hasPlaceholder(from.ast, change.path)) &&
     suspectChanges.length < changes.length
@@ -119,9 +119,9 @@ const findLeafChanges = (text: string, written: string): ReadonlyArray<LeafChang
 const isDropped = ({ now }: LeafChange): boolean => now === undefined
 
 /**
- * Returns the changes to fields whose transformation may be missing from the old schema, because it comes from a
- * published definition file. For a Standard Schema, that file does not mark such fields, so all the changes may be
- * suspect.
+ * Returns the changed fields whose transformation may be missing from the old schema. A schema from a published
+ * definition file has placeholders for missing transformations. Standard Schemas get no placeholders, so every change
+ * may be suspect.
  */
 const findSuspectChanges = (
   changes: ReadonlyArray<LeafChange>,
@@ -141,8 +141,9 @@ const valueAt = (value: unknown, path: ReadonlyArray<string>): unknown =>
   path.reduce((child, key) => (Predicate.hasProperty(child, key) ? child[key] : undefined), value)
 
 /**
- * Throws if a stored field might be encoded twice, as when 100 cents are taken for euros and stored as 10000. Such a
- * change is only correct if the transformation is new, which we cannot tell.
+ * Throws if a stored field might be encoded twice, as when 100 cents are mistaken for euros and stored as 10000.
+ * Encoding the field would only be right if the old schema had no such transformation, and we cannot tell whether it
+ * had.
  */
 const rejectDoubleEncoding = (
   changes: ReadonlyArray<LeafChange>,
@@ -153,8 +154,8 @@ const rejectDoubleEncoding = (
   const sameTypeChanges = changes.filter(({ before, now }) => typeof before === typeof now)
   if (sameTypeChanges.length === 0) return
   const value = to.decode(written)
-  // A schema that only normalizes a value, for example by trimming it, is harmless. We recognise it because decoding
-  // does not change the value that it wrote.
+  // A schema that only normalizes a value, for example by trimming it, is harmless. In that case, decoding leaves the
+  // newly encoded value unchanged.
   const recoded = sameTypeChanges.find(
     ({ before, now, path }) => valueAt(sourceValue, path) === before && valueAt(value, path) !== now
   )

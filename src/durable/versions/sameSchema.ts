@@ -68,8 +68,8 @@ const resolveReference = (definitions: unknown, reference: unknown): unknown => 
 }
 
 /**
- * Merges an `allOf` member into its parent node, unless both have the same keyword. Effect generates `allOf` even if
- * they only share an annotation, and that must not count as a difference.
+ * Merges an `allOf` member into its parent node, unless both have the same keyword. Effect generates an `allOf` even if
+ * the only shared keyword is an annotation, and annotations must not make two schemas differ.
  */
 const mergeNodes = (node: Node, part: Node): Node =>
   Object.keys(part).some((key) => key in node)

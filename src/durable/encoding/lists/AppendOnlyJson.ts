@@ -4,10 +4,6 @@
  * and identity.
  */
 
-/**
- * A JSON array that can be appended to in constant time. JavaScript engines concatenate strings lazily, and only copy
- * them once a character is read. Code on the append path must therefore only use the length and identity of `text`.
- */
 export class AppendOnlyJson {
   readonly text: string
   /** The JSON without its closing bracket. */

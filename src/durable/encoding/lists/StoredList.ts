@@ -49,8 +49,8 @@ export class StoredList {
 
   /**
    * If `value` is the previous list plus new items, encodes only the new items. Otherwise returns `undefined`, and the
-   * caller encodes the whole list. That includes the case of an invalid new item, so that the error names the right
-   * index.
+   * caller encodes the whole list. An invalid new item also gives `undefined`, so that the caller's error reports the
+   * item's index in the whole list.
    */
   tryExtend(codec: ValueCodec, value: unknown, write: (list: Items) => string): ListVersion | undefined {
     const { growth, items, list } = this.last ?? {}

@@ -3,7 +3,6 @@ import type { ValueCodec } from "../codecs.ts"
 
 export type Items = ReadonlyArray<unknown>
 
-/** Repeats the first item until the list reaches the schema's minimum length. */
 const padToMinLength = (codec: ValueCodec, items: Items): Items => {
   const missing = items.length === 0 ? 0 : (codec.bounds()?.min ?? 0) - items.length
   return missing > 0 ? items.concat(new Array(missing).fill(items[0])) : items
