@@ -46,10 +46,6 @@ export class InputEncoder {
       }
   }
 
-  /**
-   * Calls `next` if all values were valid, or if the journal already has this request. Otherwise dies with the first
-   * validation error.
-   */
   continueIfValid<A, E, E2>(
     checkDuplicate: () => Effect.Effect<boolean, E2>,
     next: () => Effect.Effect<A, E>

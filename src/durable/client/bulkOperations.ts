@@ -36,10 +36,6 @@ export const selectRun = (statuses: ReadonlyArray<RunStatus>, run: LoadedRun): S
   return { workflow, id, stamp: Hash.string(JSON.stringify([key, origin, ...statusFields])) }
 }
 
-/**
- * Applies `operation` to each selected run that has not changed since its selection. Returns the runs that were
- * skipped.
- */
 export const applyToSelected = <E = never>(
   journal: Journal,
   statuses: ReadonlyArray<RunStatus>,
@@ -90,7 +86,6 @@ export const filterRemovable = <R extends EndedRun>(
     )
   })
 
-/** Returns how long an ended run may still count towards its workflow's rate limit, or 0 if there is no limit. */
 export const readRateWindowMillis = (journal: Journal, workflow: string): Effect.Effect<number, JournalUnavailable> =>
   Effect.map(journal.note(limitsNoteName(workflow)), (note) => readLimits(note).rate?.window ?? 0)
 

@@ -16,10 +16,7 @@ import type { Journal, LoadedRun, NewRun } from "../journal/Journal.ts"
 import { startRequestEntryName } from "../journal/storedNames.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
-/**
- * The properties of a `Client` that are needed to read stored runs. The client's definition may be older or newer than
- * a run's.
- */
+/** The `Client` properties needed to read stored runs, which may be from an older or newer workflow version. */
 export interface RunReader {
   readonly graph: Graph
   readonly journal: Journal
@@ -38,8 +35,8 @@ export const makeRequestEntry = (input: unknown, inputJson: string): NewRun["cel
   const stored: unknown = JSON.parse(inputJson)
   const explicitInput = withoutDefaults(stored, request)
   if (JSON.stringify(explicitInput) === JSON.stringify(stored)) return undefined
-  // The raw request is not enough: as JSON, it loses the contents of a Map or a `Redacted` value. So also hash the
-  // encoded input, which keeps them.
+  // Hash the encoded input as well as the raw request, because converting the raw request to JSON loses the contents of
+  // a Map or `Redacted` value.
   return { [startRequestEntryName]: JSON.stringify(hash(identityOf([request, explicitInput]))) }
 }
 

@@ -12,8 +12,8 @@ import { withOwnWrites } from "./inTransaction.ts"
 export const isNumeric = (id: unknown): boolean => Number.isFinite(id) || typeof id === "bigint"
 
 /**
- * Returns the id that an older release stored for this number, or else the number as a string. A defect in the lookup
- * means that the journal rejects numbers, and so cannot have stored one.
+ * Returns the run id that an older release stored for a numeric id, or else the number as a string. If the lookup dies,
+ * the journal rejects numeric ids, so none can have been stored.
  */
 export const resolveNumericId = (
   id: string,

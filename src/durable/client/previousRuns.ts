@@ -33,7 +33,6 @@ export const findPreviousRuns = Effect.fnUntraced(function* (
   return previousRuns.reverse()
 })
 
-/** Looks for a request with this signal name and message id in the earlier runs that had the same id as `run`. */
 export const findRequestInPreviousRuns = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun,

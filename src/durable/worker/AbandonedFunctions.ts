@@ -2,9 +2,10 @@
  * Keeps a run's concurrency slot until its aborted async functions have really finished.
  *
  * A Promise cannot be interrupted, so a function keeps working after a timeout or a cancellation. If the run ended
- * right away, the next run with the same tag would overlap with the function and break the concurrency limit. A
- * function that is aborted because it lost a race, or by a signal or timer handler, does not delay the run, because
- * someone is waiting for the run's result or reply.
+ * right away, the next run with the same tag would overlap with the function and break the concurrency limit.
+ *
+ * The run does not wait for a function that lost a race, or that a signal or timer handler aborted, because that would
+ * delay the run's result or reply.
  */
 import { Effect } from "effect"
 import type { Run } from "../../core/engine/model.ts"
@@ -21,7 +22,10 @@ interface AbandonedFunction {
   readonly settled: Promise<unknown>
   /** When the function stops holding the slot even if it has not finished, in epoch milliseconds. */
   readonly until: number
-  /** True if the run has had a timeout since the function was abandoned, so the run must wait for the function. */
+  /**
+   * True if one of the run's timeouts has expired since this function was abandoned. The run must then wait for the
+   * function to return.
+   */
   isHeld: boolean
 }
 

@@ -46,8 +46,7 @@ export interface WorkerHost {
   waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
   commit(change: Change): Effect.Effect<Committed>
   /**
-   * Like `commit`, but passes the result to `then`. The `watching` hook is told if the write has to wait for the
-   * journal.
+   * Like `commit`, but passes the result to `then`. Calls `watching.stalled` if the write has to wait for the journal.
    */
   commitThen<A>(
     change: Change,
@@ -68,8 +67,8 @@ export interface WorkerHost {
   rejectSignal(run: RunInVisit, message: number): void
   readonly intake: {
     /**
-     * The keys of runs that must be loaded with all their signals next time. Normally only the first batch of signals
-     * is loaded, and these runs wait for a later signal.
+     * The keys of runs whose next load must include all their signals. A normal load reads only the first batch, and
+     * these runs wait for a signal beyond it.
      */
     readonly needsAllSignals: Set<number>
     readonly undecodable: {

@@ -1,7 +1,7 @@
 /**
- * Isolates poison runs, which crash every process that executes them. A run is a suspect if its process has crashed
- * repeatedly in its current state. Most suspects were merely running at the same time as the culprit, so we start them
- * one after another, and only the culprit ends up blocked.
+ * Isolates poison runs, which crash every process that executes them. A run becomes a suspect after repeated crashes in
+ * its current state. Most suspects only shared a process with the culprit, so we start suspects one at a time to find
+ * out which one to block.
  */
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { hasToQueue } from "../../journal/runStatus.ts"
@@ -65,9 +65,8 @@ export class PoisonRuns {
   }
 
   /**
-   * Returns how many more suspected runs may start. We test as many at a time as have already survived for
-   * `trialMillis`, and at least one. So with long steps, 1 starts immediately, 1 after 10 seconds, 2 after 20, and 4
-   * after 30.
+   * Returns how many more suspected runs may start. We test one at first, and then as many at a time as have survived
+   * for `trialMillis`. So if steps are long, 1 run starts immediately, 1 after 10 seconds, 2 after 20, and 4 after 30.
    */
   private capacityAt(now: number): number {
     const onTrial = [...this.active.values()].filter((startedAt) => now - startedAt < trialMillis).length

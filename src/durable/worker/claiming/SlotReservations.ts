@@ -40,8 +40,8 @@ export class SlotReservations {
   }
 
   /**
-   * Whether the worker is executing more runs than it has slots. If only reservations put it over the limit, waits for
-   * them to end first, because most reservations are for polls that find no runs.
+   * Whether the worker is executing more runs than it has slots. If the worker is only over its limit because of
+   * reserved slots, first waits for the reservations to end. Most are for polls that find no runs.
    */
   get isOverbooked(): Effect.Effect<boolean> {
     return Effect.suspend(() =>

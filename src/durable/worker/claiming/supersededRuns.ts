@@ -13,8 +13,8 @@ import { statusRecord } from "../execution/nextStatus.ts"
 import type { WorkerHost } from "../WorkerHost.ts"
 
 /**
- * Whether the run's tag has the `latest` option and the run is only now starting after a scheduled delay. A newer run
- * may then have finished first.
+ * Whether a newer run may have finished before this one. That can happen if the run's tag has the `latest` option and
+ * the run's start was scheduled for later.
  */
 export const mayBeSuperseded = ({ graph }: CompiledWorkflow, run: LoadedRun): boolean =>
   run.isFirst &&
@@ -23,10 +23,6 @@ export const mayBeSuperseded = ({ graph }: CompiledWorkflow, run: LoadedRun): bo
   plannedStart(run) !== undefined &&
   limitsOf(graph.tags)?.keepsOrder === true
 
-/**
- * Returns the change that restarts a run with the input of the newest finished run, or `undefined` if no newer run has
- * finished.
- */
 export const adoptNewestInput = (
   host: Pick<WorkerHost, "code" | "journal" | "now">,
   run: LoadedRun

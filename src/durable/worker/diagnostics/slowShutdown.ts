@@ -53,8 +53,8 @@ const warnOfDelay = ({ run: { id, state, workflow } }: Execution): Effect.Effect
   )
 
 /**
- * Warns about steps that took almost the whole `Durable.work` call without finishing. A step that started later may
- * still finish in the next call.
+ * Warns about unfinished steps that ran for almost the whole `Durable.work` call. Steps that had less time get no
+ * warning, because they may finish in the next call.
  */
 export const warnOfLongSteps = (
   workflow: string,

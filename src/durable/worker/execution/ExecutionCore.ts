@@ -39,7 +39,7 @@ export interface ExecutionCore extends RunJournal {
 }
 
 /**
- * Base class for helpers that each do one job for an `Execution`. `Others` lists the other helpers it needs, such as
+ * Base class for an `Execution`'s helpers. `Others` lists the other helpers that a subclass needs, such as
  * `{ inbox: Inbox }`.
  */
 export abstract class ExecutionHelper<Others = object> {

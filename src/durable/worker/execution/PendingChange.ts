@@ -34,8 +34,8 @@ export class PendingChange {
   }
 
   /**
-   * Deletes a journal row (a part) with the next write. The journal treats any deletion as progress and resets the
-   * run's crash count, even if the row does not exist.
+   * Deletes a journal row with the next write. Any deletion resets the run's crash count, even if the row does not
+   * exist.
    */
   settle({ n, seq }: PartKey): void {
     this.settled = concatOptional(this.settled, [{ seq, n }])

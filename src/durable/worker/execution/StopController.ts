@@ -50,8 +50,8 @@ export class StopController {
    */
   release(reason: "suspended" | "lost"): void {
     if (this.reason !== "lost") this.reason = reason
-    // Interrupt before opening the latch. The latch aborts each compensation, so a run that was not yet interrupted
-    // would skip through all the remaining ones.
+    // Interrupt the run before opening the latch, which aborts compensations. If the run were still going, it would
+    // start and abort each remaining compensation in turn.
     this.fiber?.interruptUnsafe()
     this.releasedLatch?.openUnsafe()
   }

@@ -12,8 +12,7 @@ import { ExecutionHelper } from "./ExecutionCore.ts"
 export class StoredEvents extends ExecutionHelper {
   emitted(state: string, event: string, payload: unknown): void {
     const { cells, isReleased, run } = this.execution
-    // Ignore late events from work that is still running after the run has left its state, or after this process has
-    // given up the run.
+    // Ignore events that are emitted after the run has left the state, or after this process has given up the run.
     if (isReleased || state !== run.state) return
     cells.keepEvent(eventEntryName(event), () => this.encode(event, payload))
     this.host.eventWriter.add(this)

@@ -20,7 +20,6 @@ interface TransitionContext {
   readonly isShuttingDown: boolean
 }
 
-/** Returns the run's status after a transition, or `undefined` if it simply keeps running in the next state. */
 export const statusAfterTransition = (
   { edges, policySignals, rollsBack }: Node,
   { after }: Transition,

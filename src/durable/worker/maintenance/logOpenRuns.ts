@@ -10,8 +10,8 @@ import type { WorkerHost } from "../WorkerHost.ts"
 const pageSize = 100
 
 /**
- * Returns the key of the newest open run that had started by `now`. Newer runs are skipped, because a database server
- * may store some before it executes this query.
+ * Returns the key of the newest open run that had started by `now`. A database server may store newer runs before it
+ * executes this query, so those are skipped.
  */
 export const findNewestOpenRun = ({ code, journal }: WorkerHost, now: number): JournalEffect<number | undefined> =>
   Effect.gen(function* () {
@@ -32,8 +32,8 @@ export const logOpenRuns = ({ code, journal }: WorkerHost, last: number): Journa
     for (const status of openStatuses) {
       const total = counts[status] ?? 0
       if (total === 0) continue
-      // The runs that existed at startup are the total minus the newer runs. Also check that at least one of them has
-      // this status, because a newer run that changes status between the two queries would be counted by mistake.
+      // Count the runs that existed at startup by subtracting the newer runs from the total. A newer run that changes
+      // status between the queries would be miscounted, so also check that an older run with this status exists.
       const older = yield* journal.list({ workflow, statuses: [status] }, last + 1, 1, true)
       const newer = yield* journal.versions(workflow, status, last, total)
       counts[status] = older.length === 0 ? 0 : newer.reduce((remaining, { count }) => remaining - count, total)

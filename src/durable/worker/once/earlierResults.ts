@@ -1,6 +1,4 @@
-/**
- * Finds the results that `Durable.once` committed in past states, so that `Durable.retry` does not run their SQL again.
- */
+/** Finds the results that `Durable.once` committed in past states, so that `Durable.retry` does not rerun their SQL. */
 import { Effect } from "effect"
 import { earlierVisitsEntryName } from "../../journal/storedNames.ts"
 import type { JournalEffect } from "../../records/declareRecord.ts"
@@ -9,7 +7,7 @@ import { readMetadata } from "../../records/metadata.ts"
 import { type OnceRecord, type RecordedResult, readOnceRecord } from "../../records/once.ts"
 import type { WorkerHost } from "../WorkerHost.ts"
 
-/** Returns the past executions of this work that used the idempotency key, latest first. Empty if the key is new. */
+/** Returns the earlier executions of a step that used this idempotency key, latest first. */
 export const workWithKey = (latest: EarlierWork | undefined, key: string): ReadonlyArray<EarlierWork> => {
   const history: Array<EarlierWork> = []
   for (let work = latest; work !== undefined; work = work.before) {

@@ -46,7 +46,8 @@ export class Checkpoint implements VisitCheckpoint {
    */
   private deadline: number | undefined
   /**
-   * True if a deploy changed several timeouts so that they cannot be matched to the stored ones. They then start over.
+   * True if a deploy changed several timeouts, so that we cannot match them to the stored ones. The timeouts then start
+   * over.
    */
   readonly restartsTimeouts: boolean
   private readonly layers: Layers
@@ -113,8 +114,8 @@ export class Checkpoint implements VisitCheckpoint {
   }
 
   /**
-   * Returns the checkpoint from which another process would restart the state: the `written` one, updated with the
-   * handler calls and deadlines since then.
+   * Returns the checkpoint from which another process would restart the state. It is `written`, updated with the latest
+   * handler calls and deadlines.
    */
   forRestart(written: CheckpointData): CheckpointData {
     const { [startLayer]: _, [workLayer]: writtenDeadline, ...others } = written.limits
@@ -231,14 +232,12 @@ const remapLayers = <A>(
   return all
 }
 
-/**
- * Used for checkpoints that do not name their policies. We then assume that the order of the policies has not changed.
- */
+/** For checkpoints that do not name their policies, assume that the policies' order has not changed. */
 const byPosition = { restartsTimeouts: false, toCurrentLayer: Function.identity<number> }
 
 /**
- * Matches stored policies to current ones by name. If exactly one running timeout has disappeared and exactly one is
- * new, we assume that a deploy changed its duration, and treat them as the same timeout.
+ * Matches stored policies to current ones by name. If exactly one active timeout has disappeared and exactly one is
+ * new, we assume that a deploy changed the timeout's duration.
  */
 const matchLayers = (
   stored: NonNullable<CheckpointData["layers"]>,

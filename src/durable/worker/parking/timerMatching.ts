@@ -48,8 +48,8 @@ export const matchStoredTimers = (
   const isAmbiguous =
     (storedMatches.includes(undefined) && removed.some((timer) => mayHaveActed(checkpoint, timer))) ||
     current.some((timer, index) => changesFirstCallKey(checkpoint, storedMatches[index], timer))
-  // Earlier releases stored no `timers`. Use an empty list then, because a missing list would be filled with the
-  // current timers, which would hide the change.
+  // Checkpoints from earlier releases have no `timers`, so store an empty list. A missing list would later default to
+  // the current timers, hiding that a deploy changed them.
   if (isAmbiguous) return { notes: { ...checkpoint, timers: checkpoint.timers ?? [] }, isAmbiguous }
 
   const since = checkpoint.heard?.since ?? checkpoint.began ?? enteredAt
@@ -92,8 +92,8 @@ export const matchStoredTimers = (
 }
 
 /**
- * Whether a deploy changed the longest duration, but kept the number of timers and their order by duration. The timers
- * then match by position: from [3, 7] to [1, 3] days, the old 3 became the 1.
+ * Whether a deploy rescaled the timers: the longest duration changed, but their number and their order by duration did
+ * not. Such timers match by position. If [3, 7] days becomes [1, 3], the old 3 is the new 1.
  */
 const areRescaled = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray<TimerIdentity>): boolean => {
   const limitsOf = (timers: ReadonlyArray<TimerIdentity>) => timers.map(({ limit }) => Number.parseFloat(limit))
@@ -105,8 +105,8 @@ const areRescaled = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArra
 }
 
 /**
- * Returns the matching stored timer for each current timer. If several timers have the same duration, or a computed
- * one, they only match if the deploy has not changed how many there are.
+ * Returns the matching stored timer for each current timer. Timers that share a duration, or whose duration is
+ * computed, match only if the deploy kept their number the same.
  */
 const pairTimers = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray<TimerIdentity>) => {
   const withSameLimit = (timers: ReadonlyArray<TimerIdentity>, { limit }: TimerIdentity) =>
@@ -136,8 +136,8 @@ const inferLegacyTimers = (checkpoint: CheckpointData, { timers, isWait }: State
   const mayBeComputed = !isSameNumber && stored.includes(computedTimerName) && timers[0]?.limit === computedTimerName
   const deadline = { name: waitDeadlineName, limit: mayBeComputed ? computedTimerName : "" }
   const hasStoredDeadline = isWait && (progressOf(checkpoint, deadline) !== undefined || checkpoint.isExpiring === true)
-  // Between two attempts, the checkpoint holds no deadline for receiving a signal. So assume that the old code had such
-  // a deadline if the current code has one.
+  // A checkpoint written between two attempts holds no deadline for receiving a signal. Assume that the old code had
+  // this deadline if the current code does.
   const isPresumed = isSameNumber && stored.length > 0 && timers.length > current.length
   return hasStoredDeadline || isPresumed ? [deadline, ...afterTimers] : afterTimers
 }
@@ -172,9 +172,9 @@ const mayHaveActed = (checkpoint: CheckpointData, timer: TimerIdentity): boolean
   progressOf(checkpoint, timer)?.isPlain ? pendingTimerOf(checkpoint) === timer.name : wasCalled(checkpoint, timer)
 
 /**
- * Whether a deploy turned the deadline for receiving a signal into an ordinary timer, or the reverse, during the
- * timer's first call. That changes the call's idempotency key, because only the deadline's handler uses the state's own
- * key.
+ * Whether a deploy changed the idempotency key of a timer's first call while that call was in progress. The deadline
+ * for receiving a signal uses the state's own key and an ordinary timer does not, so turning one into the other changes
+ * the key.
  */
 const changesFirstCallKey = (
   checkpoint: CheckpointData,

@@ -52,8 +52,8 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   private readonly incomplete = new Set<CompletedStep>()
 
   /**
-   * The keys of the journal rows for steps that this process holds in memory or has discarded. A rollback must not load
-   * those steps again.
+   * The journal row keys of the steps that this process holds in memory or has discarded. A rollback must not load
+   * these rows again.
    */
   get keys(): ReadonlyArray<PartKey> {
     return [...this.dropped, ...[...this.tracked.values()].flatMap(({ key }) => key ?? [])]
@@ -77,8 +77,8 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   }
 
   /**
-   * Warns that steps from before a restart are about to be undone because the child did not repeat them. Undoing them
-   * may be wrong, since the child may have skipped them after finding the work already done.
+   * Warns that an in-memory child did not repeat some steps after a restart, so they will be undone. That may be wrong:
+   * the child may have skipped them because it found the work already done.
    */
   warnOfUnrepeated(steps: ReadonlyArray<CompletedStep>): Effect.Effect<void> {
     const { id, state, workflow } = this.execution.run
@@ -120,8 +120,8 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
     // already provides the undo.
     if (undo.kind === "unfinished" && key === undefined && this.wasCompletedEarlier(workId, branch)) return false
     this.tracked.set(step, { run, path, workKey, work: run.keys.toChildWorkId(seq, generation), name, key })
-    // Do not write a step that had already finished once and is only being repeated. Any write resets the crash count,
-    // which would hide a run that keeps crashing.
+    // Skip the write if this step has finished once and is only being repeated. Every write resets the crash count, so
+    // writing the step each time would hide a run that keeps crashing.
     if (key === undefined && !execution.cells.metadata.has(finishedStepMarker(execution.seq, name)))
       this.ensurePartKey(step)
     return true

@@ -26,8 +26,8 @@ export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAt
   /** The run's step number when it last entered a final state. Earlier steps cannot be undone. */
   since: number = readLastFinalVisit(this.execution.loaded)
   /**
-   * The run's step number, if it was already in a final state or exit when it was loaded. Only then can old undo
-   * records be left over.
+   * The run's step number, if the run was loaded in a final state or exit state. In other states, no obsolete undo
+   * records can be left over.
    */
   private readonly loadedAtFinal = this.execution.run.node.isFinal ? this.execution.seq : undefined
 

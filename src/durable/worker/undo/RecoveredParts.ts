@@ -1,7 +1,6 @@
 /**
- * Holds the work that earlier processes recorded in a run's current state: completed branches and unfinished steps.
- * When the state restarts, it takes over each record whose work it reaches again. Whatever is left at the end is
- * undone.
+ * Holds the completed branches and unfinished steps that earlier processes recorded in a run's current state. When the
+ * restarted state reaches the same work again, it reuses the record. Work that it never reaches is undone.
  */
 
 import { firstGeneration, type Named, type WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
@@ -13,8 +12,8 @@ export class RecoveredParts {
   /** Completed branches whose stored results have not been used yet, keyed by `workIdName`. */
   private readonly completed = new Map<string, Part>()
   /**
-   * Steps from before the restart that did not lead to a transition: unfinished work, child calls, and work whose
-   * result failed validation. A step that starts again takes over its old record.
+   * Steps that started before the restart but led to no transition: interrupted work, child calls, and work whose
+   * result failed validation. If such a step starts again, it reuses its journal row.
    */
   private readonly started = new Set<CompletedStep>()
   private readonly childStepsByBranch = new Map<string, ReadonlyArray<CompletedStep>>()

@@ -1,4 +1,4 @@
-/** Reads a run's completed steps and child calls from the journal, in order to undo or terminate them. */
+/** Reads a run's completed steps and child calls from the journal, for a rollback or termination. */
 
 import { Effect } from "effect"
 import type { CompletedStep } from "../../../core/engine/model.ts"

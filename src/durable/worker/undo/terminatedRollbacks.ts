@@ -10,9 +10,6 @@ import { sentByParent } from "../../journal/storedNames.ts"
 import { statusRecord } from "../execution/nextStatus.ts"
 import type { WorkerHost } from "../WorkerHost.ts"
 
-/**
- * Returns the rollback that a stored run has started, even if the run is now blocked, or `undefined` if there is none.
- */
 export const rollbackOf = ({ notes, reason, status }: LoadedRun): CheckpointData["undoing"] =>
   status === "undoing" ? { reason } : parseCheckpoint(notes).undoing
 

@@ -20,7 +20,6 @@ class Descendant extends PrivateFieldCarrier {
 
 const frozenAncestors = new WeakMap<object, object>()
 
-/** Returns the original that an object was copied from, or the object itself if it is not a copy. */
 export const ancestorOf = (object: object): object => Descendant.ancestorOf(object) ?? object
 
 export const descend = (copy: object, from: object): void => {
