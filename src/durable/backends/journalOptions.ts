@@ -5,8 +5,8 @@
 import type { Duration } from "effect"
 import type { Codec } from "../journal/encodedJournal.ts"
 
-// Declaring `encode` and `decode` as absent lets the compiler tell a list from a single codec. Otherwise its error for
-// an incomplete codec would not name the missing function.
+// Declaring `encode` and `decode` as absent lets the compiler tell a list from a single codec. The compile error for an
+// incomplete codec can then name the missing function.
 type CodecList = readonly [Codec, ...ReadonlyArray<Codec>] & {
   readonly encode?: undefined
   readonly decode?: undefined

@@ -54,8 +54,8 @@ export const readPage = Effect.fnUntraced(function* (
 })
 
 /**
- * Reads as many batches of a run's events as fit in one page, but always at least one. The events may never end, so the
- * caller decides whether to fetch another page.
+ * Reads as many batches of a run's events as fit in one page, but always at least one. A run may keep producing events
+ * forever, so the caller decides whether to fetch another page.
  */
 export const readBatchPage = Effect.fnUntraced(function* (
   read: NonNullable<Journal["batches"]>,

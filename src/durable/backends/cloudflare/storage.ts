@@ -152,8 +152,8 @@ const cacheCounts = (counts: Journal["counts"], revision: () => string): Journal
 }
 
 /**
- * Adapts the Durable Object's SQL API. `prepare` does no work, because Cloudflare caches statements itself. Reading
- * `changes` costs an extra query, because Cloudflare's own count, `rowsWritten`, also includes index rows.
+ * Adapts the Durable Object's SQL API. `prepare` does no work, because Cloudflare caches statements itself. `changes`
+ * runs an extra query, because Cloudflare's `rowsWritten` cannot be used: it also counts index rows.
  */
 const adaptSql = ({ sql }: ObjectStorage): Sql => {
   const callSqlFunction = (functionName: string) => Number(sql.exec(`select ${functionName}() as n`).toArray()[0]!.n)

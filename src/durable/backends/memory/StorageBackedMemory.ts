@@ -18,8 +18,8 @@ import type { WriteLock } from "./WriteLock.ts"
 const reservePadding = " ".repeat(2048)
 
 /**
- * Some storage space is reserved for when the storage fills up. A `growth` write adds application data, and must not
- * use that space. An `upkeep` write, such as a cancellation, may use it.
+ * Some space is held in reserve so that runs can still be cancelled when the storage is full. A `growth` write adds
+ * application data, and must not use the reserve. An `upkeep` write, such as a cancellation, may use it.
  */
 export type WritePurpose = "growth" | "upkeep"
 

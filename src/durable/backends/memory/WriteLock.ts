@@ -91,8 +91,8 @@ export class WriteLock {
   }
 
   /**
-   * Releases all Web Locks. `isHeld` is not reset, so that `pagehide` listeners can still write. That is safe because
-   * the next tab waits briefly for such writes.
+   * Releases all Web Locks. `isHeld` is left unchanged, so that `pagehide` listeners can still write. That is safe
+   * because the next tab to get the lock waits briefly for those writes.
    */
   private disconnect(): void {
     this.channel?.close()
@@ -109,8 +109,8 @@ export class WriteLock {
       if (this.release === release) this.writeAll()
     })
     this.release = release
-    // Ask the other tabs for the lock only after `query` resolves. By then our request is queued, so every tab ahead of
-    // us in the queue will get the message.
+    // Wait for `query` before asking the other tabs to release the lock. By then our own lock request is queued, so
+    // every tab that is ahead of us will get the message.
     void this.locks.query().then(() => this.channel?.postMessage("wanted"))
   }
 

@@ -40,8 +40,8 @@ const isInOtherTab = (memory: MemoryDatabase): Effect.Effect<boolean> => {
 }
 
 /**
- * Stops the copied runs from continuing on their own. A run that is waiting for a signal continues when this tab sends
- * one. Other runs are paused.
+ * Stops the runs that were copied from another tab from continuing on their own. A run that is waiting for a signal
+ * keeps waiting until this tab sends the signal. All other runs are paused.
  */
 const detachCopiedRuns = (memory: MemoryDatabase): void => {
   memory.id = randomId()
@@ -59,8 +59,8 @@ const detachCopiedRuns = (memory: MemoryDatabase): void => {
 }
 
 /**
- * Stops the runs if this tab's `sessionStorage` was copied from another tab. Then holds a lock until the scope closes,
- * so that copies of this tab can detect that they are copies.
+ * If this tab's `sessionStorage` was copied from another tab, stops the copied runs. In either case, holds a lock until
+ * the scope closes, so that duplicates of this tab can detect that they are copies.
  */
 export const separateFromCopies = (
   item: StorageBackedMemory,

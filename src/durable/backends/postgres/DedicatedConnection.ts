@@ -76,9 +76,9 @@ export class DedicatedConnection {
   }
 
   /**
-   * Cancels the last statement if it is still running, and waits for it to stop. The wait times out one second after
-   * the driver's own cancellation timeout, because after cancelling a `LISTEN`, the driver sends an `UNLISTEN` that may
-   * never be answered.
+   * Cancels the last statement if it is still running, and waits for it to stop. The wait is limited because a
+   * cancelled `LISTEN` makes the driver send `UNLISTEN`, which may never be answered. The limit is one second longer
+   * than the driver's own cancellation timeout.
    */
   private get cancel(): Effect.Effect<unknown> {
     const { statement } = this
@@ -97,8 +97,9 @@ const acquireWithoutRelease = <A, E>(effect: Effect.Effect<A, E, Scope.Scope>): 
   Effect.flatMap(Scope.make(), (neverClosed) => Scope.provide(effect, neverClosed))
 
 /**
- * Runs `session` in the background, and restarts it whenever its connection is lost, until the scope closes. Succeeds
- * once the first session runs `markReady`, and fails if that session fails earlier. Delays use the real clock.
+ * Runs `session` in the background until the scope closes, and restarts it whenever its connection is lost. The
+ * returned Effect waits until the first session runs `markReady`, and fails if that session fails before then. Delays
+ * use the real clock.
  */
 export const keepConnected = (
   session: (markReady: Effect.Effect<unknown>) => Effect.Effect<void, SqlError>

@@ -1,10 +1,12 @@
 /**
  * Keeps a process registered to execute runs when it connects through a pooler. Each statement may then use a different
- * server session, so the process cannot hold locks or receive notifications, and polls instead.
+ * server session, so the process cannot hold locks or receive notifications. It polls instead.
  *
- * The process's row records the time of its last heartbeat, by the server's clock. If the lease passes without another
- * heartbeat, the process counts as dead. The same applies to a directly connected process that has lost its locks.
- * Older releases mistake that timestamp for a sign that the server has restarted, and fall back to counting heartbeats.
+ * The process's row records the server time of its last heartbeat. If a whole lease passes without another heartbeat,
+ * the process counts as dead. This rule also covers a directly connected process that has lost its locks.
+ *
+ * Older releases expect the server's start time in that column. They conclude that the server has restarted, and fall
+ * back to counting heartbeats.
  */
 
 import { Effect, Schedule, type Scope } from "effect"
@@ -60,8 +62,8 @@ export class LeaseOwner extends Membership {
   private peerHeartbeats: ReadonlyMap<number, { readonly beats: number; readonly at: number }> = new Map()
   private lastHeartbeatAt = performance.now()
   /**
-   * Until this time, no other process is declared dead. After an outage, the others need a chance to renew their
-   * leases.
+   * No other process is declared dead before this time, so that all processes have a chance to renew their leases after
+   * an outage.
    */
   private graceUntil = 0
 
@@ -73,8 +75,8 @@ export class LeaseOwner extends Membership {
   protected get keepRegistered(): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
       yield* Effect.catch(this.register, failOrDie)
-      // Otherwise the time since the previous `Durable.work` call, during which no heartbeats were sent, would look
-      // like an outage.
+      // Reset the heartbeat time. No heartbeats are sent between `Durable.work` calls, and that gap must not look like
+      // an outage.
       this.lastHeartbeatAt = performance.now()
       const wait = Effect.timeoutOption(
         this.endedLatch.await,
@@ -175,8 +177,8 @@ export class LeaseOwner extends Membership {
       this.seenMessages = new Set(messages)
       for (const n of this.lateMessages) if (!this.seenMessages.has(n)) this.lateMessages.delete(n)
       for (const n of newMessages) this.lateMessages.add(n)
-      // `served` lists the workflows that this process can execute, but is empty until the workers first look for runs.
-      // Until then `is_due` is always false, so wake them anyway.
+      // `is_due` only covers the workflows in `served`, which is empty until the workers first look for runs. So while
+      // it is empty, always wake the workers.
       if (is_due || newMessages.length > 0 || served.length === 0) this.listener.changed()
       const isInGracePeriod =
         this.hadOutage || performance.now() < this.graceUntil || this.registration?.server !== this.server.identity

@@ -43,9 +43,12 @@ export const forceSynchronousCommit = `case current_setting('synchronous_commit'
       end`
 
 /**
- * Settings for the journal's PL/pgSQL functions. Planning their queries takes longer than executing them, so each
- * session caches the plans. A plan may be made while the tables are still empty, so we force it to use indexes. JIT is
- * off because, with a million runs, PostgreSQL overestimates the result size and would compile the plan on every call.
+ * Planner settings for the journal's PL/pgSQL functions:
+ *
+ * - Plans are cached, because planning takes longer than executing.
+ * - Index scans are forced, because a plan may be cached while the tables are still empty.
+ * - JIT is off, because with a million runs, PostgreSQL overestimates the result size and compiles the plan on every
+ *   call.
  */
 export const functionSettings = `set search_path from current set plan_cache_mode to force_generic_plan set jit to off
     set enable_seqscan to off set enable_hashjoin to off set enable_mergejoin to off`

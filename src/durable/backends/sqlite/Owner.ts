@@ -120,9 +120,9 @@ export class Owner {
   }
 
   /**
-   * Tries to make this process the one that executes runs, by advancing the database's ownership counter from
-   * `previousEpoch` to `epoch`. Does nothing if another process got there first. Returns `false` only if another
-   * process holds the lock file for `epoch`.
+   * Tries to make this process the one that executes runs, by advancing the database's takeover counter from
+   * `previousEpoch` to `epoch`. Returns whether the lock file for `epoch` could be locked. Even then, another process
+   * may have advanced the counter first, and nothing changes.
    */
   private tryBeginEpoch(previousEpoch: number, epoch: number): Effect.Effect<boolean, JournalUnavailable> {
     const takeover = this.withLockFile(epoch, (file) =>

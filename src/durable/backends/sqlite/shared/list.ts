@@ -18,7 +18,6 @@ type Connection = Pick<Sql, "prepare">
 
 const tables: Tables = { schema: "main", ownedCondition: "held = 1", unownedCondition: "held = 0" }
 
-/** Returns the keys of the newest `limit` runs that match the filter and have a key below `before`. */
 export const listKeys = (db: Connection, filter: RunFilter, before: number, limit: number): ReadonlyArray<number> => {
   const workflows = filter.workflow === undefined ? listWorkflows(db) : [filter.workflow]
   const scanners = new Map<Index, ReturnType<typeof prepareScanner>>()
