@@ -1,4 +1,7 @@
-/** The events that a handle keeps: how many, in how much memory, and for whom. */
+/**
+ * Tests the buffer behind a run handle's `events` stream: how many events it retains, who receives them, and how much
+ * memory it uses.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -13,7 +16,7 @@ const numbered = (payload: number): RunEvent => ({ ...signature, _tag: "StateEnt
 
 const finished: RunEvent = { ...signature, _tag: "RunFinished", exit: Exit.void, duration: 0 }
 
-/** Adds events with the numbers from one to another. */
+/** Adds one event for each number in the inclusive range. */
 const add = (log: EventLog, from: number, to: number): void => {
   for (let i = from; i <= to; i++) log.add(numbered(i))
 }
@@ -23,21 +26,23 @@ const numbers = (events: ReadonlyArray<RunEvent>) =>
 
 const range = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, index) => from + index)
 
-describe("the events that are kept", () => {
-  it.effect("are all, or the last 1,024, for one who comes when the run has ended", () =>
-    Effect.gen(function* () {
-      for (const count of [0, 1, 1022, 1023, 1024, 1025, 5000]) {
-        const log = new EventLog()
-        add(log, 1, count)
-        log.add(finished)
-        const expected = [...range(Math.max(1, count - 1022), count), "RunFinished"]
-        expect(numbers(yield* Stream.runCollect(log.stream))).toEqual(expected)
-        expect(numbers(yield* Stream.runCollect(log.stream))).toEqual(expected)
-      }
-    })
+describe("the event buffer of a run handle", () => {
+  it.effect(
+    "a subscriber that arrives after the run has ended receives the last 1,024 events, or all if there are fewer",
+    () =>
+      Effect.gen(function* () {
+        for (const count of [0, 1, 1022, 1023, 1024, 1025, 5000]) {
+          const log = new EventLog()
+          add(log, 1, count)
+          log.add(finished)
+          const expected = [...range(Math.max(1, count - 1022), count), "RunFinished"]
+          expect(numbers(yield* Stream.runCollect(log.stream))).toEqual(expected)
+          expect(numbers(yield* Stream.runCollect(log.stream))).toEqual(expected)
+        }
+      })
   )
 
-  it.effect("are missed by one who falls further behind, the oldest", () =>
+  it.effect("a subscriber that falls more than 1,024 events behind misses the oldest events", () =>
     Effect.gen(function* () {
       const log = new EventLog()
       add(log, 1, 10)
@@ -60,7 +65,7 @@ describe("the events that are kept", () => {
     })
   )
 
-  it.effect("wake who waits only once the run has gone on", () =>
+  it.effect("a waiting subscriber receives a new event asynchronously, rather than during the call to `add`", () =>
     Effect.gen(function* () {
       const log = new EventLog()
       const seen: Array<unknown> = []
@@ -79,7 +84,7 @@ describe("the events that are kept", () => {
     })
   )
 
-  it.effect("forget one who has stopped waiting", () =>
+  it.effect("interrupting one waiting subscriber does not affect another subscriber", () =>
     Effect.gen(function* () {
       const log = new EventLog()
       const consuming = yield* Effect.forkChild(Stream.runCollect(log.stream), { startImmediately: true })
@@ -91,8 +96,8 @@ describe("the events that are kept", () => {
   )
 })
 
-describe("a parked run with a handle", () => {
-  it.effect("holds what it has told, and no room for what it may tell", () =>
+describe("memory used by a run handle", () => {
+  it.effect("an idle forked run uses less than 12 kB, because its event buffer is not preallocated", () =>
     Effect.gen(function* () {
       const workflow = implement(Fan.task("Work", ({ to }) => Effect.as(Effect.never, to.Done("never"))))
       const park = (count: number) => Effect.all(Array.from({ length: count }, () => workflow.fork()))

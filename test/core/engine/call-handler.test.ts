@@ -1,4 +1,4 @@
-/** `Workflow.call` where the function of a state stands. */
+/** Tests `Workflow.call` used as the handler of a state. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -39,7 +39,7 @@ const paying = Workflow.call(Payment, ({ payload }: Workflow.Context<typeof Orde
 })
 const Pack = ({ payload, to }: Workflow.Context<typeof Order, "Pack">) => to.Shipped(payload)
 
-describe("a call", () => {
+describe("`Workflow.call` as a state's handler", () => {
   const order = Order.implement({
     Pay: Workflow.call(Payment, ({ payload }) => payload, {
       Paid: ({ result, to }) => to.Pack(result),
@@ -48,7 +48,7 @@ describe("a call", () => {
     Pack
   })
 
-  it.effect("goes where the exit leads that the other workflow has reached", () =>
+  it.effect("the parent takes the transition that is mapped to the exit its child reached", () =>
     Effect.gen(function* () {
       expect(yield* valueOf(Effect.provide(order.run(20), payment))).toEqual({ _tag: "Shipped", payload: "20 paid" })
       expect(yield* valueOf(Effect.provide(order.run(200), payment))).toEqual({
@@ -58,11 +58,11 @@ describe("a call", () => {
     })
   )
 
-  it("is shown in pictures", () => {
+  it("the parent's Mermaid diagram names the child workflow", () => {
     expect(Diagram.mermaid(order)).toContain("call: Payment")
   })
 
-  it.effect("takes policies, and a function of an exit may be a generator", () =>
+  it.effect("a child call accepts `retry` and `catchTag` policies, and its exit handlers may be generators", () =>
     Effect.gen(function* () {
       attempts = 0
       const patient = Order.implement({
@@ -86,7 +86,7 @@ describe("a call", () => {
     })
   )
 
-  it.effect("is undone when its caller fails later", () =>
+  it.effect("a completed child is rolled back if a later state of the parent dies", () =>
     Effect.gen(function* () {
       undone.length = 0
       const failing = Order.implement({
@@ -99,7 +99,7 @@ describe("a call", () => {
   )
 })
 
-describe("a call with the functions of a state, or without them, in the wrong place", () => {
+describe("misplaced exit handlers in `Workflow.call`", () => {
   const problems = (make: () => unknown) => {
     try {
       make()
@@ -109,7 +109,7 @@ describe("a call with the functions of a state, or without them, in the wrong pl
     return []
   }
 
-  it("is refused as the handler of a state", () => {
+  it("`implement` rejects a state whose `Workflow.call` has no handlers for the child's exits", () => {
     const Pay = Workflow.call(Payment, () => 1)
     expect(problems(() => Order.implement({ Pay: Pay as never, Pack }))).toEqual([
       "state 'Pay': no function for exit 'Paid' of 'Payment': add one",
@@ -117,7 +117,7 @@ describe("a call with the functions of a state, or without them, in the wrong pl
     ])
   })
 
-  it("is refused as a branch", () => {
+  it("`implement` rejects a branch whose `Workflow.call` has exit handlers, because only states may have them", () => {
     const Pay = Order.split("Pay", { one: paying as never }).join(Join.all, ({ to }) => to.Kept("")) as never
     expect(problems(() => Order.implement({ Pay, Pack }))).toEqual([
       "state 'Pay': branch 'one' has functions for the exits of its callee, which only a state can have"

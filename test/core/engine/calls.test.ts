@@ -1,4 +1,4 @@
-/** Calls: states that run another workflow, through its Layer. */
+/** Tests states that call a child workflow, whose implementation comes from a Layer. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Context, Effect, Exit, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -20,7 +20,9 @@ import { Timeline } from "../../support/timeline.ts"
 
 class Refused extends Schema.TaggedError<Refused>()("Refused", { amount: Schema.Number }) {}
 
-/** Checks an amount and then charges it: it is declined above 100, and refused below 0. */
+/**
+ * Checks an amount and then charges it. Amounts above 100 exit at `Declined`, and negative amounts fail with `Refused`.
+ */
 class Payment extends Workflow.define("Payment")
   .failure(Refused)
   .state("Check", Schema.Number, ["Charge", "Declined"])
@@ -58,17 +60,19 @@ const cheap = { price: 10, pieces: 2 }
 const dear = { price: 100, pieces: 2 }
 const wrong = { price: -1, pieces: 2 }
 
-describe("a call", () => {
-  it.effect("runs the other workflow on the input it is given, and goes where the exit reached leads", () =>
-    Effect.gen(function* () {
-      const paid = yield* valueOf(Effect.provide(order.run(cheap, { id: "a" }), payment))
-      expect(paid).toEqual({ _tag: "Shipped", payload: "20 by a/Pay" })
-      const declined = yield* valueOf(Effect.provide(order.run(dear), payment))
-      expect(declined).toEqual({ _tag: "Kept", payload: "2 pieces for 200" })
-    })
+describe("calling a child workflow", () => {
+  it.effect(
+    "the child runs with the computed input, and the exit it reaches decides the parent's next transition",
+    () =>
+      Effect.gen(function* () {
+        const paid = yield* valueOf(Effect.provide(order.run(cheap, { id: "a" }), payment))
+        expect(paid).toEqual({ _tag: "Shipped", payload: "20 by a/Pay" })
+        const declined = yield* valueOf(Effect.provide(order.run(dear), payment))
+        expect(declined).toEqual({ _tag: "Kept", payload: "2 pieces for 200" })
+      })
   )
 
-  it.effect("fails with what the callee declares, unless it is caught", () =>
+  it.effect("a child's declared error fails the parent unless the parent catches it", () =>
     Effect.gen(function* () {
       const error: Refused = yield* failureOf(Effect.provide(order.run(wrong), payment))
       expect(error).toEqual(new Refused({ amount: -2 }))
@@ -80,7 +84,7 @@ describe("a call", () => {
     })
   )
 
-  it.effect("gives its functions what any function of a handler is given", () =>
+  it.effect("the input function and the exit handlers of a child call receive the usual handler context", () =>
     Effect.gen(function* () {
       class Counted extends Workflow.define("Counted")
         .store({ count: Schema.Number }, { count: 3 })
@@ -112,7 +116,7 @@ describe("a call", () => {
     })
   )
 
-  it.effect("needs the Layer of the callee, which another replaces in a test", () =>
+  it.effect("the child's implementation comes from a Layer, so a test can replace it", () =>
     Effect.gen(function* () {
       const always = Workflow.layer(
         Payment.implement({
@@ -125,31 +129,33 @@ describe("a call", () => {
     })
   )
 
-  it.effect("gives the callee the services of its own Layer, and the caller those of its context", () =>
-    Effect.gen(function* () {
-      class Currency extends Context.Service<Currency, { readonly name: string }>()("test/Currency") {}
-      const named = Workflow.layer(
-        Payment.implement({
-          Check,
-          *Charge({ payload, to }) {
-            return to.Paid(`${payload} ${(yield* Currency).name}`)
-          }
+  it.effect(
+    "the child uses the services of its own Layer, while the parent uses the services provided to its run",
+    () =>
+      Effect.gen(function* () {
+        class Currency extends Context.Service<Currency, { readonly name: string }>()("test/Currency") {}
+        const named = Workflow.layer(
+          Payment.implement({
+            Check,
+            *Charge({ payload, to }) {
+              return to.Paid(`${payload} ${(yield* Currency).name}`)
+            }
+          })
+        ).pipe(Layer.provide(Layer.succeed(Currency, Currency.of({ name: "euro" }))))
+        const workflow = Order.implement({
+          Pay: Workflow.call(Payment, ({ payload }) => payload.price, {
+            *Paid({ result, to }) {
+              return to.Shipped(`${result}, not ${(yield* Currency).name}`)
+            },
+            Declined: ({ to }) => to.Kept("")
+          })
         })
-      ).pipe(Layer.provide(Layer.succeed(Currency, Currency.of({ name: "euro" }))))
-      const workflow = Order.implement({
-        Pay: Workflow.call(Payment, ({ payload }) => payload.price, {
-          *Paid({ result, to }) {
-            return to.Shipped(`${result}, not ${(yield* Currency).name}`)
-          },
-          Declined: ({ to }) => to.Kept("")
-        })
+        const run = Effect.provideService(workflow.run(cheap), Currency, Currency.of({ name: "dollar" }))
+        expect((yield* valueOf(Effect.provide(run, named))).payload).toBe("10 euro, not dollar")
       })
-      const run = Effect.provideService(workflow.run(cheap), Currency, Currency.of({ name: "dollar" }))
-      expect((yield* valueOf(Effect.provide(run, named))).payload).toBe("10 euro, not dollar")
-    })
   )
 
-  it.effect("gives the callee a store and an attempt of its own", () =>
+  it.effect("each child run has its own store and its own attempt counter", () =>
     Effect.gen(function* () {
       class Child extends Workflow.define("Child")
         .store({ n: Schema.Number }, { n: 0 })
@@ -182,34 +188,36 @@ describe("a call", () => {
     })
   )
 
-  it.effect("ends with a defect of the callee, of the input, or of a case, as its own", () =>
-    Effect.gen(function* () {
-      const bug = new Error("bug")
-      const broken = Workflow.layer(
-        Payment.implement({
-          Check,
-          Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
-        })
-      )
-      expect(defectsOf(yield* settle(Effect.provide(order.run(cheap), broken)))).toEqual([bug])
-      const cases = {
-        Paid: ({ result, to }: CallContext<typeof Order, "Pay", string>) => {
-          if (result !== "") throw bug
-          return to.Shipped("")
-        },
-        Declined: ({ to }: CallContext<typeof Order, "Pay", number>) => to.Kept("")
-      }
-      const badCase = Order.implement({ Pay: Workflow.call(Payment, () => 20, cases) })
-      expect(defectsOf(yield* settle(Effect.provide(badCase.run(cheap), payment)))).toEqual([bug])
-      const input = (): number => {
-        throw bug
-      }
-      const badInput = Order.implement({ Pay: Workflow.call(Payment, input, cases) })
-      expect(defectsOf(yield* settle(Effect.provide(badInput.run(cheap), payment)))).toEqual([bug])
-    })
+  it.effect(
+    "a defect in the child, in the input function or in an exit handler makes the parent die with that defect",
+    () =>
+      Effect.gen(function* () {
+        const bug = new Error("bug")
+        const broken = Workflow.layer(
+          Payment.implement({
+            Check,
+            Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
+          })
+        )
+        expect(defectsOf(yield* settle(Effect.provide(order.run(cheap), broken)))).toEqual([bug])
+        const cases = {
+          Paid: ({ result, to }: CallContext<typeof Order, "Pay", string>) => {
+            if (result !== "") throw bug
+            return to.Shipped("")
+          },
+          Declined: ({ to }: CallContext<typeof Order, "Pay", number>) => to.Kept("")
+        }
+        const badCase = Order.implement({ Pay: Workflow.call(Payment, () => 20, cases) })
+        expect(defectsOf(yield* settle(Effect.provide(badCase.run(cheap), payment)))).toEqual([bug])
+        const input = (): number => {
+          throw bug
+        }
+        const badInput = Order.implement({ Pay: Workflow.call(Payment, input, cases) })
+        expect(defectsOf(yield* settle(Effect.provide(badInput.run(cheap), payment)))).toEqual([bug])
+      })
   )
 
-  it.effect("can be tried as a step, with a Layer that stands for the callee", () =>
+  it.effect("`workflow.step` can execute a state that calls a child, given the child's Layer", () =>
     Effect.gen(function* () {
       const step = order.step("Pay", dear)
       expect(yield* valueOf(Effect.provide(step, payment))).toEqual({
@@ -219,7 +227,7 @@ describe("a call", () => {
     })
   )
 
-  it.effect("is one state to who watches the caller", () =>
+  it.effect("the parent's handle reports the whole call as a single state, without the child's events", () =>
     Effect.gen(function* () {
       const events = Effect.gen(function* () {
         const handle = yield* order.fork(cheap)
@@ -239,15 +247,15 @@ describe("a call", () => {
     })
   )
 
-  it("is in the graph under the name of the callee", () => {
+  it("the parent's graph records the child's name and the policies around the call", () => {
     expect(order.graph.places[0]?.work).toEqual({ kind: "call", callee: "Payment", policies: [] })
     const caught = Order.implement({ Pay: Pay.retry({ times: 1 }).catch(({ to }) => to.Kept("")) })
     expect(caught.graph.places[0]?.work?.policies).toEqual([{ kind: "retry" }, { kind: "catch" }])
   })
 })
 
-describe("policies around a call", () => {
-  it.effect("retry runs the callee anew, from its start and with the input computed anew", () =>
+describe("policies around a child call", () => {
+  it.effect("`retry` recomputes the child's input and restarts the child from its first state", () =>
     Effect.gen(function* () {
       const seen: Array<string> = []
       const flaky = Workflow.layer(
@@ -287,7 +295,7 @@ describe("policies around a call", () => {
       })
     )
 
-  it.effect("timeout interrupts the callee, and waits for its finalizers", () =>
+  it.effect("`timeout` interrupts the child and waits for the child's finalizers", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const limited = Order.implement({
@@ -307,7 +315,7 @@ describe("policies around a call", () => {
     })
   )
 
-  it.effect("the limit of the caller's run is one of the callee's, too", () =>
+  it.effect("when the parent's run times out, the child is stopped and its resources are released", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const exit = yield* settle(Effect.provide(order.run(cheap, { timeout: 100 }), slow(time)))
@@ -316,7 +324,7 @@ describe("policies around a call", () => {
     })
   )
 
-  it.effect("interruption of the caller interrupts the callee, and waits for its finalizers", () =>
+  it.effect("interrupting the parent interrupts the child and waits for the child's finalizers", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const program = Effect.gen(function* () {
@@ -333,39 +341,43 @@ describe("policies around a call", () => {
   )
 })
 
-describe("a callee that fails", () => {
-  it.effect("says where it failed, and the frames say where the caller was", () =>
-    Effect.gen(function* () {
-      const exit = yield* settle(Effect.provide(order.run(wrong, { id: "a" }), payment))
-      expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toEqual({
-        workflow: "Payment",
-        runId: "a/Pay",
-        state: "Check",
-        attempt: 1,
-        path: ["Check"]
-      })
-      const printed = Cause.pretty(causeOf(exit))
-      expect(printed).toContain("Payment.Check (run a/Pay, attempt 1, path Check)")
-      expect(printed).toContain("Order.Pay (run a, attempt 1, path Pay)")
-    })
-  )
-
-  it.effect("says so for a defect, too", () =>
-    Effect.gen(function* () {
-      const broken = Workflow.layer(
-        Payment.implement({
-          Check,
-          Charge: ({ payload, to }) => (payload > 0 ? Effect.die(new Error("bug")) : to.Paid(""))
+describe("a child workflow that fails", () => {
+  it.effect(
+    "`failureContext` points to the child's failed state, and the printed cause also shows the parent's state",
+    () =>
+      Effect.gen(function* () {
+        const exit = yield* settle(Effect.provide(order.run(wrong, { id: "a" }), payment))
+        expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toEqual({
+          workflow: "Payment",
+          runId: "a/Pay",
+          state: "Check",
+          attempt: 1,
+          path: ["Check"]
         })
-      )
-      const exit = yield* settle(Effect.provide(order.run(cheap, { id: "a" }), broken))
-      const context = Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))
-      expect(context).toMatchObject({ workflow: "Payment", runId: "a/Pay", path: ["Check", "Charge"] })
-      expect(Cause.pretty(causeOf(exit))).toContain("Order.Pay (run a, attempt 1, path Pay)")
-    })
+        const printed = Cause.pretty(causeOf(exit))
+        expect(printed).toContain("Payment.Check (run a/Pay, attempt 1, path Check)")
+        expect(printed).toContain("Order.Pay (run a, attempt 1, path Pay)")
+      })
   )
 
-  it.effect("has undone what it completed before its caller goes on", () =>
+  it.effect(
+    "after a defect in a child, `failureContext` points to the child and the printed cause shows the parent's state",
+    () =>
+      Effect.gen(function* () {
+        const broken = Workflow.layer(
+          Payment.implement({
+            Check,
+            Charge: ({ payload, to }) => (payload > 0 ? Effect.die(new Error("bug")) : to.Paid(""))
+          })
+        )
+        const exit = yield* settle(Effect.provide(order.run(cheap, { id: "a" }), broken))
+        const context = Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))
+        expect(context).toMatchObject({ workflow: "Payment", runId: "a/Pay", path: ["Check", "Charge"] })
+        expect(Cause.pretty(causeOf(exit))).toContain("Order.Pay (run a, attempt 1, path Pay)")
+      })
+  )
+
+  it.effect("a failed child rolls back its completed steps before the parent's catch handler runs", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       class Booking extends Workflow.define("Booking")
@@ -398,7 +410,7 @@ describe("a callee that fails", () => {
 })
 
 describe("a workflow that calls itself", () => {
-  /** Adds the numbers up to its input, one run a number. */
+  /** Sums the numbers up to its input, using one run for each number. */
   class Sum extends Workflow.define("Sum")
     .state("Choose", Schema.Number, ["Rest", "Done"])
     .state("Rest", Schema.Number, ["Done"])
@@ -414,14 +426,14 @@ describe("a workflow that calls itself", () => {
     })
   )
 
-  it.effect("comes to its end", () =>
+  it.effect("a recursive workflow that nests 100 child runs returns the correct result", () =>
     Effect.gen(function* () {
       const outcome = yield* Effect.provide(Sum.run(100), Workflow.layer(Sum.implement({ Choose, Rest })))
       expect(outcome).toEqual({ _tag: "Done", payload: 5_050 })
     })
   )
 
-  it.effect("names each run after the one that called it", () =>
+  it.effect("each nested run's id is its parent's id followed by the calling state's name", () =>
     Effect.gen(function* () {
       const ids: Array<string> = []
       const named = Workflow.layer(
@@ -438,7 +450,7 @@ describe("a workflow that calls itself", () => {
     })
   )
 
-  it.effect("is interrupted to its innermost run", () =>
+  it.effect("interrupting the outermost run also interrupts the innermost of 50 nested runs", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const waiting = Workflow.layer(
@@ -462,8 +474,8 @@ describe("a workflow that calls itself", () => {
   )
 })
 
-describe("many callers", () => {
-  it.effect("run the callee at once, each in a run of its own", () =>
+describe("parent runs that share a child workflow", () => {
+  it.effect("concurrent parents each get their own child run, and the children run in parallel", () =>
     Effect.gen(function* () {
       const ids = ["a", "b", "c"]
       const runs = Effect.forEach(ids, (id) => order.run(cheap, { id }), { concurrency: "unbounded" })
@@ -477,33 +489,37 @@ describe("many callers", () => {
     })
   )
 
-  it.effect("of one id cannot be in progress at once, nor can their callees", () =>
-    Effect.gen(function* () {
-      class Consent extends Workflow.define("Consent")
-        .signal("Yes", Schema.Void)
-        .state("Wait", Schema.Void, ["Given"])
-        .exit("Given", Schema.Void)
-        .start("Wait") {}
-      class Visit extends Workflow.define("Visit")
-        .state("Consent", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Consent") {}
-      const visit = Visit.implement({
-        Consent: Workflow.call(Consent, () => undefined, { Given: ({ to }) => to.Done() })
+  it.effect(
+    "a second parent with the same id fails with `RunIdInUse`, and the first parent's child still receives signals",
+    () =>
+      Effect.gen(function* () {
+        class Consent extends Workflow.define("Consent")
+          .signal("Yes", Schema.Void)
+          .state("Wait", Schema.Void, ["Given"])
+          .exit("Given", Schema.Void)
+          .start("Wait") {}
+        class Visit extends Workflow.define("Visit")
+          .state("Consent", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Consent") {}
+        const visit = Visit.implement({
+          Consent: Workflow.call(Consent, () => undefined, { Given: ({ to }) => to.Done() })
+        })
+        const program = Effect.gen(function* () {
+          const first = yield* visit.fork(undefined, { id: "a" })
+          const second = yield* settle(visit.run(undefined, { id: "a" }))
+          expect(errorOf(second)).toEqual(new RunIdInUse({ workflow: "Visit", runId: "a" }))
+          yield* Consent.signal("a/Consent", "Yes")
+          expect(ended(first.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: undefined }))
+        })
+        const consent = Workflow.layer(
+          Consent.implement({ Wait: Consent.wait("Wait", { Yes: ({ to }) => to.Given() }) })
+        )
+        yield* Effect.provide(program, consent)
       })
-      const program = Effect.gen(function* () {
-        const first = yield* visit.fork(undefined, { id: "a" })
-        const second = yield* settle(visit.run(undefined, { id: "a" }))
-        expect(errorOf(second)).toEqual(new RunIdInUse({ workflow: "Visit", runId: "a" }))
-        yield* Consent.signal("a/Consent", "Yes")
-        expect(ended(first.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: undefined }))
-      })
-      const consent = Workflow.layer(Consent.implement({ Wait: Consent.wait("Wait", { Yes: ({ to }) => to.Given() }) }))
-      yield* Effect.provide(program, consent)
-    })
   )
 
-  it.effect("fail with their own failure", () =>
+  it.effect("if an exit handler of the parent fails, `failureContext` points to the parent rather than the child", () =>
     Effect.gen(function* () {
       const failing = Order.implement({
         Pay: Workflow.call(Payment, () => 20, {

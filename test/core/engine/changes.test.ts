@@ -1,4 +1,4 @@
-/** Snapshots of a forked run as it changes, of one in memory and of a durable one alike. */
+/** Tests the `changes` stream of snapshots on a run handle, for both in-memory and durable runs. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema, Stream } from "effect"
 import { AsyncResult, Atom, AtomRegistry } from "effect/reactivity"
@@ -29,15 +29,18 @@ const brief = ({ payload, state, status }: { state?: string; status: string; pay
 
 const all = ["running Draft a", "waiting Review a", "running Send 1", "done Sent 2"]
 
-/** All snapshots, but for the moment in which a durable run has entered a state, and has not written yet that it waits there. */
+/**
+ * Collects the snapshots, except the brief one in which a durable run has entered `Review` but has not yet recorded
+ * that it is waiting.
+ */
 const briefs = (changes: Stream.Stream<Parameters<typeof brief>[0]>) =>
   Stream.runCollect(Stream.filter(Stream.map(changes, brief), (text) => text !== "running Review a"))
 
 describe.each([
   ["in memory", Workflow.layer(Request.implement(handlers))],
   ["that is durable", Durable.layer(request).pipe(Layer.provide(MemoryJournal.layer))]
-])("the changes of a run %s", (_, live) => {
-  it.effect("begin with the present snapshot, and end with the run", () =>
+])("the `changes` stream of a run %s", (_, live) => {
+  it.effect("the stream starts with the current snapshot and ends when the run ends", () =>
     Effect.gen(function* () {
       const run = yield* Request.fork("a")
       const seen = yield* Effect.forkChild(briefs(run.changes))
@@ -52,7 +55,7 @@ describe.each([
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("do not slow it down, whoever reads them, and the last one is never missed", () =>
+  it.effect("a slow reader does not delay the run, and still receives the final snapshot", () =>
     Effect.gen(function* () {
       const run = yield* Request.fork("a")
       const seen: Array<string> = []
@@ -73,7 +76,7 @@ describe.each([
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("are shown by an atom", () =>
+  it.effect("an Effect `Atom` built from the stream shows the run's current state", () =>
     Effect.gen(function* () {
       const run = yield* Request.fork("a")
       const registry = AtomRegistry.make()
@@ -91,7 +94,7 @@ describe.each([
   )
 })
 
-it.effect("the changes of a run that another process works on are seen as well", () =>
+it.effect("a client receives every snapshot in the `changes` stream of a run that another process executes", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const journal = () => Layer.succeed(Durable.Journal, make(memory))

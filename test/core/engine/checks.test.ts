@@ -1,4 +1,6 @@
-/** Payloads that are held against their schemas: what the types promise, where they were bypassed. */
+/**
+ * Tests the `check` option, which validates payloads against their schemas at run time in case the types were bypassed.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -16,7 +18,7 @@ class Post extends Workflow.define("Post")
   .exit("Sent", Schema.NonEmptyString)
   .start("Weigh", "Stamp") {}
 
-/** A value that has passed the compiler for another. */
+/** Bypasses the compiler, to pass a value of the wrong type. */
 const cast = <A>(value: unknown): A => value as A
 
 const Weigh = ({ payload, to }: Workflow.Context<typeof Post, "Weigh">) => to.Stamp(new Parcel({ weight: payload }))
@@ -28,16 +30,16 @@ const problemOf = <A, E, R>(run: Effect.Effect<A, E, R>) =>
     return defect instanceof InvalidPayload ? `${defect.state}: ${defect.what}` : defect
   })
 
-describe("a workflow that checks", () => {
+describe("validating payloads with `check: true`", () => {
   const post = Post.implement({ Weigh, Stamp }, { check: true })
 
-  it.effect("runs when everything fits", () =>
+  it.effect("a run completes normally if every payload matches its schema", () =>
     Effect.gen(function* () {
       expect(yield* post.run(3)).toEqual({ _tag: "Sent", payload: "3" })
     })
   )
 
-  it.effect("dies of what a run begins with", () =>
+  it.effect("a run dies with `InvalidPayload` if its initial payload does not match the schema", () =>
     Effect.gen(function* () {
       expect(yield* problemOf(post.run(Number.NaN))).toBe("Weigh: the payload of 'Weigh'")
       expect(yield* problemOf(post.run(1, { from: { Stamp: cast({ weight: 1 }) } }))).toBe(
@@ -46,7 +48,7 @@ describe("a workflow that checks", () => {
     })
   )
 
-  it.effect("dies of what a state goes on with, at once or later, and says what is wrong with it", () =>
+  it.effect("an invalid payload in an immediate or delayed transition causes a defect that explains the mismatch", () =>
     Effect.gen(function* () {
       const later = Post.implement(
         { Weigh: ({ to }) => to.Stamp.after("1 day", cast({ weight: 1 })), Stamp },
@@ -62,7 +64,7 @@ describe("a workflow that checks", () => {
     })
   )
 
-  it.effect("dies of what it tells with an event of its own, whether or not somebody watches", () =>
+  it.effect("emitting a custom event with an invalid payload causes a defect, even if there is no observer", () =>
     Effect.gen(function* () {
       const telling = Post.implement(
         {
@@ -75,7 +77,7 @@ describe("a workflow that checks", () => {
     })
   )
 
-  it.effect("dies of signals, and of the values of branches that have a schema", () =>
+  it.effect("a run dies if a signal's payload or a branch's result does not match its schema", () =>
     Effect.gen(function* () {
       const signalled = Post.implement(
         { Weigh, Stamp: Post.wait("Stamp", { Label: ({ signal, to }) => to.Sent(signal) }) },
@@ -97,7 +99,7 @@ describe("a workflow that checks", () => {
   )
 })
 
-it.effect("is not done unless it is asked for, but by the test kit", () =>
+it.effect("payload validation is off by default, but `Testing.run` turns it on unless `check` is `false`", () =>
   Effect.gen(function* () {
     const handlers = { Weigh, Stamp: ({ to }: Workflow.Context<typeof Post, "Stamp">) => to.Sent("") }
     expect(yield* valueOf(Post.implement(handlers).run(1))).toEqual({ _tag: "Sent", payload: "" })

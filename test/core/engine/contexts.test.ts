@@ -1,4 +1,4 @@
-/** Contexts of the functions of a handler: plain data, which can be copied, taken apart and logged. */
+/** Tests that the context passed to user functions is plain data, which can be copied, destructured and logged. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Logger, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -26,7 +26,7 @@ class Kinds extends Workflow.define("Kinds")
   .exit("Undone", Schema.Void, { rollback: true })
   .start("Task") {}
 
-/** A handler of every kind, whose functions copy their contexts before they use them. */
+/** Builds a workflow with every kind of handler and callback. Each function copies its context before using it. */
 const kinds = (see: (name: string, context: object) => void) => {
   const copy = <C extends object>(name: string, context: C): C => {
     see(name, context)
@@ -80,46 +80,48 @@ const kinds = (see: (name: string, context: object) => void) => {
 
 const input = { card: "4111 1111 1111 1111" }
 
-/** What a function is told of its run. */
+/** The expected value of `context.run`. */
 const runInfo = (id: string) => {
   const key = expect.stringMatching(new RegExp(`^${id}/[0-9a-z]{8}/\\d`))
   return { id, idempotencyKey: key, key }
 }
 
-describe("the context of every kind of function", () => {
-  it.effect("is plain data", () =>
-    Effect.gen(function* () {
-      const seen = new Map<string, object>()
-      const workflow = kinds((name, context) => void seen.set(name, context))
-      const run = yield* workflow.fork(input, { id: "o/1" })
-      yield* run.signal("Go")
-      yield* TestClock.adjust("1 second")
-      expect(yield* run.signal("Ask")).toBe("yes")
-      yield* TestClock.adjust("1 minute")
-      yield* Fiber.join(run.fiber)
+describe("the context passed to user functions", () => {
+  it.effect(
+    "every kind of handler and callback receives a plain object that still works after being spread into a copy",
+    () =>
+      Effect.gen(function* () {
+        const seen = new Map<string, object>()
+        const workflow = kinds((name, context) => void seen.set(name, context))
+        const run = yield* workflow.fork(input, { id: "o/1" })
+        yield* run.signal("Go")
+        yield* TestClock.adjust("1 second")
+        expect(yield* run.signal("Ask")).toBe("yes")
+        yield* TestClock.adjust("1 minute")
+        yield* Fiber.join(run.fiber)
 
-      expect([...seen.keys()].sort()).toEqual(
-        [
-          ...["task", "timeout", "guard", "compensation", "route", "branch", "concurrency", "catch of a branch"],
-          ...["compensation of a branch", "join", "items", "item", "name", "compensation of an item", "join rule"],
-          ...["signal", "limit", "answered signal", "poll", "input", "exit", "pause", "unfinished", "catch"]
-        ].sort()
+        expect([...seen.keys()].sort()).toEqual(
+          [
+            ...["task", "timeout", "guard", "compensation", "route", "branch", "concurrency", "catch of a branch"],
+            ...["compensation of a branch", "join", "items", "item", "name", "compensation of an item", "join rule"],
+            ...["signal", "limit", "answered signal", "poll", "input", "exit", "pause", "unfinished", "catch"]
+          ].sort()
+        )
+        for (const [name, context] of seen) {
+          expect(Object.getPrototypeOf(context), name).toBe(Object.prototype)
+          expect({ ...context }, name).toMatchObject({
+            input,
+            run: runInfo("o/1"),
+            store: { get: expect.any(Function) }
+          })
+          const { run } = context as { readonly run: object }
+          const keys = ["id", "idempotencyKey", "key", ...(/compensation|unfinished/.test(name) ? ["workKey"] : [])]
+          expect([Object.getPrototypeOf(run), Object.keys(run)], name).toEqual([Object.prototype, keys])
+        }
+      }).pipe(
+        Effect.scoped,
+        Effect.provide(Workflow.layer(Work.implement({ Add: ({ payload, to }) => to.Done(payload) })))
       )
-      for (const [name, context] of seen) {
-        expect(Object.getPrototypeOf(context), name).toBe(Object.prototype)
-        expect({ ...context }, name).toMatchObject({
-          input,
-          run: runInfo("o/1"),
-          store: { get: expect.any(Function) }
-        })
-        const { run } = context as { readonly run: object }
-        const keys = ["id", "idempotencyKey", "key", ...(/compensation|unfinished/.test(name) ? ["workKey"] : [])]
-        expect([Object.getPrototypeOf(run), Object.keys(run)], name).toEqual([Object.prototype, keys])
-      }
-    }).pipe(
-      Effect.scoped,
-      Effect.provide(Workflow.layer(Work.implement({ Add: ({ payload, to }) => to.Done(payload) })))
-    )
   )
 })
 
@@ -128,25 +130,25 @@ class Pay extends Workflow.define("Pay")
   .exit("Paid", Schema.Json)
   .start("Charge") {}
 
-describe("what a handler is given as `run`", () => {
+describe("the `run` property of a handler's context", () => {
   it.effect.each([
     [
-      "taken out of the context",
+      "destructured from the context",
       Pay.task("Charge", ({ run, to }) => Effect.as(Effect.logInfo("charging", run), to.Paid({ ...run })))
     ],
     [
-      "taken apart with the context",
+      "destructured into its fields",
       Pay.task("Charge", ({ run: { id, idempotencyKey, key }, to }) =>
         Effect.as(Effect.logInfo("charging", { id, key }), to.Paid({ id, idempotencyKey, key }))
       )
     ],
     [
-      "read from it",
+      "read as `context.run`",
       Pay.task("Charge", (context) =>
         Effect.as(Effect.logInfo("charging", context.run), context.to.Paid({ ...context.run }))
       )
     ]
-  ] as const)("%s, tells a log its id and key, and nothing of the payload", ([_, Charge]) =>
+  ] as const)("logging `run` shows the run's id and idempotency key but not its payload (%s)", ([_, Charge]) =>
     Effect.gen(function* () {
       const lines: Array<string> = []
       const line = (text: string) => void lines.push(text)
@@ -163,7 +165,7 @@ describe("what a handler is given as `run`", () => {
     })
   )
 
-  it.effect("has a key of its own in each run, also of one id", () =>
+  it.effect("two runs with the same id get different idempotency keys", () =>
     Effect.gen(function* () {
       const pay = Pay.implement({ Charge: ({ run, to }) => to.Paid(run.idempotencyKey) })
       const keys = yield* Effect.replicateEffect(pay.run(input, { id: "o-1" }), 2)
@@ -172,7 +174,7 @@ describe("what a handler is given as `run`", () => {
   )
 })
 
-describe("the context of a step that is given no input", () => {
+describe("calling `workflow.step` without the run's input", () => {
   class Two extends Workflow.define("Two")
     .state("Begin", Schema.String, ["End"])
     .state("End", Schema.Void, ["Done"])
@@ -181,14 +183,14 @@ describe("the context of a step that is given no input", () => {
   const two = (End: (context: Workflow.Context<typeof Two, "End">) => Transition<typeof Two, "Done">) =>
     Two.implement({ Begin: ({ to }) => to.End(), End })
 
-  it.effect("can be copied", () =>
+  it.effect("the handler can copy its context with a rest pattern even though `input` is missing", () =>
     Effect.gen(function* () {
       const step = yield* two(({ payload, ...rest }) => rest.to.Done(rest.state)).step("End", undefined)
       expect(step).toEqual({ _tag: "Done", payload: "End" })
     })
   )
 
-  it.effect("dies where the input is read", () =>
+  it.effect("a handler that reads `input` dies with `InputNotGiven`", () =>
     Effect.gen(function* () {
       const exit = yield* settle(two((context) => context.to.Done(context.input)).step("End", undefined))
       expect(defectsOf(exit)).toMatchObject([{ _tag: "InputNotGiven", state: "End" }])

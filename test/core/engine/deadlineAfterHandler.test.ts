@@ -19,7 +19,7 @@ const offer = Workflow.layer(
   })
 )
 
-it.effect("the handler of an early signal does not put off the deadline of a wait", () =>
+it.effect("a wait's deadline is not postponed by the time spent handling a signal that arrived before the wait", () =>
   Effect.gen(function* () {
     const run = yield* Effect.forkChild(Offer.run(undefined, { id: "o" }))
     yield* TestClock.adjust(50)

@@ -1,4 +1,4 @@
-/** Workflows without exits: their runs never end by themselves, and all that works for others works for them. */
+/** Tests workflows that have no exits. Their runs never end by themselves, but every other feature must still work. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Duration, Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -39,8 +39,8 @@ const lights = Lights.implement({
   Green: ({ to }) => to.Red.after("10 seconds")
 })
 
-describe("runs of workflows without exits", () => {
-  it.effect("go on side by side, until their scope closes", () =>
+describe("running a workflow without exits", () => {
+  it.effect("forked runs keep handling signals and timers until their scope closes", () =>
     Effect.gen(function* () {
       const scope = yield* Scope.make()
       const panel = yield* Scope.provide(Effect.all({ lamp: lamp.fork(), fan: fan.fork(1) }), scope)
@@ -56,7 +56,7 @@ describe("runs of workflows without exits", () => {
     })
   )
 
-  it.effect("have no outcome", () =>
+  it.effect("`run` has the result type `never` and is still running a day later", () =>
     Effect.gen(function* () {
       const running: Effect.Effect<never> = lamp.run()
       const fiber = yield* Effect.forkChild(running)
@@ -66,7 +66,7 @@ describe("runs of workflows without exits", () => {
     })
   )
 
-  it.effect("end by `Durable.cancel` when they are durable", () =>
+  it.effect("a durable run can be ended with `Durable.cancel`", () =>
     Effect.gen(function* () {
       const id = yield* Durable.start(Lamp, undefined, { id: "hall" })
       yield* Lamp.signal(id, "Toggle")
@@ -80,8 +80,8 @@ describe("runs of workflows without exits", () => {
   )
 })
 
-describe("a workflow without exits", () => {
-  it("has pictures", () => {
+describe("tooling for a workflow without exits", () => {
+  it("Mermaid and DOT diagrams can be generated for the workflow", () => {
     expect(Diagram.mermaid(lamp)).toMatchInlineSnapshot(`
       "---
       title: "Lamp"
@@ -99,19 +99,19 @@ describe("a workflow without exits", () => {
     expect(Diagram.dot(lamp)).toContain("On")
   })
 
-  it("has endpoints and a page", () => {
+  it("HTTP endpoints and a dashboard page can be created for the workflow", () => {
     expect(Http.group(Lamp)).toBeDefined()
     expect(Page.layer({ workflows: [Lamp] })).toBeDefined()
   })
 
-  it("has paths, which end where nothing new comes", () => {
+  it("`Testing.paths` ends each path when a state would exceed its allowed number of visits", () => {
     const paths: Iterable<ReadonlyArray<"Off" | "On">> = Testing.paths(Lamp)
     expect([...paths]).toEqual([["Off", "On"]])
     expect([...Testing.paths(Lamp, { visits: 2 })]).toEqual([["Off", "On", "Off", "On"]])
     expect([...Testing.paths(Fan, { visits: 3 })]).toEqual([["Turning", "Turning", "Turning"]])
   })
 
-  it.effect("runs under test until it waits", () =>
+  it.effect("`Testing.run` stops when the run is stuck waiting for a signal or reaches the time limit", () =>
     Effect.gen(function* () {
       const report = yield* Testing.run(lamp, undefined, { signals: [{ at: "1 minute", signal: "Toggle" }] })
       Testing.assertReport(report, { path: ["Off", "On", "Off"], stuck: "Off" })
@@ -120,7 +120,7 @@ describe("a workflow without exits", () => {
     })
   )
 
-  it("has scenarios, under which each run comes to rest", () =>
+  it("under every generated scenario, the run either ends or is left waiting", () =>
     fc.assert(
       fc.asyncProperty(scenarios(lamp), async ({ input, options }) => {
         const report = await Effect.runPromise(Testing.run(lamp, input, options))
@@ -129,7 +129,7 @@ describe("a workflow without exits", () => {
       { numRuns: 50 }
     ))
 
-  it("is explored: each moment at which it waits for signals only is held against the rule", async () => {
+  it("`Testing.explore` checks the invariant whenever the run is waiting only for signals", async () => {
     const world = Testing.world({ turns: 0 })
     class Motor extends Context.Service<Motor, { readonly turn: Effect.Effect<void> }>()("Motor") {}
     class Gate extends Workflow.define("Gate")
@@ -142,29 +142,30 @@ describe("a workflow without exits", () => {
       Moving: ({ to }) => Motor.use((motor) => Effect.as(motor.turn, to.Waiting()))
     })
     const services = Layer.succeed(Motor)({
-      turn: world.ask("turn", { done: (present) => Effect.sync(() => void present.turns++) })
+      turn: world.ask("turn", { done: (current) => Effect.sync(() => void current.turns++) })
     })
-    const explore = (most: number) =>
+    const explore = (maxTurns: number) =>
       Testing.explore(gate, undefined, {
         world,
         services,
         signals: [{ signal: "Call" }, { signal: "Call" }],
         deaths: 0,
         invariant: ({ run, world: { turns } }) =>
-          (run.state === "Waiting" && run.status === "waiting" && turns <= most) || `${run.state} after ${turns} turns`
+          (run.state === "Waiting" && run.status === "waiting" && turns <= maxTurns) ||
+          `${run.state} after ${turns} turns`
       })
     expect((await Effect.runPromise(explore(2))).ends).toBeGreaterThan(2)
     await expect(Effect.runPromise(explore(1))).rejects.toThrow("Waiting after 2 turns")
   })
 
-  it("is explored if it goes round by itself", async () => {
+  it("`Testing.explore` terminates for a workflow that loops forever without needing signals", async () => {
     const { processes } = await Effect.runPromise(
       Testing.explore(lights, undefined, { world: Testing.world({}), invariant: () => true, surprises: 1 })
     )
     expect(processes).toBeGreaterThan(0)
   })
 
-  it.effect("can be stood in for by one that fails or never ends", () =>
+  it.effect("`Testing.layer` can replace the workflow with a stub that never ends", () =>
     Effect.gen(function* () {
       const running = yield* Effect.forkChild(Lamp.run())
       yield* TestClock.adjust(Duration.hours(1))

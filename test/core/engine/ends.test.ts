@@ -1,4 +1,7 @@
-/** Nothing that a run has started or acquired outlives it, or the visit that it belongs to. */
+/**
+ * Tests that fibers and resources never outlive the run or step that created them, and that the caller's fiber is left
+ * intact.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Latch, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
@@ -10,8 +13,8 @@ class Stages extends Workflow.define("Stages")
   .exit("Done", Schema.Void)
   .start("First") {}
 
-describe("a fiber that a handler has forked", () => {
-  it.effect("has ended with the run, however that ends, and before its caller goes on", () =>
+describe("forked fibers at the end of a run", () => {
+  it.effect("a fiber forked by a handler is stopped before the run returns, however the run ends", () =>
     Effect.gen(function* () {
       const endings: ReadonlyArray<Effect.Effect<void, string>> = [
         Effect.void,
@@ -33,7 +36,7 @@ describe("a fiber that a handler has forked", () => {
     })
   )
 
-  it.effect("is none that the caller had before", () =>
+  it.effect("a fiber that the caller forked before the run keeps running after the run ends", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const child = Effect.onExit(Effect.sleep("1 minute"), (exit) =>
@@ -55,7 +58,7 @@ describe("a fiber that a handler has forked", () => {
   )
 })
 
-describe("the fiber of a run that waits", () => {
+describe("the fiber that executes a run", () => {
   class Count extends Workflow.define("Count")
     .state("Next", Schema.Int, ["Next", "Done"])
     .exit("Done", Schema.Int)
@@ -66,7 +69,7 @@ describe("the fiber of a run that waits", () => {
     .exit("Done", Schema.Int)
     .start("Next") {}
 
-  /** Workflow that runs itself as many times as its input says, each run within the one before. The last one does `last`. */
+  /** Builds a workflow that runs itself recursively, as deep as its input says. The innermost run executes `last`. */
   const nesting = (last: Effect.Effect<unknown>) => {
     const run = (n: number): Effect.Effect<number> => Effect.map(workflow.run(n), ({ payload }) => payload)
     const workflow = Nest.implement({
@@ -76,7 +79,7 @@ describe("the fiber of a run that waits", () => {
     return run
   }
 
-  it("ends within Effect.runSync, however long the run is", () => {
+  it("`Effect.runSync` can complete a run of 20,000 transitions, and 5,000 nested runs", () => {
     const workflow = Count.implement({
       Next: ({ payload, to }) => Effect.sync(() => (payload < 20_000 ? to.Next(payload + 1) : to.Done(payload)))
     })
@@ -84,7 +87,7 @@ describe("the fiber of a run that waits", () => {
     expect(Effect.runSync(nesting(Effect.yieldNow)(5_000))).toBe(5_000)
   })
 
-  it.live("needs no stack for runs within runs, to start, to end and to be interrupted", () =>
+  it.live("5,000 nested runs can start, finish and be interrupted without overflowing the stack", () =>
     Effect.gen(function* () {
       expect(yield* nesting(Effect.yieldNow)(5_000)).toBe(5_000)
       const arrived = yield* Latch.make()
@@ -96,39 +99,43 @@ describe("the fiber of a run that waits", () => {
     })
   )
 
-  it.effect("is as interruptible as its caller, except where a handler says otherwise", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const sleep = (state: string) => Effect.map(Effect.sleep(10), () => log.push(state))
-      const workflow = Stages.implement({
-        First: ({ to }) => Effect.as(sleep("First"), to.Second()),
-        Second: ({ to }) => Effect.as(Effect.interruptible(sleep("Second")), to.Done())
+  it.effect(
+    "a run inside `Effect.uninterruptible` is interrupted only where a handler uses `Effect.interruptible`",
+    () =>
+      Effect.gen(function* () {
+        const log: Array<string> = []
+        const sleep = (state: string) => Effect.map(Effect.sleep(10), () => log.push(state))
+        const workflow = Stages.implement({
+          First: ({ to }) => Effect.as(sleep("First"), to.Second()),
+          Second: ({ to }) => Effect.as(Effect.interruptible(sleep("Second")), to.Done())
+        })
+        yield* settle(Effect.timeoutOption(Effect.uninterruptible(workflow.run()), 5))
+        expect(log).toEqual(["First"])
       })
-      yield* settle(Effect.timeoutOption(Effect.uninterruptible(workflow.run()), 5))
-      expect(log).toEqual(["First"])
-    })
   )
 
-  it.effect.each([1, 2, 256, 257, 258, 1_000])("starts no further state if state %i interrupts its caller", (last) =>
-    Effect.gen(function* () {
-      let begun = 0
-      const run = Effect.withFiber((caller) =>
-        Count.implement({
-          Next: ({ payload, to }) => {
-            begun = payload
-            return Effect.sync(() => {
-              if (payload === last) caller.interruptUnsafe()
-              return payload < 2_000 ? to.Next(payload + 1) : to.Done(payload)
-            })
-          }
-        }).run(1)
-      )
-      expect(Exit.hasInterrupts(yield* Fiber.await(yield* Effect.forkChild(run)))).toBe(true)
-      expect(begun).toBe(last)
-    })
+  it.effect.each([1, 2, 256, 257, 258, 1_000])(
+    "no further step starts after step %i interrupts the fiber that called `run`",
+    (last) =>
+      Effect.gen(function* () {
+        let begun = 0
+        const run = Effect.withFiber((caller) =>
+          Count.implement({
+            Next: ({ payload, to }) => {
+              begun = payload
+              return Effect.sync(() => {
+                if (payload === last) caller.interruptUnsafe()
+                return payload < 2_000 ? to.Next(payload + 1) : to.Done(payload)
+              })
+            }
+          }).run(1)
+        )
+        expect(Exit.hasInterrupts(yield* Fiber.await(yield* Effect.forkChild(run)))).toBe(true)
+        expect(begun).toBe(last)
+      })
   )
 
-  it.effect("has its steps undone if it interrupts its caller, and never waits again", () =>
+  it.effect("a run is rolled back if its last step synchronously interrupts the fiber that called `run`", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const run = Effect.withFiber((caller) =>
@@ -149,20 +156,20 @@ describe("the fiber of a run that waits", () => {
   )
 })
 
-describe("a finalizer that is added after its visit has ended", () => {
-  it.effect("runs at once, in every later state and after the end", () =>
+describe("adding a finalizer to a finished step's scope", () => {
+  it.effect("the finalizer runs immediately, whether it is added in a later state or after the run", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
-      let kept: Scope.Scope | undefined
+      let firstScope: Scope.Scope | undefined
       const add = (what: string) =>
         Effect.suspend(() =>
           Effect.addFinalizer(() => Effect.sync(() => void log.push(what))).pipe(
-            Effect.provideService(Scope.Scope, kept!)
+            Effect.provideService(Scope.Scope, firstScope!)
           )
         )
       const workflow = Stages.implement({
         *First({ to }) {
-          kept = yield* Effect.scope
+          firstScope = yield* Effect.scope
           yield* Effect.addFinalizer(() => Effect.sync(() => void log.push("in time")))
           yield* Effect.sleep(10)
           return to.Second()

@@ -1,4 +1,7 @@
-/** Place of a failure: on its Cause, and not in the error, which stays the user's own. */
+/**
+ * Tests `Workflow.failureContext`. The location of a failure is attached to its `Cause`, so the user's error object
+ * stays unchanged.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Option, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -13,7 +16,7 @@ class Order extends Workflow.define("Order")
   .exit("Done", Schema.Void)
   .start("Check") {}
 
-/** An order whose payment is as given. */
+/** Builds an order workflow with the given handler for `Pay`. */
 const paying = <E, R>(
   pay: (context: Workflow.Context<typeof Order, "Pay">) => Effect.Effect<Transitions<typeof Order, "Pay">, E, R>
 ) => Order.implement({ Check: ({ payload, to }) => to.Pay(payload), Pay: pay })
@@ -23,35 +26,37 @@ const contextOf = <A, E>(effect: Effect.Effect<A, E>) =>
 
 const expected = { workflow: "Order", runId: "run-1", state: "Pay", attempt: 1, path: ["Check", "Pay"] }
 
-describe("the context of a failure", () => {
-  it.effect("says workflow, run, state, attempt and path, whatever way the state failed", () =>
-    Effect.gen(function* () {
-      const error = new Boom({ id: "bad" })
-      const ways: ReadonlyArray<Workflow.Workflow<typeof Order, Boom, never>> = [
-        paying(() => Effect.fail(error)),
-        paying(() => Effect.die(error)),
-        paying(() => {
-          throw error
-        }),
-        paying(() => Effect.andThen(Effect.sleep(10), Effect.fail(error))),
-        paying(() => Effect.andThen(Effect.sleep(10), Effect.die(error))),
-        paying(() =>
-          Effect.fn("named")(function* () {
-            yield* Effect.sleep(10)
-            return yield* error
-          })()
-        )
-      ]
-      for (const workflow of ways) {
-        const exit = yield* settle(workflow.run("book", { id: "run-1" }))
-        expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toEqual(expected)
-        expect(errorOf(exit) ?? defectsOf(exit)[0]).toBe(error)
-        expect(Object.keys(error)).toEqual(Object.keys(new Boom({ id: "bad" })))
-      }
-    })
+describe("`Workflow.failureContext`", () => {
+  it.effect(
+    "the context gives the workflow, run, state, attempt and path, whether the handler fails, dies or throws",
+    () =>
+      Effect.gen(function* () {
+        const error = new Boom({ id: "bad" })
+        const ways: ReadonlyArray<Workflow.Workflow<typeof Order, Boom, never>> = [
+          paying(() => Effect.fail(error)),
+          paying(() => Effect.die(error)),
+          paying(() => {
+            throw error
+          }),
+          paying(() => Effect.andThen(Effect.sleep(10), Effect.fail(error))),
+          paying(() => Effect.andThen(Effect.sleep(10), Effect.die(error))),
+          paying(() =>
+            Effect.fn("named")(function* () {
+              yield* Effect.sleep(10)
+              return yield* error
+            })()
+          )
+        ]
+        for (const workflow of ways) {
+          const exit = yield* settle(workflow.run("book", { id: "run-1" }))
+          expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toEqual(expected)
+          expect(errorOf(exit) ?? defectsOf(exit)[0]).toBe(error)
+          expect(Object.keys(error)).toEqual(Object.keys(new Boom({ id: "bad" })))
+        }
+      })
   )
 
-  it.effect("is there when an earlier state had to be waited for", () =>
+  it.effect("the context is complete when an earlier state was asynchronous", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ payload, to }) => succeedAfter(10, to.Pay(payload)),
@@ -61,7 +66,7 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("has the id that the run was given by Sluice", () =>
+  it.effect("the context contains the generated run id if the caller supplied none", () =>
     Effect.gen(function* () {
       let id = ""
       const workflow = paying(({ run }) => {
@@ -74,7 +79,7 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("says the attempt, of the visit that failed", () =>
+  it.effect("the attempt number counts only the attempts of the step that failed", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: Order.task("Check", ({ attempt, payload, to }) =>
@@ -88,26 +93,28 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("is there for a failed join, a branch that died, a timeout and a failed catch", () =>
-    Effect.gen(function* () {
-      const Check = ({ payload, to }: Workflow.Context<typeof Order, "Check">) => to.Pay(payload)
-      const split = Order.split("Pay", { a: () => failAfter(10, "a"), b: () => succeedAfter(20, "b") })
-      const dying = Order.split("Pay", { a: () => Effect.die("dead"), b: () => succeedAfter(20, "b") })
-      const slow = Order.task("Pay", ({ to }) => succeedAfter(200, to.Done())).timeout(100)
-      const failures = [
-        Order.implement({ Check, Pay: split.join(Join.all, ({ to }) => to.Done()) }),
-        Order.implement({ Check, Pay: split.join(Join.quorum(2), ({ to }) => to.Done()) }),
-        Order.implement({ Check, Pay: dying.join(Join.settled, ({ to }) => to.Done()) }),
-        Order.implement({ Check, Pay: slow }),
-        Order.implement({ Check, Pay: slow.catch(() => Effect.fail("caught")) })
-      ]
-      for (const workflow of failures) {
-        expect(yield* contextOf<unknown, unknown>(workflow.run("book", { id: "run-1" }))).toEqual(expected)
-      }
-    })
+  it.effect(
+    "the context is available after a failed join, a defect in a branch, a timeout or a failed catch handler",
+    () =>
+      Effect.gen(function* () {
+        const Check = ({ payload, to }: Workflow.Context<typeof Order, "Check">) => to.Pay(payload)
+        const split = Order.split("Pay", { a: () => failAfter(10, "a"), b: () => succeedAfter(20, "b") })
+        const dying = Order.split("Pay", { a: () => Effect.die("dead"), b: () => succeedAfter(20, "b") })
+        const slow = Order.task("Pay", ({ to }) => succeedAfter(200, to.Done())).timeout(100)
+        const failures = [
+          Order.implement({ Check, Pay: split.join(Join.all, ({ to }) => to.Done()) }),
+          Order.implement({ Check, Pay: split.join(Join.quorum(2), ({ to }) => to.Done()) }),
+          Order.implement({ Check, Pay: dying.join(Join.settled, ({ to }) => to.Done()) }),
+          Order.implement({ Check, Pay: slow }),
+          Order.implement({ Check, Pay: slow.catch(() => Effect.fail("caught")) })
+        ]
+        for (const workflow of failures) {
+          expect(yield* contextOf<unknown, unknown>(workflow.run("book", { id: "run-1" }))).toEqual(expected)
+        }
+      })
   )
 
-  it.effect("is there for what is no transition, and for a failed finalizer of the visit", () =>
+  it.effect("the context is available when a handler returns no transition or a step's finalizer dies", () =>
     Effect.gen(function* () {
       const nothing = paying(() => Effect.succeed(undefined as never))
       expect(yield* contextOf(nothing.run("book", { id: "run-1" }))).toEqual(expected)
@@ -122,7 +129,7 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("keeps a bounded path: the last states of a long run", () =>
+  it.effect("the path of a long run is limited to its last 32 states", () =>
     Effect.gen(function* () {
       const workflow = (last: number) =>
         Loop.implement({
@@ -140,7 +147,7 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("has the path in order, ending with the state that failed", () =>
+  it.effect("the path lists states in the order they ran, ending with the state that failed", () =>
     Effect.gen(function* () {
       class Ring extends Workflow.define("Ring")
         .state("A", Schema.Number, ["B"])
@@ -161,7 +168,7 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("of a step is the state alone", () =>
+  it.effect("after a failure in `workflow.step`, the path contains only the executed state", () =>
     Effect.gen(function* () {
       const workflow = paying(() => Effect.fail("bad"))
       const options = { id: "run-1", input: "book" }
@@ -169,7 +176,7 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("is shown by Cause.pretty, beside the error's own message", () =>
+  it.effect("`Cause.pretty` prints the failure's location along with the error itself", () =>
     Effect.gen(function* () {
       const workflow = paying(() => failAfter(10, "bad"))
       const pretty = Cause.pretty(causeOf(yield* settle(workflow.run("book", { id: "run-1" }))))
@@ -177,7 +184,7 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("is none for a run that was interrupted, and for what is no run", () =>
+  it.effect("there is no context for an interrupted run, or for a cause that did not come from a run", () =>
     Effect.gen(function* () {
       const workflow = paying(() => Effect.never)
       const fiber = yield* Effect.forkChild(workflow.run("book"))
@@ -189,7 +196,7 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("of a workflow within another is the inner one, and both are shown", () =>
+  it.effect("for nested runs the context describes the inner run, while `Cause.pretty` shows both", () =>
     Effect.gen(function* () {
       const inner = paying(() => failAfter(10, "bad"))
       const outer = Loop.implement({
@@ -205,7 +212,7 @@ describe("the context of a failure", () => {
     })
   )
 
-  it.effect("is the run's own when two share one error", () =>
+  it.effect("two runs that fail with the same error object each get their own context", () =>
     Effect.gen(function* () {
       const error = new Boom({ id: "shared" })
       const failed = Exit.fail(error)

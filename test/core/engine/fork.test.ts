@@ -1,4 +1,4 @@
-/** A forked run: its handle, its events, and whose it is. */
+/** Tests `workflow.fork`: the handle it returns, the lifetime of the forked run, and the run's events. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Context, Effect, Exit, Fiber, Layer, Schema, Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -26,8 +26,8 @@ const order = Order.implement({
 
 const briefs = (stream: Stream.Stream<RunEvent>) => Effect.map(Stream.runCollect(stream), (events) => events.map(told))
 
-describe("the handle", () => {
-  it.effect("has the run's id, its fiber, and the place it is at", () =>
+describe("the handle returned by `fork`", () => {
+  it.effect("the handle exposes the run's id, fiber and current state", () =>
     Effect.gen(function* () {
       const handle = yield* order.fork("book", { id: "run-1" })
       expect(handle.id).toBe("run-1")
@@ -41,7 +41,7 @@ describe("the handle", () => {
     })
   )
 
-  it.effect("gives a run that fails as its fiber does", () =>
+  it.effect("when a run fails, the handle's fiber fails with the error and `state` names the failed state", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.task("Work", ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done("never")) : failAfter(10, run.id)))
@@ -53,7 +53,7 @@ describe("the handle", () => {
     })
   )
 
-  it.effect("interrupts the run with its branches, and waits for the finalizers", () =>
+  it.effect("`handle.interrupt` interrupts the run and its branches, and waits for their finalizers", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -72,8 +72,8 @@ describe("the handle", () => {
   )
 })
 
-describe("a forked run", () => {
-  it.effect("lasts as long as the caller's scope at most", () =>
+describe("the lifetime of a forked run", () => {
+  it.effect("closing the caller's scope interrupts the run and waits for it to stop", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -89,7 +89,7 @@ describe("a forked run", () => {
     })
   )
 
-  it.effect("outlives its caller in the scope of a Layer, which waits for its end", () =>
+  it.effect("a run forked into a Layer's scope outlives its caller, and stops before the Layer is released", () =>
     Effect.gen(function* () {
       class Background extends Context.Service<Background, Scope.Scope>()("test/Background") {}
       const time = new Timeline()
@@ -115,7 +115,7 @@ describe("a forked run", () => {
     })
   )
 
-  it.effect("outlives the fiber that forked it", () =>
+  it.effect("a run keeps going after the fiber that forked it has ended", () =>
     Effect.gen(function* () {
       const child = yield* Effect.forkChild(order.fork("book"))
       const handle = yield* Fiber.join(child)
@@ -124,7 +124,7 @@ describe("a forked run", () => {
     })
   )
 
-  it.effect("does not wait for another", () =>
+  it.effect("several forked runs get distinct ids and execute concurrently", () =>
     Effect.gen(function* () {
       const handles = yield* Effect.all([order.fork("a"), order.fork("b"), order.fork("c")])
       expect(new Set(handles.map((handle) => handle.id)).size).toBe(3)
@@ -134,8 +134,8 @@ describe("a forked run", () => {
   )
 })
 
-describe("the events", () => {
-  it.effect("are complete and in order", () =>
+describe("the `events` stream of a run handle", () => {
+  it.effect("the stream contains every event of a successful run, in order", () =>
     Effect.gen(function* () {
       const handle = yield* order.fork("book", { id: "run-1" })
       const collecting = yield* Effect.forkChild(Stream.runCollect(handle.events))
@@ -164,7 +164,7 @@ describe("the events", () => {
     })
   )
 
-  it.effect("name the items of a forEach by their index", () =>
+  it.effect("events identify `forEach` items by their index", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -184,39 +184,41 @@ describe("the events", () => {
     })
   )
 
-  it.effect("tell a branch that failed, with its cause, and one that lost, once its finalizers have run", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          bad: () => failAfter(5, "bad"),
-          winner: () => succeedAfter(10, "won"),
-          loser: () => time.track("loser", Effect.never, 50)
-        }).join(Join.any, ({ results, to }) => to.Done(results))
-      )
-      const handle = yield* workflow.fork()
-      yield* TestClock.adjust(100)
-      const events = yield* Stream.runCollect(handle.events)
-      expect(events.map(told)).toEqual([
-        "0 Work RunStarted with nothing",
-        "0 Work StateEntered with nothing",
-        "0 Work AttemptStarted 1",
-        "0 Work BranchStarted bad in attempt 1",
-        "0 Work BranchStarted winner in attempt 1",
-        "0 Work BranchStarted loser in attempt 1",
-        "5 Work BranchFailed bad in attempt 1 after 5: Boom",
-        "10 Work BranchSucceeded winner in attempt 1 after 10",
-        "60 Work BranchInterrupted loser in attempt 1 after 60",
-        "60 Work Joined proceeds, any in attempt 1: 1 + 1 + 1 after 60",
-        '60 Work TransitionTaken to Done with {"branch":"winner","value":"won"} in attempt 1 after 60',
-        "60 Done RunFinished well after 60"
-      ])
-      const failed = events.find((event) => event._tag === "BranchFailed")
-      expect(failed?.cause).toEqual(Cause.fail(new Boom({ id: "bad" })))
-    })
+  it.effect(
+    "a failed branch is reported with its cause, and a losing branch is reported after its finalizers have run",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            bad: () => failAfter(5, "bad"),
+            winner: () => succeedAfter(10, "won"),
+            loser: () => time.track("loser", Effect.never, 50)
+          }).join(Join.any, ({ results, to }) => to.Done(results))
+        )
+        const handle = yield* workflow.fork()
+        yield* TestClock.adjust(100)
+        const events = yield* Stream.runCollect(handle.events)
+        expect(events.map(told)).toEqual([
+          "0 Work RunStarted with nothing",
+          "0 Work StateEntered with nothing",
+          "0 Work AttemptStarted 1",
+          "0 Work BranchStarted bad in attempt 1",
+          "0 Work BranchStarted winner in attempt 1",
+          "0 Work BranchStarted loser in attempt 1",
+          "5 Work BranchFailed bad in attempt 1 after 5: Boom",
+          "10 Work BranchSucceeded winner in attempt 1 after 10",
+          "60 Work BranchInterrupted loser in attempt 1 after 60",
+          "60 Work Joined proceeds, any in attempt 1: 1 + 1 + 1 after 60",
+          '60 Work TransitionTaken to Done with {"branch":"winner","value":"won"} in attempt 1 after 60',
+          "60 Done RunFinished well after 60"
+        ])
+        const failed = events.find((event) => event._tag === "BranchFailed")
+        expect(failed?.cause).toEqual(Cause.fail(new Boom({ id: "bad" })))
+      })
   )
 
-  it.effect("tell which branches a failure, a defect and a timeout stopped", () =>
+  it.effect("`BranchInterrupted` is emitted for branches that are stopped by a failure, a defect or a timeout", () =>
     Effect.gen(function* () {
       const split = (deciding: () => Effect.Effect<string, Boom>) =>
         Fan.split("Work", { deciding, other: () => Effect.never })
@@ -249,7 +251,7 @@ describe("the events", () => {
     })
   )
 
-  it.effect("end with RunFinished when the run is interrupted, after its branches", () =>
+  it.effect("an interrupted run emits `RunFinished` last, after the events of its interrupted branches", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", { a: () => Effect.never, b: () => Effect.ensuring(Effect.never, Effect.sleep(50)) }).join(
@@ -273,7 +275,7 @@ describe("the events", () => {
     })
   )
 
-  it.effect("end with the exit of a run that failed", () =>
+  it.effect("the last event of a failed run is `RunFinished`, which carries the error", () =>
     Effect.gen(function* () {
       const error = new Boom({ id: "bad" })
       const workflow = implement(
@@ -287,7 +289,7 @@ describe("the events", () => {
     })
   )
 
-  it.effect("are the same for one who comes late, one who comes early, and each of several", () =>
+  it.effect("subscribers receive the same events whether they subscribe before, during or after the run", () =>
     Effect.gen(function* () {
       const handle = yield* order.fork("book")
       const early = yield* Effect.forkChild(briefs(handle.events))
@@ -302,7 +304,7 @@ describe("the events", () => {
     })
   )
 
-  it.effect("are not held up by a consumer that is slow", () =>
+  it.effect("a slow subscriber does not delay the run, and still receives every event", () =>
     Effect.gen(function* () {
       const handle = yield* order.fork("book")
       const seen: Array<string> = []
@@ -323,7 +325,7 @@ describe("the events", () => {
     })
   )
 
-  it.effect("of a long run are kept up to a limit, the last ones", () =>
+  it.effect("only the last 1,024 events of a long run are retained", () =>
     Effect.gen(function* () {
       const workflow = Loop.implement({
         Again: ({ payload, to }) => (payload < 5_000 ? to.Again(payload + 1) : to.Done(payload))
@@ -342,7 +344,7 @@ describe("the events", () => {
     })
   )
 
-  it.effect("are the run's own", () =>
+  it.effect("each handle receives only the events of its own run", () =>
     Effect.gen(function* () {
       const first = yield* order.fork("book", { id: "first" })
       const second = yield* order.fork("magazine", { id: "second" })

@@ -1,4 +1,7 @@
-/** Runs that start at another entry, and signals with an idempotency key: in memory, and in a journal. */
+/**
+ * Tests starting a run at an entry state with `from`, and sending signals with an idempotency key, for both in-memory
+ * and durable runs.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Schema, type Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -32,11 +35,11 @@ const layers = {
   journal: Layer.provide(Durable.layer(rows), MemoryJournal.layer)
 }
 
-describe.each(["memory", "journal"] as const)("a run in a %s", (place) => {
+describe.each(["memory", "journal"] as const)("entry states and signal ids (storage: %s)", (place) => {
   const running = <A, E>(test: Effect.Effect<A, E, Import | Scope.Scope>) => Effect.provide(test, layers[place])
   const time = TestClock.adjust("1 second")
 
-  it.effect("starts at the entry that `from` names, with its payload and the input of the run", () =>
+  it.effect("`from` starts a run at the named entry state, with the given payload and the run's input", () =>
     running(
       Effect.gen(function* () {
         const run = yield* Effect.forkChild(Import.run("a.csv", { id: "1", from: { Step: 40 } }))
@@ -50,7 +53,7 @@ describe.each(["memory", "journal"] as const)("a run in a %s", (place) => {
     )
   )
 
-  it.effect("is forked there, and by the old methods, too", () =>
+  it.effect("a run can be forked at an entry state with the `from` option or the deprecated `forkFrom`", () =>
     running(
       Effect.gen(function* () {
         const handles = [
@@ -72,7 +75,7 @@ describe.each(["memory", "journal"] as const)("a run in a %s", (place) => {
     [{ Done: 1 }, "a run cannot be entered at 'Done': its entries are 'Begin', 'Step'"],
     [{}, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"],
     [{ Begin: "", Step: 1 }, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"]
-  ])("refuses what is no entry, when the types were bypassed: %j", ([from, problem]) =>
+  ])("a run dies if `from` does not name exactly one entry state: %j", ([from, problem]) =>
     running(
       Effect.gen(function* () {
         const exit = yield* Effect.exit(Import.run("a.csv", { from: from as never }))
@@ -81,7 +84,7 @@ describe.each(["memory", "journal"] as const)("a run in a %s", (place) => {
     )
   )
 
-  it.effect("takes the signals of one key once", () =>
+  it.effect("a signal that is sent several times with the same `id` is handled only once", () =>
     running(
       Effect.gen(function* () {
         const run = yield* Import.fork("a.csv", { id: "1" })
@@ -95,7 +98,7 @@ describe.each(["memory", "journal"] as const)("a run in a %s", (place) => {
     )
   )
 
-  it.effect("takes signals with other names and the same key", () =>
+  it.effect("signals with different names are not treated as duplicates when they share an `id`", () =>
     running(
       Effect.gen(function* () {
         const run = yield* Import.fork("a.csv", { id: "1" })
@@ -115,7 +118,7 @@ describe.each(["memory", "journal"] as const)("a run in a %s", (place) => {
     )
   )
 
-  it.effect("gives the senders of one key the same reply", () =>
+  it.effect("a request that is sent again with the same `id` gets the original reply", () =>
     running(
       Effect.gen(function* () {
         yield* Import.fork("a.csv", { id: "1" })
@@ -133,7 +136,7 @@ describe.each(["memory", "journal"] as const)("a run in a %s", (place) => {
     )
   )
 
-  it.effect("is sent a signal without a payload by its name, and with a key", () =>
+  it.effect("a signal without a payload can be sent by name alone, or with an `id`", () =>
     running(
       Effect.gen(function* () {
         const [first, second] = [yield* Import.fork("a.csv", { id: "1" }), yield* Import.fork("b.csv", { id: "2" })]
@@ -148,7 +151,7 @@ describe.each(["memory", "journal"] as const)("a run in a %s", (place) => {
   )
 })
 
-it.effect("a signal that a run in memory did not wait for may be sent again with its key", () =>
+it.effect("a request that an in-memory run rejected with `NotWaiting` can be sent again with the same `id`", () =>
   Effect.gen(function* () {
     class Talk extends Workflow.define("Talk")
       .signal("Ask", Schema.String, { reply: Schema.String })

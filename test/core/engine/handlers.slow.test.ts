@@ -1,4 +1,4 @@
-/** The forms a handler can have, and the loop that goes from state to state. */
+/** Tests the forms that a handler can take, and the loop that moves a run from state to state. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Effect, Exit, Fiber, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -13,7 +13,7 @@ class Steps extends Workflow.define("Steps")
   .exit("Refused", Schema.Void)
   .start("First") {}
 
-describe("a handler", () => {
+describe("the forms of a handler", () => {
   const second = ({ payload, to }: Workflow.Context<typeof Steps, "Second">) => to.Done(`${payload.doubled}`)
 
   const forms = {
@@ -25,11 +25,11 @@ describe("a handler", () => {
       First: ({ payload, to }) => (payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })),
       Second: second
     }),
-    "finished Effect": Steps.implement({
+    "function that returns a completed Effect": Steps.implement({
       First: ({ payload, to }) => Effect.succeed(payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })),
       Second: ({ payload, to }) => Effect.succeed(to.Done(`${payload.doubled}`))
     }),
-    "Effect that waits": Steps.implement({
+    "function that returns an asynchronous Effect": Steps.implement({
       First: ({ payload, to }) => succeedAfter(10, payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })),
       Second: ({ payload, to }) => succeedAfter(10, to.Done(`${payload.doubled}`))
     }),
@@ -71,7 +71,7 @@ describe("a handler", () => {
   }
 
   it.effect.each(Object.entries(forms).map(([form, workflow]) => ({ form, workflow })))(
-    "can be a $form",
+    "a run reaches the expected exit when its handler is written as: $form",
     ({ workflow }) =>
       Effect.gen(function* () {
         expect(yield* valueOf(workflow.run(4))).toEqual({ _tag: "Done", payload: "8" })
@@ -79,7 +79,7 @@ describe("a handler", () => {
       })
   )
 
-  it.effect("is given the same values in a second run of the same workflow, and of the same Effect", () =>
+  it.effect("executing the Effect returned by `run` twice gives the same outcome, for every form of handler", () =>
     Effect.gen(function* () {
       for (const workflow of Object.values(forms)) {
         const run = workflow.run(4)
@@ -89,7 +89,7 @@ describe("a handler", () => {
     })
   )
 
-  it.effect("dies with what it throws, in every form", () =>
+  it.effect("a run dies with the error that its handler throws, whether the handler is a function or a generator", () =>
     Effect.gen(function* () {
       const boom = new Error("boom")
       const dying = (payload: number): number => {
@@ -125,23 +125,25 @@ describe("a handler", () => {
     })
   )
 
-  it.effect("fails with a finished failure as with one that had to be waited for", () =>
-    Effect.gen(function* () {
-      const error = new Boom({ id: "bad" })
-      const fails = (failure: Effect.Effect<never, Boom>) =>
-        Steps.implement({
-          *First({ payload, to }) {
-            if (payload > 0) yield* failure
-            return payload < 0 ? to.Refused() : to.Second({ doubled: 1 })
-          },
-          Second: second
-        })
-      expect(yield* Effect.flip(fails(Effect.fail(error)).run(1))).toBe(error)
-      expect(yield* Effect.flip(fails(Effect.andThen(Effect.yieldNow, Effect.fail(error))).run(1))).toBe(error)
-    })
+  it.effect(
+    "a generator handler fails with the same error whether the yielded Effect fails synchronously or asynchronously",
+    () =>
+      Effect.gen(function* () {
+        const error = new Boom({ id: "bad" })
+        const fails = (failure: Effect.Effect<never, Boom>) =>
+          Steps.implement({
+            *First({ payload, to }) {
+              if (payload > 0) yield* failure
+              return payload < 0 ? to.Refused() : to.Second({ doubled: 1 })
+            },
+            Second: second
+          })
+        expect(yield* Effect.flip(fails(Effect.fail(error)).run(1))).toBe(error)
+        expect(yield* Effect.flip(fails(Effect.andThen(Effect.yieldNow, Effect.fail(error))).run(1))).toBe(error)
+      })
   )
 
-  it.effect("may wait any number of times", () =>
+  it.effect("a generator handler can yield 400,000 Effects in a single step", () =>
     Effect.gen(function* () {
       const workflow = Loop.implement({
         *Again({ payload, to }) {
@@ -157,28 +159,30 @@ describe("a handler", () => {
     })
   )
 
-  it.effect("is given input, payload, store, attempt, run and its permitted targets", () =>
-    Effect.gen(function* () {
-      const seen: Array<unknown> = []
-      const workflow = Steps.implement({
-        First: ({ attempt, input, payload, run, to }) => {
-          seen.push({ attempt, input, payload, id: run.id, targets: Object.keys(to) })
-          return payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })
-        },
-        Second: ({ attempt, input, payload, run, to }) => {
-          seen.push({ attempt, input, payload, id: run.id, targets: Object.keys(to) })
-          return to.Done("done")
-        }
+  it.effect(
+    "a handler receives the run's input and id, its payload, the attempt number and only its declared targets",
+    () =>
+      Effect.gen(function* () {
+        const seen: Array<unknown> = []
+        const workflow = Steps.implement({
+          First: ({ attempt, input, payload, run, to }) => {
+            seen.push({ attempt, input, payload, id: run.id, targets: Object.keys(to) })
+            return payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })
+          },
+          Second: ({ attempt, input, payload, run, to }) => {
+            seen.push({ attempt, input, payload, id: run.id, targets: Object.keys(to) })
+            return to.Done("done")
+          }
+        })
+        yield* workflow.run(4, { id: "run-1" })
+        expect(seen).toEqual([
+          { attempt: 1, input: 4, payload: 4, id: "run-1", targets: ["Second", "Refused"] },
+          { attempt: 1, input: 4, payload: { doubled: 8 }, id: "run-1", targets: ["Done"] }
+        ])
       })
-      yield* workflow.run(4, { id: "run-1" })
-      expect(seen).toEqual([
-        { attempt: 1, input: 4, payload: 4, id: "run-1", targets: ["Second", "Refused"] },
-        { attempt: 1, input: 4, payload: { doubled: 8 }, id: "run-1", targets: ["Done"] }
-      ])
-    })
   )
 
-  it.effect("needs the services it asks for", () =>
+  it.effect("a handler can use the services that are provided to the run", () =>
     Effect.gen(function* () {
       class Factor extends Context.Service<Factor, { readonly by: number }>()("test/Factor") {}
       const workflow = Steps.implement({
@@ -194,17 +198,17 @@ describe("a handler", () => {
   )
 })
 
-describe("a great many transitions", () => {
+describe("runs with very many transitions", () => {
   const million = 1_000_000
 
   const forms = {
     "a function": Loop.implement({
       Again: ({ payload, to }) => (payload < million ? to.Again(payload + 1) : to.Done(payload))
     }),
-    "a finished Effect": Loop.implement({
+    "a completed Effect": Loop.implement({
       Again: ({ payload, to }) => Effect.succeed(payload < million ? to.Again(payload + 1) : to.Done(payload))
     }),
-    "an Effect that goes through the fiber": Loop.implement({
+    "a lazy Effect": Loop.implement({
       Again: ({ payload, to }) => Effect.sync(() => (payload < million ? to.Again(payload + 1) : to.Done(payload)))
     }),
     "a generator": Loop.implement({
@@ -216,14 +220,14 @@ describe("a great many transitions", () => {
   }
 
   it.effect.each(Object.entries(forms).map(([form, workflow]) => ({ form, workflow })))(
-    "of $form do not grow the stack",
+    "a million transitions do not overflow the stack when the handler is $form",
     ({ workflow }) =>
       Effect.gen(function* () {
         expect(yield* workflow.run(0)).toEqual({ _tag: "Done", payload: million })
       })
   )
 
-  it.effect("hold no more memory than a thousand, in any form", () =>
+  it.effect("a run uses about as much memory after 250,000 transitions as after 1,000", () =>
     Effect.gen(function* () {
       const many = 250_000
       let held: Array<number> = []
@@ -239,7 +243,7 @@ describe("a great many transitions", () => {
           Again: ({ payload, to }) =>
             Effect.sync(() => (payload < many ? to.Again(weigh(payload)) : to.Done(weigh(payload))))
         }),
-        // A Scope that is used in every visit.
+        // Uses the step's Scope in every tenth step.
         Loop.implement({
           *Again({ payload, to }) {
             if (payload % 10 === 0) yield* Effect.addFinalizer(() => Effect.void)
@@ -257,15 +261,15 @@ describe("a great many transitions", () => {
         held = []
         yield* workflow.run(0)
         expect(held).toHaveLength(2)
-        // So many of anything that is kept would be a megabyte.
+        // Retaining even a few bytes per transition would add a megabyte.
         expect(held[1]! - held[0]!).toBeLessThan(500_000)
       }
     })
   )
 })
 
-describe("a loop without an end", () => {
-  // It does end, so that a loop that starves the others fails the test instead of hanging it.
+describe("fairness of a run that loops without waiting", () => {
+  // The loop is finite, so that starving the other fibers fails the test instead of hanging it.
   const many = 20_000_000
 
   const loops = {
@@ -276,14 +280,14 @@ describe("a loop without an end", () => {
           return payload < many ? to.Again(payload + 1) : to.Done(payload)
         }
       }),
-    "a finished Effect": (onStep: () => void) =>
+    "a completed Effect": (onStep: () => void) =>
       Loop.implement({
         Again: ({ payload, to }) => {
           onStep()
           return Effect.succeed(payload < many ? to.Again(payload + 1) : to.Done(payload))
         }
       }),
-    "an Effect that goes through the fiber": (onStep: () => void) =>
+    "a lazy Effect": (onStep: () => void) =>
       Loop.implement({
         Again: ({ payload, to }) =>
           Effect.sync(() => {
@@ -291,7 +295,7 @@ describe("a loop without an end", () => {
             return payload < many ? to.Again(payload + 1) : to.Done(payload)
           })
       }),
-    "a finished generator": (onStep: () => void) =>
+    "a generator that never yields": (onStep: () => void) =>
       Loop.implement({
         // biome-ignore lint/correctness/useYield: a generator that never waits
         *Again({ payload, to }) {
@@ -302,7 +306,7 @@ describe("a loop without an end", () => {
   }
 
   it.effect.each(Object.entries(loops).map(([form, loop]) => ({ form, loop })))(
-    "of $form lets other fibers run, and can be interrupted",
+    "a busy loop lets other fibers run and can be interrupted when its handler is $form",
     ({ loop }) =>
       Effect.gen(function* () {
         let steps = 0
@@ -319,7 +323,7 @@ describe("a loop without an end", () => {
       })
   )
 
-  it.effect("takes turns with another run", () =>
+  it.effect("two concurrent runs in busy loops take turns", () =>
     Effect.gen(function* () {
       const turns: Array<string> = []
       const loop = (name: string) =>

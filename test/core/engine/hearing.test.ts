@@ -1,4 +1,4 @@
-/** States that hear signals and times while they work. */
+/** Tests states that handle signals (`.on`) and timers (`.after`) while their main handler is running. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -20,17 +20,17 @@ class Order extends Workflow.define("Order")
   .fallback(["Cancelled"])
   .start("Charge") {}
 
-/** An order that takes an hour for each step, and notes what happens. */
+/** Builds an order workflow that takes an hour for each step, and logs what happens. */
 const make = () => {
   const log: Array<string> = []
-  const note = (text: string) => Effect.sync(() => void log.push(text))
+  const record = (text: string) => Effect.sync(() => void log.push(text))
   const work = (name: string) =>
-    Effect.onInterrupt(Effect.andThen(note(`${name} begins`), Effect.sleep("1 hour")), () =>
-      note(`${name} is interrupted`)
+    Effect.onInterrupt(Effect.andThen(record(`${name} begins`), Effect.sleep("1 hour")), () =>
+      record(`${name} is interrupted`)
     )
   const Charge = Order.task("Charge", ({ payload, to }) => Effect.as(work("charge"), to.Pack(payload))).compensate(
-    { Pack: () => note("refund") },
-    { unfinished: ({ workKey }) => note(`void ${workKey}`) }
+    { Pack: () => record("refund") },
+    { unfinished: ({ workKey }) => record(`void ${workKey}`) }
   )
   const Pack = ({ payload, store, to }: Workflow.Context<typeof Order, "Pack">) =>
     Effect.gen(function* () {
@@ -44,7 +44,7 @@ const make = () => {
         step.on({
           Cancel: ({ run, signal, state, to }) =>
             Effect.as(
-              note(`cancel ${state} ${run.idempotencyKey}`),
+              record(`cancel ${state} ${run.idempotencyKey}`),
               to.Cancelled(signal).reply(`cancelled at ${state}`)
             ),
           Move: ({ signal, stay, store }) => Effect.as(store.set("address", signal), stay()),
@@ -55,26 +55,28 @@ const make = () => {
   return { log, order }
 }
 
-describe("a state that hears signals while it works", () => {
-  it.effect("is interrupted and undone by a transition, before the sender has the reply", () =>
-    Effect.gen(function* () {
-      const { log, order } = make()
-      const run = yield* order.fork("book", { id: "o" })
-      yield* TestClock.adjust("10 minutes")
-      const reply = yield* run.signal("Cancel", "too late")
-      assert.strictEqual(reply, "cancelled at Charge")
-      const [origin] = /o\/[0-9a-z]{8}/.exec(log[1]!)!
-      assert.deepStrictEqual(log, [
-        "charge begins",
-        `cancel Charge ${origin}/signal/0`,
-        "charge is interrupted",
-        `void ${origin}/0`
-      ])
-      assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Cancelled", payload: "too late" })
-    })
+describe("handling signals with `.on` while a state is running", () => {
+  it.effect(
+    "a signal handler that returns a transition interrupts and compensates the step before the sender gets the reply",
+    () =>
+      Effect.gen(function* () {
+        const { log, order } = make()
+        const run = yield* order.fork("book", { id: "o" })
+        yield* TestClock.adjust("10 minutes")
+        const reply = yield* run.signal("Cancel", "too late")
+        assert.strictEqual(reply, "cancelled at Charge")
+        const [origin] = /o\/[0-9a-z]{8}/.exec(log[1]!)!
+        assert.deepStrictEqual(log, [
+          "charge begins",
+          `cancel Charge ${origin}/signal/0`,
+          "charge is interrupted",
+          `void ${origin}/0`
+        ])
+        assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Cancelled", payload: "too late" })
+      })
   )
 
-  it.effect("does not notice a function that lets it continue", () =>
+  it.effect("a signal handler that returns `stay()` does not interrupt or restart the running step", () =>
     Effect.gen(function* () {
       const { log, order } = make()
       const run = yield* order.fork("book")
@@ -88,7 +90,7 @@ describe("a state that hears signals while it works", () => {
     })
   )
 
-  it.effect("has its result wait for a function that is at work", () =>
+  it.effect("a finished step waits for a signal handler that is still running before it moves to the next state", () =>
     Effect.gen(function* () {
       const { order } = make()
       const run = yield* order.fork("book")
@@ -102,7 +104,7 @@ describe("a state that hears signals while it works", () => {
     })
   )
 
-  it.effect("answers first what is there already", () =>
+  it.effect("requests that are sent right after the run starts are all answered by the first state", () =>
     Effect.gen(function* () {
       const { log, order } = make()
       const run = yield* order.fork("book")
@@ -115,7 +117,7 @@ describe("a state that hears signals while it works", () => {
     })
   )
 
-  it.effect("fails with its functions: a catch after them takes that, and a retry does not", () =>
+  it.effect("a signal handler's failure goes to a later `catch`, but does not trigger a later `retry`", () =>
     Effect.gen(function* () {
       const tries: Array<number> = []
       const Pack = ({ payload, to }: Workflow.Context<typeof Order, "Pack">) => to.Sent(payload)
@@ -138,7 +140,7 @@ describe("a state that hears signals while it works", () => {
   )
 
   it.effect(
-    "has the catch of the shared policy take what a function of that fails with, also before the first attempt",
+    "the workflow-wide `catch` receives the failure of a workflow-wide signal handler, even before the state's first attempt",
     () =>
       Effect.gen(function* () {
         const Charge = ({ payload, to }: Workflow.Context<typeof Order, "Charge">) => to.Pack.after("1 hour", payload)
@@ -158,7 +160,7 @@ describe("a state that hears signals while it works", () => {
       })
   )
 
-  it.effect("hears between two attempts, and before a transition takes effect", () =>
+  it.effect("signals are handled between retry attempts and while a delayed transition is pending", () =>
     Effect.gen(function* () {
       const flaky = Order.implement(
         {
@@ -192,33 +194,35 @@ describe("a state that hears signals while it works", () => {
   )
 })
 
-describe("a signal", () => {
-  it.effect("is dropped by a state that does not hear it, or kept for a later one, as it is declared", () =>
-    Effect.gen(function* () {
-      const heard: Array<string> = []
-      const hearing = Order.implement(
-        {
-          Charge: ({ payload, to }) => Effect.delay(Effect.succeed(to.Pack(payload)), "1 hour"),
-          Pack: Order.wait("Pack", {
-            Skip: ({ stay }) => Effect.sync(() => [stay(), heard.push("skip")][0] as Stay),
-            Move: ({ signal, stay }) => Effect.sync(() => [stay(), heard.push(signal)][0] as Stay),
-            Ask: ({ signal, to }) => to.Sent("asked").reply(signal)
-          })
-        },
-        { policy: (step) => step.catch(({ to }) => to.Cancelled("")) }
-      )
-      const run = yield* hearing.fork("book")
-      yield* run.signal("Skip")
-      yield* run.signal("Move", "Rome")
-      const asked = yield* Effect.forkChild(run.signal("Ask", 3))
-      assert.instanceOf(yield* Effect.flip(run.signal("Cancel", "")), NotWaiting)
-      yield* TestClock.adjust("1 hour")
-      assert.deepStrictEqual(heard, ["Rome"])
-      assert.strictEqual(yield* Fiber.join(asked), 3)
-    })
+describe("signals that cannot be handled immediately", () => {
+  it.effect(
+    "the `early` option decides whether a signal that the current state does not handle is dropped or saved for later",
+    () =>
+      Effect.gen(function* () {
+        const heard: Array<string> = []
+        const hearing = Order.implement(
+          {
+            Charge: ({ payload, to }) => Effect.delay(Effect.succeed(to.Pack(payload)), "1 hour"),
+            Pack: Order.wait("Pack", {
+              Skip: ({ stay }) => Effect.sync(() => [stay(), heard.push("skip")][0] as Stay),
+              Move: ({ signal, stay }) => Effect.sync(() => [stay(), heard.push(signal)][0] as Stay),
+              Ask: ({ signal, to }) => to.Sent("asked").reply(signal)
+            })
+          },
+          { policy: (step) => step.catch(({ to }) => to.Cancelled("")) }
+        )
+        const run = yield* hearing.fork("book")
+        yield* run.signal("Skip")
+        yield* run.signal("Move", "Rome")
+        const asked = yield* Effect.forkChild(run.signal("Ask", 3))
+        assert.instanceOf(yield* Effect.flip(run.signal("Cancel", "")), NotWaiting)
+        yield* TestClock.adjust("1 hour")
+        assert.deepStrictEqual(heard, ["Rome"])
+        assert.strictEqual(yield* Fiber.join(asked), 3)
+      })
   )
 
-  it.effect("with a reply waits for its turn where its state goes to itself", () =>
+  it.effect("concurrent requests to a state that loops back to itself are all answered, in order", () =>
     Effect.gen(function* () {
       class Counter extends Workflow.define("Counter")
         .signal("Add", Schema.Int, { reply: Schema.Int })
@@ -246,7 +250,7 @@ describe("a signal", () => {
   )
 })
 
-describe("a state that is late", () => {
+describe("`.after` timers on a state", () => {
   class Job extends Workflow.define("Job")
     .signal("Approval", Schema.Void)
     .state("Pack", Schema.Void, ["Approve", "Escalated"])
@@ -255,31 +259,33 @@ describe("a state that is late", () => {
     .exit("Escalated", Schema.String)
     .start("Pack") {}
 
-  it.effect("has functions called at their times, and continues", () =>
-    Effect.gen(function* () {
-      const reminders: Array<readonly [string, string]> = []
-      const remind = (who: string, key: string) =>
-        Effect.sync(() => void reminders.push([who, key.replace(/^.*\/(\d+\/after)/, "$1")]))
-      const job = Job.implement({
-        Pack: Job.task("Pack", ({ to }) => Effect.delay(Effect.succeed(to.Approve()), "36 hours"))
-          .after("1 day", ({ run, stay }) => Effect.as(remind("packer", run.idempotencyKey), stay()))
-          .after("3 days", ({ to }) => to.Escalated("Pack")),
-        Approve: Job.wait("Approve", { Approval: ({ to }) => to.Done() })
-          .after("1 day", ({ run, stay }) => Effect.as(remind("boss", run.idempotencyKey), stay.after("1 day")))
-          .after("3.5 days", ({ to }) => to.Escalated("Approve"))
+  it.effect(
+    "a timer handler that returns `stay()` lets the state continue, and each firing has its own idempotency key",
+    () =>
+      Effect.gen(function* () {
+        const reminders: Array<readonly [string, string]> = []
+        const remind = (who: string, key: string) =>
+          Effect.sync(() => void reminders.push([who, key.replace(/^.*\/(\d+\/after)/, "$1")]))
+        const job = Job.implement({
+          Pack: Job.task("Pack", ({ to }) => Effect.delay(Effect.succeed(to.Approve()), "36 hours"))
+            .after("1 day", ({ run, stay }) => Effect.as(remind("packer", run.idempotencyKey), stay()))
+            .after("3 days", ({ to }) => to.Escalated("Pack")),
+          Approve: Job.wait("Approve", { Approval: ({ to }) => to.Done() })
+            .after("1 day", ({ run, stay }) => Effect.as(remind("boss", run.idempotencyKey), stay.after("1 day")))
+            .after("3.5 days", ({ to }) => to.Escalated("Approve"))
+        })
+        const run = yield* job.fork()
+        yield* TestClock.adjust("10 days")
+        assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Escalated", payload: "Approve" })
+        assert.deepStrictEqual(
+          reminders.map(([who]) => who),
+          ["packer", "boss", "boss", "boss"]
+        )
+        assert.strictEqual(new Set(reminders.map(([, key]) => key)).size, 4)
       })
-      const run = yield* job.fork()
-      yield* TestClock.adjust("10 days")
-      assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Escalated", payload: "Approve" })
-      assert.deepStrictEqual(
-        reminders.map(([who]) => who),
-        ["packer", "boss", "boss", "boss"]
-      )
-      assert.strictEqual(new Set(reminders.map(([, key]) => key)).size, 4)
-    })
   )
 
-  it.effect("ends with a transition", () =>
+  it.effect("a timer handler that returns a transition ends the running step", () =>
     Effect.gen(function* () {
       const job = Job.implement({
         Pack: Job.task("Pack", ({ to }) => Effect.delay(Effect.succeed(to.Approve()), "36 hours")).after(
@@ -295,7 +301,7 @@ describe("a state that is late", () => {
   )
 })
 
-describe("a wait with several times", () => {
+describe("timers on a wait", () => {
   class Request extends Workflow.define("Request")
     .signal("Approval", Schema.Boolean)
     .state("Approve", Schema.Void, ["Done", "Expired"])
@@ -303,7 +309,7 @@ describe("a wait with several times", () => {
     .exit("Expired")
     .start("Approve") {}
 
-  it.effect("does not end at one of them while it answers a signal that has come before", () =>
+  it.effect("a timer does not end a wait while the handler of an earlier signal is still running", () =>
     Effect.gen(function* () {
       const request = Request.implement({
         Approve: Request.wait("Approve", {
@@ -323,7 +329,7 @@ describe("a wait with several times", () => {
     })
   )
 
-  it.effect("leaves its deadlines to the next state when a signal has ended it", () =>
+  it.effect("after a signal ends a wait, a workflow-wide timer starts again for the next state", () =>
     Effect.gen(function* () {
       class Parcel extends Workflow.define("Parcel")
         .signal("Approval", Schema.Void)

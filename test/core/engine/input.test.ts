@@ -1,4 +1,4 @@
-/** Input from outside: decoded by the schema of the start state. */
+/** Tests decoding untrusted input and signal payloads with a definition's schemas, and access to those schemas. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Effect, Schema, SchemaGetter } from "effect"
 import { InvalidInput, InvalidSignal, Workflow } from "sluice"
@@ -30,8 +30,8 @@ const cart = {
   ]
 }
 
-describe("decodeInput", () => {
-  it.effect("gives the input a run takes", () =>
+describe("`decodeInput`", () => {
+  it.effect("valid JSON is decoded with the start state's schema into an input that `run` accepts", () =>
     Effect.gen(function* () {
       const input = yield* Checkout.decodeInput(cart)
       expect(input).toBeInstanceOf(Cart)
@@ -41,21 +41,23 @@ describe("decodeInput", () => {
     })
   )
 
-  it.effect("says what is wrong, and where", () =>
-    Effect.gen(function* () {
-      const error = yield* Effect.flip(
-        Checkout.decodeInput({ ...cart, items: [cart.items[0], { sku: "b", amount: "three" }] })
-      )
-      expect(error).toBeInstanceOf(InvalidInput)
-      expect(error).toMatchObject({ _tag: "InvalidInput", workflow: "Checkout", state: "Price" })
-      expect(error.message).toContain("workflow 'Checkout'")
-      expect(error.message).toContain("'Price'")
-      expect(error.issue).toContain(`["items"][1]["amount"]`)
-      expect(error.issue).toContain("Expected number")
-    })
+  it.effect(
+    "invalid input fails with `InvalidInput`, which names the workflow, the state and the offending field",
+    () =>
+      Effect.gen(function* () {
+        const error = yield* Effect.flip(
+          Checkout.decodeInput({ ...cart, items: [cart.items[0], { sku: "b", amount: "three" }] })
+        )
+        expect(error).toBeInstanceOf(InvalidInput)
+        expect(error).toMatchObject({ _tag: "InvalidInput", workflow: "Checkout", state: "Price" })
+        expect(error.message).toContain("workflow 'Checkout'")
+        expect(error.message).toContain("'Price'")
+        expect(error.issue).toContain(`["items"][1]["amount"]`)
+        expect(error.issue).toContain("Expected number")
+      })
   )
 
-  it.effect("refuses what is nothing like it", () =>
+  it.effect("values of a completely different shape, such as `null` or a string, fail with `InvalidInput`", () =>
     Effect.gen(function* () {
       for (const input of [undefined, null, "cart", 1, [], {}]) {
         expect(yield* Effect.flip(Checkout.decodeInput(input))).toBeInstanceOf(InvalidInput)
@@ -63,7 +65,7 @@ describe("decodeInput", () => {
     })
   )
 
-  it.effect("needs the services that decoding needs", () =>
+  it.effect("the schema's decoder can use services that the caller provides", () =>
     Effect.gen(function* () {
       class Zone extends Context.Service<Zone, string>()("test/Zone") {}
       const InZone = Schema.String.pipe(
@@ -80,7 +82,7 @@ describe("decodeInput", () => {
     })
   )
 
-  it.effect("fails when the start has no schema, which the types prevent", () =>
+  it.effect("decoding fails if the start state has no schema and the types were bypassed", () =>
     Effect.gen(function* () {
       class Upload extends Workflow.define("Upload")
         .state("Send", Workflow.type<{ readonly bytes: number }>(), ["Done"])
@@ -94,33 +96,35 @@ describe("decodeInput", () => {
   )
 })
 
-describe("the payload of a signal", () => {
-  it.effect("is decoded by its schema, or refused with what is wrong", () =>
-    Effect.gen(function* () {
-      expect(yield* Checkout.decodeSignal("Add", { sku: "a", amount: 2 })).toEqual(new Item({ sku: "a", amount: 2 }))
-      const error = yield* Effect.flip(Checkout.decodeSignal("Add", { sku: "a", amount: "2" }))
-      expect(error).toBeInstanceOf(InvalidSignal)
-      expect(error).toMatchObject({ workflow: "Checkout", signal: "Add" })
-      expect(error.message).toContain('["amount"]')
-    })
+describe("`decodeSignal`", () => {
+  it.effect(
+    "a valid signal payload is decoded, and an invalid payload fails with `InvalidSignal` naming the field",
+    () =>
+      Effect.gen(function* () {
+        expect(yield* Checkout.decodeSignal("Add", { sku: "a", amount: 2 })).toEqual(new Item({ sku: "a", amount: 2 }))
+        const error = yield* Effect.flip(Checkout.decodeSignal("Add", { sku: "a", amount: "2" }))
+        expect(error).toBeInstanceOf(InvalidSignal)
+        expect(error).toMatchObject({ workflow: "Checkout", signal: "Add" })
+        expect(error.message).toContain('["amount"]')
+      })
   )
 })
 
-describe("the payload of a place", () => {
-  it("is to be had as the schema that was declared", () => {
+describe("a definition's `payload` method", () => {
+  it("`payload` returns the schema that was declared for a state or an exit", () => {
     expect(Checkout.payload("Price")).toBe(Cart)
     expect(Checkout.payload("Done")).toBe(Schema.Number)
   })
 })
 
-describe("an outcome", () => {
+describe("a definition's `outcome` schema", () => {
   class Visit extends Workflow.define("Visit")
     .state("Begin", Schema.Void, ["Paid", "Left"])
     .exit("Paid", Schema.Struct({ until: Schema.DateFromString }))
     .exit("Left", Schema.String)
     .start("Begin") {}
 
-  it.effect("has a schema, which knows the exits and their payloads", () =>
+  it.effect("the schema encodes and decodes each exit's payload, and rejects a payload of the wrong type", () =>
     Effect.gen(function* () {
       const outcome = { _tag: "Paid", payload: { until: new Date(0) } } as const
       const encoded = yield* Schema.encodeEffect(Visit.outcome())(outcome)
@@ -131,7 +135,7 @@ describe("an outcome", () => {
     })
   )
 
-  it("has none where a payload has none, which the types prevent", () => {
+  it("`outcome()` throws if an exit has no schema and the types were bypassed", () => {
     class Upload extends Workflow.define("Upload")
       .state("Send", Schema.Void, ["Sent"])
       .exit("Sent", Workflow.type<{ readonly bytes: number }>())

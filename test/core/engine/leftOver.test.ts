@@ -1,4 +1,4 @@
-/** Signals that a run in memory has accepted and not taken. */
+/** Tests signals that an in-memory run accepted but never handled. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -33,28 +33,30 @@ const warningsOf = <A, E, R>(effect: Effect.Effect<A, E, R>) => {
 }
 
 it.effect.each([
-  { name: "one that is taken", after: "1 hour", sent: [1], left: undefined },
-  { name: "one that no later state takes", after: 0, sent: [1, 2], left: [2] },
-  { name: "those that come during the rollback", after: "24.5 hours", sent: [1, 2], left: [1, 2] },
-  { name: "one whose handler has failed", after: "1 hour", sent: [-1], left: [-1] }
-] as const)("shows and logs what is left over: $name", ({ after, left, sent }) =>
-  Effect.gen(function* () {
-    const playing = Effect.gen(function* () {
-      const run = yield* order.fork(undefined, { id: "o" })
-      yield* TestClock.adjust(after)
-      yield* Effect.forkChild(Effect.ignore(run.signal("Ask")), { startImmediately: true })
-      yield* run.signal("Skip")
-      for (const amount of sent) yield* run.signal("Paid", amount)
-      expect((yield* run.snapshot).leftOver).toBeUndefined()
-      yield* TestClock.adjust("2 days")
-      expect((yield* run.snapshot).leftOver?.map(({ payload }) => payload)).toEqual(left)
+  { name: "none, if the only signal was handled", after: "1 hour", sent: [1], left: undefined },
+  { name: "a signal that no later state handles", after: 0, sent: [1, 2], left: [2] },
+  { name: "signals that arrive during the rollback", after: "24.5 hours", sent: [1, 2], left: [1, 2] },
+  { name: "a signal whose handler died", after: "1 hour", sent: [-1], left: [-1] }
+] as const)(
+  "an ended run lists its unhandled signals in `leftOver` and logs a warning about them: $name",
+  ({ after, left, sent }) =>
+    Effect.gen(function* () {
+      const playing = Effect.gen(function* () {
+        const run = yield* order.fork(undefined, { id: "o" })
+        yield* TestClock.adjust(after)
+        yield* Effect.forkChild(Effect.ignore(run.signal("Ask")), { startImmediately: true })
+        yield* run.signal("Skip")
+        for (const amount of sent) yield* run.signal("Paid", amount)
+        expect((yield* run.snapshot).leftOver).toBeUndefined()
+        yield* TestClock.adjust("2 days")
+        expect((yield* run.snapshot).leftOver?.map(({ payload }) => payload)).toEqual(left)
+      })
+      const warning = /^Run 'o' of workflow 'Order' has ended with \d signals? left over: 'Paid'\./
+      expect(yield* warningsOf(playing)).toEqual(left === undefined ? [] : [expect.stringMatching(warning)])
     })
-    const warning = /^Run 'o' of workflow 'Order' has ended with \d signals? left over: 'Paid'\./
-    expect(yield* warningsOf(playing)).toEqual(left === undefined ? [] : [expect.stringMatching(warning)])
-  })
 )
 
-it.effect("logs what is left over in a child", () =>
+it.effect("a child run that ends with an unhandled signal logs a warning", () =>
   Effect.gen(function* () {
     class Cart extends Workflow.define("Cart")
       .state("Buy", Schema.Void, ["Over"])

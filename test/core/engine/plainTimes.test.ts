@@ -1,4 +1,7 @@
-/** Times without the modules of Effect: `delay` of a retry, a duration as the schedule of a poll, and a `Date` as a point in time. */
+/**
+ * Tests ways to specify time without Effect's modules: a retry's `delay`, a duration as a poll's schedule, and a `Date`
+ * as a deadline.
+ */
 import { expect, it } from "@effect/vitest"
 import { Cause, Clock, DateTime, Effect, Exit, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -29,7 +32,7 @@ const failing = (note: Effect.Effect<number>) => Effect.andThen(note, Effect.fai
 const retry = { times: 4, delay: "100 millis", maxDelay: 300 } as const
 const doubled = [0, 100, 300, 600, 900, 900]
 
-it.effect("the delay of a retry doubles, up to maxDelay", () =>
+it.effect("the delay between retries doubles each time, up to `maxDelay`", () =>
   Effect.gen(function* () {
     const times = yield* timesOf((note) =>
       Job.implement({ Work: Job.task("Work", ({ to }) => Effect.as(failing(note), to.Done())).retry(retry) }).run()
@@ -38,30 +41,32 @@ it.effect("the delay of a retry doubles, up to maxDelay", () =>
   })
 )
 
-it.effect.each(["in memory", "durable"])("a function chooses the delays of the errors that are retried, %s", (kind) =>
-  Effect.gen(function* () {
-    const errors = [6000, -5, 60_000, 10, "final"]
-    const times = yield* timesOf((note) => {
-      const job = Job.implement({
-        Work: Job.task("Work", ({ attempt, to }) =>
-          Effect.as(Effect.andThen(note, Effect.fail(errors[attempt - 1])), to.Done())
-        )
-          .retry({
-            while: (error) => error !== "final",
-            delay: (error, attempt) => Number(error) * attempt,
-            maxDelay: "7 seconds"
-          })
-          .catch(({ to }) => Effect.as(note, to.Done()))
+it.effect.each(["in memory", "durable"])(
+  "a `delay` function computes each retry delay from the error and the attempt number (%s)",
+  (kind) =>
+    Effect.gen(function* () {
+      const errors = [6000, -5, 60_000, 10, "final"]
+      const times = yield* timesOf((note) => {
+        const job = Job.implement({
+          Work: Job.task("Work", ({ attempt, to }) =>
+            Effect.as(Effect.andThen(note, Effect.fail(errors[attempt - 1])), to.Done())
+          )
+            .retry({
+              while: (error) => error !== "final",
+              delay: (error, attempt) => Number(error) * attempt,
+              maxDelay: "7 seconds"
+            })
+            .catch(({ to }) => Effect.as(note, to.Done()))
+        })
+        return kind === "durable"
+          ? Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
+          : job.run()
       })
-      return kind === "durable"
-        ? Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
-        : job.run()
+      expect(times).toEqual([0, 6000, 6000, 13_000, 13_040, 13_040, 13_040])
     })
-    expect(times).toEqual([0, 6000, 6000, 13_000, 13_040, 13_040, 13_040])
-  })
 )
 
-it.effect("a delay that is not a duration is a defect", () =>
+it.effect("a run dies if a retry's `delay` function returns something that is not a duration", () =>
   Effect.gen(function* () {
     const Work = Job.task("Work", ({ to }) => Effect.as(Effect.fail("down"), to.Done())).retry({
       delay: () => Number.NaN
@@ -72,7 +77,7 @@ it.effect("a delay that is not a duration is a defect", () =>
   })
 )
 
-it.effect("the delay of the retry of a branch doubles without a limit", () =>
+it.effect("the delay between retries of a branch keeps doubling if there is no `maxDelay`", () =>
   Effect.gen(function* () {
     const times = yield* timesOf((note) =>
       Job.implement({
@@ -85,7 +90,7 @@ it.effect("the delay of the retry of a branch doubles without a limit", () =>
   })
 )
 
-it.effect("a compensation has the same delays", () =>
+it.effect("the delay between retries of a compensation doubles each time, up to `maxDelay`", () =>
   Effect.gen(function* () {
     class Undone extends Workflow.define("Undone")
       .state("Work", Schema.Void, ["Done"])
@@ -101,7 +106,7 @@ it.effect("a compensation has the same delays", () =>
   })
 )
 
-it.effect("a poll pauses for the duration that is its schedule", () =>
+it.effect("a poll whose `schedule` is a plain duration waits that long between calls", () =>
   Effect.gen(function* () {
     const times = yield* timesOf((note) =>
       Job.implement({
@@ -119,7 +124,7 @@ const endless = Job.task("Work", ({ to }) => Effect.as(Effect.never, to.Done()))
 const until = (date: Date | DateTime.DateTime) => Job.implement({ Work: waiting.after(date, ({ to }) => to.Done()) })
 
 const computed: Record<string, (date: Date) => Effect.Effect<unknown, unknown>> = {
-  "the function of `.after`": (date) =>
+  "a function passed to `.after`": (date) =>
     Job.implement({
       Work: waiting.after(
         () => date,
@@ -142,18 +147,20 @@ const computed: Record<string, (date: Date) => Effect.Effect<unknown, unknown>> 
     }).run()
 }
 
-it.effect.each(Object.entries(computed))("%s takes a Date, and refuses an invalid one", ([, run]) =>
-  Effect.gen(function* () {
-    expect(yield* timesOf(() => run(new Date(7000)))).toEqual([7000])
-    yield* TestClock.setTime(0)
-    const fiber = yield* Effect.forkChild(run(new Date("soon")))
-    yield* TestClock.adjust(1)
-    const exit = yield* Fiber.await(fiber)
-    expect(Exit.isFailure(exit) && Cause.pretty(exit.cause)).toContain("nor a point in time: Invalid Date")
-  })
+it.effect.each(Object.entries(computed))(
+  "%s accepts a `Date` as the deadline, and rejects an invalid `Date`",
+  ([, run]) =>
+    Effect.gen(function* () {
+      expect(yield* timesOf(() => run(new Date(7000)))).toEqual([7000])
+      yield* TestClock.setTime(0)
+      const fiber = yield* Effect.forkChild(run(new Date("soon")))
+      yield* TestClock.adjust(1)
+      const exit = yield* Fiber.await(fiber)
+      expect(Exit.isFailure(exit) && Cause.pretty(exit.cause)).toContain("nor a point in time: Invalid Date")
+    })
 )
 
-it.effect("`.after` takes a Date, which pictures show as they show a DateTime", () =>
+it.effect("`.after` accepts a `Date`, and diagrams show it the same way as a `DateTime`", () =>
   Effect.gen(function* () {
     const job = until(new Date(7000))
     expect(yield* timesOf(() => job.run())).toEqual([7000])
@@ -162,7 +169,7 @@ it.effect("`.after` takes a Date, which pictures show as they show a DateTime", 
   })
 )
 
-it.effect("`at` takes a Date, and refuses an invalid one", () =>
+it.effect("the `at` option of `Durable.start` accepts a `Date`, and rejects an invalid `Date`", () =>
   Effect.gen(function* () {
     const run = yield* Durable.get(Job, yield* Durable.start(Job, undefined, { at: new Date(7000) }))
     expect(run.wakeAt).toEqual(DateTime.makeUnsafe(7000))

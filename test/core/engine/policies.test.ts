@@ -1,4 +1,4 @@
-/** Policies: timeouts, retries and catches, whose order is their meaning. */
+/** Tests the `timeout`, `retry` and `catch` policies, and how their order changes their meaning. */
 import { describe, expect, it } from "@effect/vitest"
 import { Data, Duration, Effect, Fiber, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -19,8 +19,8 @@ import { Timeline } from "../../support/timeline.ts"
 
 class Bust extends Data.TaggedError("Bust")<{ readonly by: number }> {}
 
-describe("timeout", () => {
-  it.effect("fails with StateTimeout, which names the state and the limit", () =>
+describe("the `timeout` policy", () => {
+  it.effect("a slow handler fails with `StateTimeout`, which names the state and the time limit", () =>
     Effect.gen(function* () {
       const workflow = implement(Fan.task("Work", ({ to }) => succeedAfter(200, to.Done("late"))).timeout("100 millis"))
       const error = yield* failureOf(workflow.run())
@@ -29,7 +29,7 @@ describe("timeout", () => {
     })
   )
 
-  it.effect("interrupts what was running and waits for its finalizers", () =>
+  it.effect("a timeout interrupts the handler and waits for its finalizers before the catch handler runs", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -45,7 +45,7 @@ describe("timeout", () => {
     })
   )
 
-  it.effect("lets pass what is in time", () =>
+  it.effect("a handler that finishes just before the timeout succeeds", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.task("Work", ({ to }) => succeedAfter(99, to.Done("in time"))).timeout("100 millis")
@@ -54,7 +54,7 @@ describe("timeout", () => {
     })
   )
 
-  it.effect("the inner of two is the one that counts when it is shorter", () =>
+  it.effect("the shorter of two nested timeouts applies, whichever comes first in the chain", () =>
     Effect.gen(function* () {
       const task = Fan.task("Work", ({ to }) => succeedAfter(200, to.Done("late")))
       const limit = (error: StateTimeout) => Duration.toMillis(error.duration)
@@ -64,8 +64,8 @@ describe("timeout", () => {
   )
 })
 
-describe("retry", () => {
-  /** Fails so often, then succeeds, and records the attempts. */
+describe("the `retry` policy", () => {
+  /** Fails `failures` times and then succeeds, recording each attempt number. */
   const flaky = (failures: number, attempts: Array<number>) =>
     Fan.task("Work", ({ attempt, to }) =>
       Effect.suspend(() => {
@@ -74,7 +74,7 @@ describe("retry", () => {
       })
     )
 
-  it.effect("takes options, a schedule, or a function that builds one", () =>
+  it.effect("`retry` accepts an options object, a `Schedule`, or a function that builds a `Schedule`", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const task = flaky(2, attempts)
@@ -94,7 +94,7 @@ describe("retry", () => {
     })
   )
 
-  it.effect("waits as the schedule says", () =>
+  it.effect("the delays between attempts follow the given `Schedule`", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -108,7 +108,7 @@ describe("retry", () => {
     })
   )
 
-  it.effect("when exhausted, fails with the last error itself", () =>
+  it.effect("when the retries are exhausted, the run fails with the last attempt's error", () =>
     Effect.gen(function* () {
       const errors: Array<Boom> = []
       const workflow = implement(
@@ -126,7 +126,7 @@ describe("retry", () => {
     })
   )
 
-  it.effect("stops at an error it is told not to retry", () =>
+  it.effect("retrying stops at the first error for which `while` returns false", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const workflow = implement(flaky(5, attempts).retry({ while: (error) => error.id === "1", times: 10 }))
@@ -135,7 +135,7 @@ describe("retry", () => {
     })
   )
 
-  it.effect("counts attempts from 1 in every visit", () =>
+  it.effect("the attempt number restarts at 1 each time the run enters a state", () =>
     Effect.gen(function* () {
       class Visits extends Workflow.define("Visits")
         .state("Try", Schema.Number, ["Try", "Done"])
@@ -161,7 +161,7 @@ describe("retry", () => {
     })
   )
 
-  it.effect("within another goes on counting", () =>
+  it.effect("with two nested retries, the attempt number keeps counting across both", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const workflow = implement(flaky(5, attempts).retry({ times: 2 }).retry({ times: 1 }))
@@ -170,7 +170,7 @@ describe("retry", () => {
     })
   )
 
-  it.effect("keeps what an attempt did to the store", () =>
+  it.effect("an attempt sees the store changes that earlier failed attempts made", () =>
     Effect.gen(function* () {
       class Counted extends Workflow.define("Counted")
         .store({ begun: Schema.Number }, { begun: 0 })
@@ -187,7 +187,7 @@ describe("retry", () => {
     })
   )
 
-  it.effect("begins all branches of a split again", () =>
+  it.effect("retrying a `split` restarts all of its branches", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -204,8 +204,8 @@ describe("retry", () => {
   )
 })
 
-describe("timeout and retry", () => {
-  /** Takes an hour at first, and nothing from the given attempt on. */
+describe("combining `timeout` and `retry`", () => {
+  /** Takes an hour on every attempt before attempt number `until`, and finishes immediately from then on. */
   const slow = (until: number, time: Timeline) =>
     Fan.task("Work", function* ({ attempt, to }) {
       yield* time.mark(`attempt ${attempt}`)
@@ -213,7 +213,7 @@ describe("timeout and retry", () => {
       return to.Done(attempt)
     })
 
-  it.effect("the timeout within bounds each attempt", () =>
+  it.effect("`.timeout().retry()` applies the time limit to each attempt separately", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(slow(3, time).timeout("100 millis").retry({ times: 5 }))
@@ -222,7 +222,7 @@ describe("timeout and retry", () => {
     })
   )
 
-  it.effect("the timeout around bounds the whole", () =>
+  it.effect("`.retry().timeout()` applies the time limit to all attempts together", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -240,11 +240,11 @@ describe("timeout and retry", () => {
   )
 })
 
-describe("catch", () => {
+describe("the `catch` policy", () => {
   const failing = (id: string) =>
     Fan.task("Work", ({ to }) => (id === "" ? Effect.succeed(to.Done("done")) : failAfter(10, id)))
 
-  it.effect("turns a failure into a transition", () =>
+  it.effect("`catch`, `catchTag` and `catchTags` turn a failure into a transition", () =>
     Effect.gen(function* () {
       const forms = [
         failing("bad").catch(({ error, to }) => to.Done(error.id)),
@@ -266,7 +266,7 @@ describe("catch", () => {
     })
   )
 
-  it.effect("is given what a task is given, and the error", () =>
+  it.effect("a catch handler receives the usual handler context plus the original error", () =>
     Effect.gen(function* () {
       class Caught extends Workflow.define("Caught")
         .state("Work", Schema.String, ["Done"])
@@ -288,14 +288,14 @@ describe("catch", () => {
     })
   )
 
-  it.effect("leaves a success alone", () =>
+  it.effect("a catch handler is not called when the state succeeds", () =>
     Effect.gen(function* () {
       const workflow = implement(failing("").catch(({ to }) => to.Done("caught")))
       expect((yield* valueOf(workflow.run())).payload).toBe("done")
     })
   )
 
-  it.effect("by tag takes only that tag", () =>
+  it.effect("`catchTag` and `catchTags` handle only errors with a matching tag", () =>
     Effect.gen(function* () {
       const task = Fan.task("Work", ({ run, to }) =>
         Effect.gen(function* () {
@@ -319,7 +319,7 @@ describe("catch", () => {
     })
   )
 
-  it.effect("takes a timeout by its tag", () =>
+  it.effect("`catchTag` can handle the `StateTimeout` of an earlier `timeout` policy", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.task("Work", ({ to }) => succeedAfter(200, to.Done("late")))
@@ -330,7 +330,7 @@ describe("catch", () => {
     })
   )
 
-  it.effect("sees only what stands before it", () =>
+  it.effect("a catch does not receive the error of a `timeout` that comes later in the chain", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.task("Work", ({ to }) => succeedAfter(200, to.Done("late")))
@@ -341,7 +341,7 @@ describe("catch", () => {
     })
   )
 
-  it.effect("may fail itself, which leaves the run or is caught by the next", () =>
+  it.effect("an error from a catch handler goes to the next catch, or fails the run if there is none", () =>
     Effect.gen(function* () {
       const caught = failing("bad").catch(({ error, to }) =>
         error.id === "" ? Effect.succeed(to.Done("never")) : Effect.fail(new Bust({ by: 2 }))
@@ -352,7 +352,7 @@ describe("catch", () => {
     })
   )
 
-  it.effect("before a retry decides what is retried", () =>
+  it.effect("a `retry` placed after a catch retries only when the catch handler fails", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const workflow = implement(
@@ -368,7 +368,7 @@ describe("catch", () => {
     })
   )
 
-  it.effect("that is Effect.die itself dies of the failure", () =>
+  it.effect("passing `Effect.die` as the catch handler turns the original error into a defect", () =>
     Effect.gen(function* () {
       const boom = new Boom({ id: "x" })
       const failing = Fan.task("Work", ({ to }) => Effect.as(Effect.fail(boom), to.Done("no")))
@@ -387,7 +387,7 @@ describe("catch", () => {
     })
   )
 
-  it.effect("that throws is a defect", () =>
+  it.effect("a run dies if its catch handler throws, even with a `retry` after the catch", () =>
     Effect.gen(function* () {
       const boom = new Error("boom")
       const workflow = implement(
@@ -403,7 +403,7 @@ describe("catch", () => {
   )
 })
 
-describe("defects and interruption", () => {
+describe("policies with defects and interruption", () => {
   const policies = (work: () => Effect.Effect<never, Boom>) =>
     implement(
       Fan.task("Work", ({ to }) => Effect.as(work(), to.Done("done")))
@@ -412,7 +412,7 @@ describe("defects and interruption", () => {
         .catch(({ to }) => to.Done("caught"))
     )
 
-  it.effect("are neither retried nor caught", () =>
+  it.effect("defects and interruptions are neither retried nor caught", () =>
     Effect.gen(function* () {
       const boom = new Error("boom")
       let begun = 0
@@ -435,7 +435,7 @@ describe("defects and interruption", () => {
     })
   )
 
-  it.effect("end a wait between two attempts", () =>
+  it.effect("interrupting a run between two attempts cancels the pending retry", () =>
     Effect.gen(function* () {
       let begun = 0
       const workflow = implement(

@@ -1,4 +1,4 @@
-/** Polls: states that ask again and again until there is an answer. */
+/** Tests `poll` states, which call a function repeatedly until it returns a transition. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Data, Duration, Effect, Fiber, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -22,7 +22,7 @@ class Track extends Workflow.define("Track")
   .exit("Arrived", Schema.Number)
   .start("Ask") {}
 
-/** As `Track`, with a place to go to when there is no answer. */
+/** Like `Track`, but with an exit for when the poll gets no answer. */
 class Search extends Workflow.define("Search")
   .state("Ask", Schema.Number, ["Found", "Lost"])
   .exit("Found", Schema.Number)
@@ -31,7 +31,7 @@ class Search extends Workflow.define("Search")
 
 const everySecond = { schedule: Schedule.spaced("1 second") }
 
-/** Answers at the `n`th time of asking, and marks each. */
+/** Builds a poll that returns a transition on its `n`th call, and records the time of each call. */
 const answeringAt = (n: number, time: Timeline, options: { readonly schedule: Schedule.Schedule<unknown> }) => {
   let asked = 0
   const poll = Track.poll(
@@ -45,8 +45,8 @@ const answeringAt = (n: number, time: Timeline, options: { readonly schedule: Sc
   return Track.implement({ Ask: poll })
 }
 
-describe("a poll", () => {
-  it.effect("asks at once, and only once when there is an answer", () =>
+describe("polling in a `poll` state", () => {
+  it.effect("a poll makes its first call immediately, and stops if that call returns a transition", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       expect(yield* valueOf(answeringAt(1, time, everySecond).run(7))).toEqual({ _tag: "Arrived", payload: 7 })
@@ -54,7 +54,7 @@ describe("a poll", () => {
     })
   )
 
-  it.effect("asks as its schedule says until there is an answer", () =>
+  it.effect("a poll repeats on its schedule for as long as its function returns `pending`", () =>
     Effect.gen(function* () {
       const spaced = new Timeline()
       expect((yield* valueOf(answeringAt(4, spaced, everySecond).run(7))).payload).toBe(7)
@@ -62,7 +62,7 @@ describe("a poll", () => {
     })
   )
 
-  it.effect("asks less and less often on an exponential schedule", () =>
+  it.effect("the delays between a poll's calls double under an exponential schedule", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       yield* valueOf(answeringAt(4, time, { schedule: Schedule.exponential("1 second") }).run(7))
@@ -70,7 +70,7 @@ describe("a poll", () => {
     })
   )
 
-  it.effect("may be asked for in each of the three forms", () =>
+  it.effect("a poll's function may return a plain value, return an Effect, or be a generator", () =>
     Effect.gen(function* () {
       const asks = [0, 0, 0]
       const plain = Track.poll(
@@ -103,7 +103,7 @@ describe("a poll", () => {
     })
   )
 
-  it.effect("goes to any of the targets of its state", () =>
+  it.effect("a poll can move to any of its state's targets", () =>
     Effect.gen(function* () {
       const search = Search.implement({
         Ask: Search.poll(
@@ -117,7 +117,7 @@ describe("a poll", () => {
     })
   )
 
-  it.effect("is given what a handler is given, and the same each time", () =>
+  it.effect("each call of a poll receives the usual handler context, with the same attempt number", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       class Counted extends Workflow.define("Counted")
@@ -145,7 +145,7 @@ describe("a poll", () => {
     })
   )
 
-  it.effect("uses services", () =>
+  it.effect("a poll's function can use the services that are provided to the run", () =>
     Effect.gen(function* () {
       class Parcels extends Context.Service<Parcels, { readonly isThere: Effect.Effect<boolean> }>()("test/Parcels") {}
       const workflow = Track.implement({
@@ -168,7 +168,7 @@ describe("a poll", () => {
     })
   )
 
-  it.effect("does not ask again while it is asking", () =>
+  it.effect("a poll's calls never overlap, even if each call takes longer than the interval", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Track.implement({
@@ -186,7 +186,7 @@ describe("a poll", () => {
     })
   )
 
-  it.effect("asks anew in each visit", () =>
+  it.effect("a poll's schedule restarts each time the run enters the state", () =>
     Effect.gen(function* () {
       class Twice extends Workflow.define("Twice")
         .state("Ask", Schema.Number, ["Ask", "Done"])
@@ -210,7 +210,7 @@ describe("a poll", () => {
     })
   )
 
-  it.effect("lets others go first, even when it asks without end and without a pause", () =>
+  it.effect("a poll that repeats forever without a delay still lets other fibers run", () =>
     Effect.gen(function* () {
       const workflow = answeringAt(Number.POSITIVE_INFINITY, new Timeline(), { schedule: Schedule.forever })
       const fiber = yield* Effect.forkChild(workflow.run(7))
@@ -225,8 +225,8 @@ describe("a poll", () => {
   )
 })
 
-describe("a schedule that ends without an answer", () => {
-  it.effect("fails with PollExhausted, which says how often it asked", () =>
+describe("a poll whose schedule ends without a result", () => {
+  it.effect("the run fails with `PollExhausted`, which reports the number of calls", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const error = yield* failureOf(answeringAt(99, time, { schedule: Schedule.recurs(3) }).run(7))
@@ -236,33 +236,37 @@ describe("a schedule that ends without an answer", () => {
     })
   )
 
-  it.effect("fails when the last delay is over and there is still none", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const schedule = Schedule.spaced("1 second").pipe(Schedule.upTo({ times: 2 }))
-      const workflow = Search.implement({
-        Ask: Search.poll(
-          "Ask",
-          function* ({ payload, pending, to }) {
-            yield* time.mark("asked")
-            return payload > 0 ? pending : to.Found(payload)
-          },
-          { schedule }
-        ).catchTag("PollExhausted", ({ error, to }) => Effect.as(time.mark("gave up"), to.Lost(`${error.asked} times`)))
+  it.effect(
+    "the poll gives up right after the call that follows the last delay, and `PollExhausted` can be caught",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const schedule = Schedule.spaced("1 second").pipe(Schedule.upTo({ times: 2 }))
+        const workflow = Search.implement({
+          Ask: Search.poll(
+            "Ask",
+            function* ({ payload, pending, to }) {
+              yield* time.mark("asked")
+              return payload > 0 ? pending : to.Found(payload)
+            },
+            { schedule }
+          ).catchTag("PollExhausted", ({ error, to }) =>
+            Effect.as(time.mark("gave up"), to.Lost(`${error.asked} times`))
+          )
+        })
+        expect(yield* valueOf(workflow.run(7))).toEqual({ _tag: "Lost", payload: "3 times" })
+        expect(time.entries).toEqual(["0 asked", "1000 asked", "2000 asked", "2000 gave up"])
       })
-      expect(yield* valueOf(workflow.run(7))).toEqual({ _tag: "Lost", payload: "3 times" })
-      expect(time.entries).toEqual(["0 asked", "1000 asked", "2000 asked", "2000 gave up"])
-    })
   )
 
-  it.effect("is none when the last time of asking has an answer", () =>
+  it.effect("the poll succeeds if the last call that its schedule allows returns a transition", () =>
     Effect.gen(function* () {
       const workflow = answeringAt(4, new Timeline(), { schedule: Schedule.recurs(3) })
       expect((yield* valueOf(workflow.run(7))).payload).toBe(7)
     })
   )
 
-  it.effect("counts the failures that were borne as times of asking", () =>
+  it.effect("`PollExhausted` counts tolerated failures as calls, and includes the last failure", () =>
     Effect.gen(function* () {
       const workflow = Track.implement({
         Ask: Track.poll(
@@ -282,7 +286,7 @@ describe("a schedule that ends without an answer", () => {
     })
   )
 
-  it.effect("may fail itself, with an error of its own", () =>
+  it.effect("if the schedule itself fails, the run fails with the schedule's error", () =>
     Effect.gen(function* () {
       class Closed extends Data.TaggedError("Closed") {}
       const schedule = Schedule.spaced("1 second").pipe(
@@ -303,8 +307,8 @@ describe("a schedule that ends without an answer", () => {
   )
 })
 
-describe("failures of the asking", () => {
-  /** Asks once a second, and gives `answers` in turn: `pending`, an answer, or a failure. */
+describe("failures of a poll's function", () => {
+  /** Builds a poll function that produces `answers` in turn: `pending`, a transition, or a failure. */
   const answering = (answers: ReadonlyArray<"pending" | "fail" | "answer">, time: Timeline) => {
     let asked = 0
     return function* ({ payload, pending, to }: PollContext<typeof Track, "Ask">) {
@@ -323,23 +327,25 @@ describe("failures of the asking", () => {
       })
     })
 
-  it.effect("are not borne unless it is said", () =>
+  it.effect("by default, the first failed call fails the poll", () =>
     Effect.gen(function* () {
       expect(yield* failureOf(polling(["fail", "answer"]).run(7))).toEqual(new Boom({ id: "1" }))
       expect(yield* failureOf(polling(["pending", "fail", "answer"], 0).run(7))).toEqual(new Boom({ id: "2" }))
     })
   )
 
-  it.effect("are borne so many times in a row, and asked again after as the schedule says", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = polling(["fail", "fail", "fail", "answer"], 3, time)
-      expect((yield* valueOf(workflow.run(7))).payload).toBe(7)
-      expect(time.entries).toEqual(["0 fail", "1000 fail", "2000 fail", "3000 answer"])
-    })
+  it.effect(
+    "the `failures` option tolerates that many consecutive failed calls, and polling continues on schedule",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = polling(["fail", "fail", "fail", "answer"], 3, time)
+        expect((yield* valueOf(workflow.run(7))).payload).toBe(7)
+        expect(time.entries).toEqual(["0 fail", "1000 fail", "2000 fail", "3000 answer"])
+      })
   )
 
-  it.effect("once too many in a row, the last is the failure itself, at once", () =>
+  it.effect("once the `failures` limit is exceeded, the poll fails immediately with the last error", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const errors: Array<Boom> = []
@@ -362,7 +368,7 @@ describe("failures of the asking", () => {
     })
   )
 
-  it.effect("are counted anew after each time of asking that succeeded, though it was pending", () =>
+  it.effect("a call that returns `pending` resets the count of consecutive failures", () =>
     Effect.gen(function* () {
       const borne = polling(["fail", "fail", "pending", "fail", "fail", "answer"], 2)
       expect((yield* valueOf(borne.run(7))).payload).toBe(7)
@@ -371,7 +377,7 @@ describe("failures of the asking", () => {
     })
   )
 
-  it.effect("can be caught, beside PollExhausted", () =>
+  it.effect("`catchTags` can handle both the poll function's error and `PollExhausted`", () =>
     Effect.gen(function* () {
       const caught = Search.implement({
         Ask: Search.poll(
@@ -391,7 +397,7 @@ describe("failures of the asking", () => {
     })
   )
 
-  it.effect("are typed errors only: a defect is not borne", () =>
+  it.effect("the `failures` option does not tolerate defects or interruptions", () =>
     Effect.gen(function* () {
       const bug = new Error("bug")
       const dying = (die: () => Effect.Effect<never>) =>
@@ -419,7 +425,7 @@ describe("failures of the asking", () => {
 })
 
 describe("policies around a poll", () => {
-  it.effect("retry begins again: its schedule and its count", () =>
+  it.effect("`retry` restarts the poll's schedule and its count of calls", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Track.implement({
@@ -437,7 +443,7 @@ describe("policies around a poll", () => {
     })
   )
 
-  it.effect("retry begins again: the failures that are borne", () =>
+  it.effect("`retry` resets the poll's count of tolerated failures", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const workflow = Track.implement({
@@ -457,7 +463,7 @@ describe("policies around a poll", () => {
     })
   )
 
-  it.effect("timeout bounds the whole of it", () =>
+  it.effect("`timeout` limits the whole poll rather than each call", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Search.implement({
@@ -481,8 +487,8 @@ describe("policies around a poll", () => {
   )
 })
 
-describe("a poll that is interrupted", () => {
-  it.effect("between two times of asking never asks again", () =>
+describe("interrupting a poll", () => {
+  it.effect("a poll that is interrupted between two calls makes no further calls", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const handle = yield* answeringAt(99, time, everySecond).fork(7)
@@ -495,7 +501,7 @@ describe("a poll that is interrupted", () => {
     })
   )
 
-  it.effect("while it asks is interrupted there, finalizers and all", () =>
+  it.effect("interrupting a poll during a call stops that call and releases its resources", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Track.implement({
@@ -517,8 +523,8 @@ describe("a poll that is interrupted", () => {
   )
 })
 
-describe("a poll as data", () => {
-  it("shows in the graph how many failures it bears", () => {
+describe("inspecting and testing a poll", () => {
+  it("the workflow's graph records how many failures a poll tolerates", () => {
     const ask = ({ payload, pending, to }: PollContext<typeof Track, "Ask">) => {
       return payload > 0 ? pending : to.Arrived(payload)
     }
@@ -534,7 +540,7 @@ describe("a poll as data", () => {
     })
   })
 
-  it.effect("gives its answer as a step", () =>
+  it.effect("`workflow.step` runs a poll until it returns a transition or fails", () =>
     Effect.gen(function* () {
       const workflow = answeringAt(3, new Timeline(), everySecond)
       expect(yield* valueOf(workflow.step("Ask", 7))).toEqual({ _tag: "Arrived", payload: 7 })

@@ -1,4 +1,4 @@
-/** Functions that return a Promise, and the five rules for their interruption. */
+/** Tests handlers that return a Promise, and what happens when they are interrupted. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Logger, type Scheduler, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -29,7 +29,7 @@ interface Request {
   reject(error: unknown): void
 }
 
-/** A partner whose answers the test gives. */
+/** A fake payment service whose responses the test controls. */
 class Partner {
   readonly log: Array<string> = []
   readonly calls: Array<Request> = []
@@ -59,8 +59,8 @@ const forms = {
 
 const start = <A, E>(effect: Effect.Effect<A, E>) => Effect.forkChild(effect, { startImmediately: true })
 
-describe.each(Object.entries(forms))("%s", (_, form) => {
-  it.effect("fails with `Rejected`, which a retry and a catch receive", () =>
+describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
+  it.effect("a rejected Promise becomes a `Rejected` failure, which `retry` and `catchTag` can handle", () =>
     Effect.gen(function* () {
       const [partner, declined] = [new Partner(), new Error("declined")]
       const Pay = Order.task("Pay", form(partner))
@@ -77,58 +77,70 @@ describe.each(Object.entries(forms))("%s", (_, form) => {
     })
   )
 
-  it.effect("without a compensation is aborted and left behind, and its retry has the same key", () =>
-    Effect.gen(function* () {
-      const partner = new Partner()
-      const Pay = Order.task("Pay", form(partner)).timeout(10).retry({ times: 1 })
-      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
-      yield* TestClock.adjust(10)
-      partner.calls[0]!.reject(new Error("reaches nobody"))
-      yield* partner.answer(1)
-      expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 1")
-      expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true, false])
-      expect(partner.calls[1]!.key).toBe(partner.calls[0]!.key)
-    })
+  it.effect(
+    "a timed-out handler without a compensation is aborted and abandoned, and the retry reuses its idempotency key",
+    () =>
+      Effect.gen(function* () {
+        const partner = new Partner()
+        const Pay = Order.task("Pay", form(partner)).timeout(10).retry({ times: 1 })
+        const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+        yield* TestClock.adjust(10)
+        partner.calls[0]!.reject(new Error("reaches nobody"))
+        yield* partner.answer(1)
+        expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 1")
+        expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true, false])
+        expect(partner.calls[1]!.key).toBe(partner.calls[0]!.key)
+      })
   )
 
-  it.effect("with a compensation is awaited and undone, and its retry has a new key", () =>
-    Effect.gen(function* () {
-      const partner = new Partner()
-      const Pay = Order.task("Pay", form(partner)).compensate({ Ship: partner.refund }).timeout(10).retry({ times: 1 })
-      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
-      yield* TestClock.adjust("1 day")
-      expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
-      yield* partner.answer(0)
-      yield* partner.answer(1)
-      expect([(yield* Fiber.join(fiber)).payload.receipt, partner.log]).toEqual(["receipt 1", ["refund 0"]])
-      expect(partner.calls[1]!.key).not.toBe(partner.calls[0]!.key)
-    })
+  it.effect(
+    "a timed-out handler with a compensation is awaited and compensated, and the retry gets a new idempotency key",
+    () =>
+      Effect.gen(function* () {
+        const partner = new Partner()
+        const Pay = Order.task("Pay", form(partner))
+          .compensate({ Ship: partner.refund })
+          .timeout(10)
+          .retry({ times: 1 })
+        const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+        yield* TestClock.adjust("1 day")
+        expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
+        yield* partner.answer(0)
+        yield* partner.answer(1)
+        expect([(yield* Fiber.join(fiber)).payload.receipt, partner.log]).toEqual(["receipt 1", ["refund 0"]])
+        expect(partner.calls[1]!.key).not.toBe(partner.calls[0]!.key)
+      })
   )
 
-  it.effect.each(["state", "branch", "callee"])("in a %s has settled before `unfinished` is called", (place) =>
-    Effect.gen(function* () {
-      const partner = new Partner()
-      const callee = Workflow.layer(Order.implement({ Pay: form(partner), Ship }))
-      const task = Order.task("Pay", form(partner))
-      const work = {
-        state: task,
-        branch: Order.split("Pay", { card: (context) => partner.charge(context) }).join(Join.all, ({ to }) =>
-          to.Ship("")
-        ),
-        callee: Order.task(
-          "Pay",
-          Workflow.call(Order, () => undefined, { Done: ({ to }) => to.Ship("") })
+  it.effect.each(["state", "branch", "callee"])(
+    "after a timeout, the `unfinished` compensation waits until the pending Promise has settled (in a %s)",
+    (place) =>
+      Effect.gen(function* () {
+        const partner = new Partner()
+        const callee = Workflow.layer(Order.implement({ Pay: form(partner), Ship }))
+        const task = Order.task("Pay", form(partner))
+        const work = {
+          state: task,
+          branch: Order.split("Pay", { card: (context) => partner.charge(context) }).join(Join.all, ({ to }) =>
+            to.Ship("")
+          ),
+          callee: Order.task(
+            "Pay",
+            Workflow.call(Order, () => undefined, { Done: ({ to }) => to.Ship("") })
+          )
+        }[place]
+        // All handlers have these policies.
+        const Pay = (work as typeof task).compensate(
+          {},
+          { unfinished: async () => void partner.log.push("unfinished") }
         )
-      }[place]
-      // All handlers have these policies.
-      const Pay = (work as typeof task).compensate({}, { unfinished: async () => void partner.log.push("unfinished") })
-      const fiber = yield* start(Effect.provide(Order.implement({ Pay: Pay.timeout(10), Ship }).run(), callee))
-      yield* TestClock.adjust(10)
-      expect(partner.log).toEqual([])
-      partner.calls[0]!.reject(new Error("aborted"))
-      expect(Exit.isFailure(yield* Fiber.await(fiber))).toBe(true)
-      expect(partner.log).toEqual(["unfinished"])
-    })
+        const fiber = yield* start(Effect.provide(Order.implement({ Pay: Pay.timeout(10), Ship }).run(), callee))
+        yield* TestClock.adjust(10)
+        expect(partner.log).toEqual([])
+        partner.calls[0]!.reject(new Error("aborted"))
+        expect(Exit.isFailure(yield* Fiber.await(fiber))).toBe(true)
+        expect(partner.log).toEqual(["unfinished"])
+      })
   )
 
   const handlers = {
@@ -145,7 +157,7 @@ describe.each(Object.entries(forms))("%s", (_, form) => {
   }
 
   it.each(Object.keys(handlers) as Array<keyof typeof handlers>)(
-    "of a %s is undone, after whichever operation its run is interrupted",
+    "every charge made by a %s is compensated, no matter when the run is interrupted",
     async (place) => {
       let charges = 0
       for (let moment = 0; moment < 80; moment++) {
@@ -179,40 +191,44 @@ describe.each(Object.entries(forms))("%s", (_, form) => {
   )
 })
 
-it.effect("a loser with a compensation is undone before the join, and one without is left behind", () =>
-  Effect.gen(function* () {
-    const partner = new Partner()
-    const card = (context: Pick<Context, "abortSignal" | "run">) => partner.charge(context)
-    const Pay = Order.split("Pay", { a: card, b: card, c: card })
-      .compensate({ b: partner.refund })
-      .join(Join.any, ({ results, to }) => to.Ship(`${results.value}, ${partner.log}`))
-    const fiber = yield* start(Order.implement({ Pay, Ship }).run())
-    yield* partner.answer(0)
-    expect([fiber.pollUnsafe(), partner.calls.map(({ signal }) => signal.aborted)]).toEqual([
-      undefined,
-      [false, true, true]
-    ])
-    yield* partner.answer(1)
-    expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 0, refund 1")
-  })
+it.effect(
+  "`Join.any` waits for and compensates a losing async branch that has a compensation, but abandons other losers",
+  () =>
+    Effect.gen(function* () {
+      const partner = new Partner()
+      const card = (context: Pick<Context, "abortSignal" | "run">) => partner.charge(context)
+      const Pay = Order.split("Pay", { a: card, b: card, c: card })
+        .compensate({ b: partner.refund })
+        .join(Join.any, ({ results, to }) => to.Ship(`${results.value}, ${partner.log}`))
+      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+      yield* partner.answer(0)
+      expect([fiber.pollUnsafe(), partner.calls.map(({ signal }) => signal.aborted)]).toEqual([
+        undefined,
+        [false, true, true]
+      ])
+      yield* partner.answer(1)
+      expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 0, refund 1")
+    })
 )
 
-describe("`store` and `emit`", () => {
-  it.effect("act at once and once, with or without `await`", () =>
-    Effect.gen(function* () {
-      const Pay = Order.task("Pay", async ({ store, to }) => {
-        store.set("sum", 1)
-        const added = store.update("sum", (sum) => sum + 1)
-        await added
-        await added
-        store.update("sum", (sum) => sum * 10)
-        return to.Ship(`${await store.keys}`)
+describe("`store` and `emit` in handlers that return a Promise", () => {
+  it.effect(
+    "a store operation in an async handler takes effect immediately and exactly once, with or without `await`",
+    () =>
+      Effect.gen(function* () {
+        const Pay = Order.task("Pay", async ({ store, to }) => {
+          store.set("sum", 1)
+          const added = store.update("sum", (sum) => sum + 1)
+          await added
+          await added
+          store.update("sum", (sum) => sum * 10)
+          return to.Ship(`${await store.keys}`)
+        })
+        expect((yield* Order.implement({ Pay, Ship }).run()).payload).toEqual({ receipt: "sum", sum: 20 })
       })
-      expect((yield* Order.implement({ Pay, Ship }).run()).payload).toEqual({ receipt: "sum", sum: 20 })
-    })
   )
 
-  it.effect("keep their order in a function that is not async", () =>
+  it.effect("store operations apply in order in a non-async function that returns a Promise", () =>
     Effect.gen(function* () {
       const Pay = Order.task("Pay", (context) => {
         context.store.set("sum", 1)
@@ -222,7 +238,7 @@ describe("`store` and `emit`", () => {
     })
   )
 
-  it.effect("fail their function if it has not awaited their failure", () =>
+  it.effect("an async handler fails if a `store` or `emit` call that it did not await fails", () =>
     Effect.gen(function* () {
       const missing = Order.task("Pay", async ({ store, to }) => {
         store.update("note", (note) => `${note}!`)
@@ -241,7 +257,7 @@ describe("`store` and `emit`", () => {
     })
   )
 
-  it.effect("do nothing for a function that was left behind", () =>
+  it.effect("a handler that was abandoned after a timeout can no longer change or read the store", () =>
     Effect.gen(function* () {
       const partner = new Partner()
       const Pay = Order.task("Pay", async ({ attempt, store, to, ...rest }) => {
@@ -257,7 +273,7 @@ describe("`store` and `emit`", () => {
     })
   )
 
-  it.effect("warn once for each state if they come after their function has returned", () =>
+  it.effect("using `store` or `emit` after the handler has returned logs one warning per state", () =>
     Effect.gen(function* () {
       const lines: Array<unknown> = []
       const late: Array<() => unknown> = []
@@ -280,7 +296,7 @@ describe("`store` and `emit`", () => {
     })
   )
 
-  it.effect("stay Effects in other functions, which are warned once if they drop one", () =>
+  it.effect("in a synchronous handler, a store Effect that is never run changes nothing and logs one warning", () =>
     Effect.gen(function* () {
       const lines: Array<unknown> = []
       const Pay = Order.task("Pay", ({ store, to }) => {
@@ -295,7 +311,7 @@ describe("`store` and `emit`", () => {
   )
 })
 
-it.effect("`then` of a result is called once", () =>
+it.effect("the `then` method of a thenable that a handler returns is called only once", () =>
   Effect.gen(function* () {
     let queries = 0
     const Pay = Order.task(
@@ -309,7 +325,7 @@ it.effect("`then` of a result is called once", () =>
   })
 )
 
-it.effect("a function may copy its store, or take it apart", () =>
+it.effect("the store's methods still work after an async handler destructures or spreads the store", () =>
   Effect.gen(function* () {
     const Pay = Order.task("Pay", async ({ store, to }) => {
       const { set } = store
@@ -321,8 +337,8 @@ it.effect("a function may copy its store, or take it apart", () =>
   })
 )
 
-describe("`abortSignal` of an Effect", () => {
-  it.effect("is not aborted after its success, although its run is interrupted later", () =>
+describe("`abortSignal` in handlers that return an Effect", () => {
+  it.effect("a successful step's `abortSignal` is not aborted when the run is interrupted later", () =>
     Effect.gen(function* () {
       const Pay = Order.task("Pay", ({ abortSignal, to }) =>
         Effect.as(
@@ -352,15 +368,15 @@ describe("`abortSignal` of an Effect", () => {
 
   it.effect.each([
     [
-      "by name",
+      "by destructuring",
       ({ abortSignal, to }: Context) =>
         Effect.as(
           hang(() => abortSignal),
           to.Ship("")
         )
     ],
-    ["from a copy", (context: Context) => later({ ...context })],
-    ["while it runs", (context: Context) => later(context)],
+    ["from a copy of the context", (context: Context) => later({ ...context })],
+    ["lazily while its Effect runs", (context: Context) => later(context)],
     [
       "in a generator",
       function* ({ abortSignal, to }: Context) {
@@ -368,7 +384,7 @@ describe("`abortSignal` of an Effect", () => {
         return to.Ship("")
       }
     ]
-  ] as const)("is aborted if it is read %s", ([, work]) =>
+  ] as const)("a timeout aborts `abortSignal` when the handler reads the property %s", ([, work]) =>
     Effect.gen(function* () {
       const Pay = Order.task("Pay", work as typeof later).timeout(10)
       const fiber = yield* start(Order.implement({ Pay, Ship }).run())

@@ -1,4 +1,7 @@
-/** Signals that a wait does not take: refused by its function, or come before it. */
+/**
+ * Tests signals that do not end a wait, because the handler returns `stay()` or because they arrived before the wait
+ * began.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Effect, Exit, Fiber, Schedule, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -7,7 +10,7 @@ import type { Waiting } from "sluice/types"
 import { untyped } from "../../support/loose.ts"
 import { Boom, ended, succeedAfter } from "../../support/runs.ts"
 
-/** Pays one sum after another, each when somebody has approved it. */
+/** Pays a list of amounts in order, waiting for an approval before each. */
 class Payments extends Workflow.define("Payments")
   .signal("Approval", Schema.Struct({ of: Schema.Finite }))
   .signal("Stop", Schema.Void)
@@ -32,8 +35,8 @@ const payments = Payments.implement({
 
 const isRunning = (handle: Workflow.RunHandle<typeof Payments, unknown>) => handle.fiber.pollUnsafe() === undefined
 
-describe("a signal that is refused", () => {
-  it.effect("has the state go on waiting for another one", () =>
+describe("a signal handler that returns `stay()`", () => {
+  it.effect("the state keeps waiting until a later signal causes a transition", () =>
     Effect.gen(function* () {
       const handle = yield* payments.fork([1, 1_000_000])
       // Two clicks on one button.
@@ -47,7 +50,7 @@ describe("a signal that is refused", () => {
     })
   )
 
-  it.effect("does not make the wait any longer", () =>
+  it.effect("`stay()` does not extend the wait's deadline", () =>
     Effect.gen(function* () {
       const handle = yield* payments.fork([7])
       yield* TestClock.adjust("23 hours")
@@ -60,7 +63,7 @@ describe("a signal that is refused", () => {
     })
   )
 
-  it.effect("does not make one end that never does", () =>
+  it.effect("a wait with an infinite time limit still never expires after `stay()`", () =>
     Effect.gen(function* () {
       const endless = Payments.implement({
         Approve: matching.after("Infinity", ({ to }) => to.Late(0)),
@@ -73,7 +76,7 @@ describe("a signal that is refused", () => {
     })
   )
 
-  it.effect("is refused by an Effect or a generator, too", () =>
+  it.effect("`stay()` can be returned from an Effect or a generator", () =>
     Effect.gen(function* () {
       const slow = Payments.implement({
         Approve: Payments.wait("Approve", {
@@ -94,30 +97,32 @@ describe("a signal that is refused", () => {
     })
   )
 
-  it.effect("is not put back when its attempt fails later", () =>
-    Effect.gen(function* () {
-      const seen: Array<number> = []
-      const flaky = Payments.implement({
-        Approve: Payments.wait("Approve", {
-          Approval: ({ attempt, payload, signal, stay, to }) => {
-            seen.push(signal.of)
-            if (signal.of !== payload[0]) return stay()
-            return attempt === 1 ? Effect.fail(new Boom({ id: "once" })) : to.Pay(payload)
-          }
+  it.effect(
+    "a retry receives the signal whose handler failed, but not earlier signals that were handled with `stay()`",
+    () =>
+      Effect.gen(function* () {
+        const seen: Array<number> = []
+        const flaky = Payments.implement({
+          Approve: Payments.wait("Approve", {
+            Approval: ({ attempt, payload, signal, stay, to }) => {
+              seen.push(signal.of)
+              if (signal.of !== payload[0]) return stay()
+              return attempt === 1 ? Effect.fail(new Boom({ id: "once" })) : to.Pay(payload)
+            }
+          })
+            .after("1 day", ({ to }) => to.Late(0))
+            .retry({ times: 1 }),
+          Pay
         })
-          .after("1 day", ({ to }) => to.Late(0))
-          .retry({ times: 1 }),
-        Pay
+        const handle = yield* flaky.fork([7])
+        for (const sum of [1, 2, 7]) yield* handle.signal("Approval", { of: sum })
+        yield* TestClock.adjust(10)
+        expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+        expect(seen).toEqual([1, 2, 7, 7])
       })
-      const handle = yield* flaky.fork([7])
-      for (const sum of [1, 2, 7]) yield* handle.signal("Approval", { of: sum })
-      yield* TestClock.adjust(10)
-      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
-      expect(seen).toEqual([1, 2, 7, 7])
-    })
   )
 
-  it.effect("may be one of thousands", () =>
+  it.effect("a wait can pass over 2,000 signals with `stay()` and still handle the next signal", () =>
     Effect.gen(function* () {
       const handle = yield* payments.fork([7])
       for (let sum = 10; sum < 2_010; sum++) yield* handle.signal("Approval", { of: sum })
@@ -127,7 +132,7 @@ describe("a signal that is refused", () => {
     })
   )
 
-  it.effect("is told as what it is: the state waits again, until the same time", () =>
+  it.effect("after `stay()`, the run emits another `Waiting` event with the same deadline", () =>
     Effect.gen(function* () {
       const handle = yield* payments.fork([7])
       yield* TestClock.adjust("1 hour")
@@ -144,13 +149,15 @@ describe("a signal that is refused", () => {
   )
 })
 
-describe("the limit of a state that is entered again", () => {
+describe("the deadline of a wait that is entered again", () => {
   const inAll = Payments.implement({
     Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
     Pay
   })
 
-  /** Pays two of three sums, each after ten hours, and gives when the run has ended for want of the third. */
+  /**
+   * Approves two of three amounts, each after ten hours, and returns the time at which the wait for the third expires.
+   */
   const endOf = (workflow: typeof payments) =>
     Effect.gen(function* () {
       const handle = yield* workflow.fork([1, 2, 3])
@@ -164,32 +171,36 @@ describe("the limit of a state that is entered again", () => {
       return (yield* Stream.runCollect(handle.events)).at(-1)?.time
     })
 
-  it.effect("begins anew, or runs on since the first visit", () =>
-    Effect.gen(function* () {
-      expect(yield* endOf(payments)).toBe(44 * 3_600_000 + 20)
-      const begun = yield* Clock.currentTimeMillis
-      expect((yield* endOf(inAll))! - begun).toBe(24 * 3_600_000)
-    })
-  )
-
-  it.effect("is over at once when it was up meanwhile, but for a signal that is there", () =>
-    Effect.gen(function* () {
-      const slow = Payments.implement({
-        Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
-        Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
-          succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
-        )
+  it.effect(
+    'the time limit restarts on each entry by default, but counts from the first entry with `since: "first"`',
+    () =>
+      Effect.gen(function* () {
+        expect(yield* endOf(payments)).toBe(44 * 3_600_000 + 20)
+        const begun = yield* Clock.currentTimeMillis
+        expect((yield* endOf(inAll))! - begun).toBe(24 * 3_600_000)
       })
-      const handle = yield* slow.fork([1, 2, 3])
-      for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
-      yield* TestClock.adjust("2 days")
-      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
-    })
   )
 
-  it("is in the graph, and counted since the first visit or the last", () => {
-    const [anew, on] = [payments, inAll].map(({ graph }) => graph.places[0]?.work)
-    expect(anew).not.toHaveProperty("since")
+  it.effect(
+    'with `since: "first"`, a wait whose deadline has passed expires immediately unless a signal is already queued',
+    () =>
+      Effect.gen(function* () {
+        const slow = Payments.implement({
+          Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
+          Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
+            succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
+          )
+        })
+        const handle = yield* slow.fork([1, 2, 3])
+        for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
+        yield* TestClock.adjust("2 days")
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
+      })
+  )
+
+  it('the graph records `since: "first"`, and `implement` rejects an unknown value for `since`', () => {
+    const [byDefault, on] = [payments, inAll].map(({ graph }) => graph.places[0]?.work)
+    expect(byDefault).not.toHaveProperty("since")
     expect(on).toHaveProperty("since", "first")
     const after = untyped<(limit: string, then: object, options: object) => never>(matching.after.bind(matching))
     const Approve = after("1 day", () => Effect.never, { since: "ever" })
@@ -197,7 +208,7 @@ describe("the limit of a state that is entered again", () => {
   })
 })
 
-describe("a signal that came before its wait", () => {
+describe("signals that arrive before their wait begins", () => {
   const dropping = Payments.implement({
     Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" }).after(
       "1 day",
@@ -206,7 +217,7 @@ describe("a signal that came before its wait", () => {
     Pay
   })
 
-  it.effect("is dropped where the wait says so", () =>
+  it.effect('a wait with `early: "drop"` discards a signal that arrived during the previous state', () =>
     Effect.gen(function* () {
       const handle = yield* dropping.fork([1, 1_000_000])
       yield* handle.signal("Approval", { of: 1 })
@@ -218,7 +229,7 @@ describe("a signal that came before its wait", () => {
     })
   )
 
-  it.effect("is not one that comes between two attempts", () =>
+  it.effect('a wait with `early: "drop"` still handles a signal that arrives between two of its attempts', () =>
     Effect.gen(function* () {
       const again = Payments.implement({
         Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
@@ -234,15 +245,15 @@ describe("a signal that came before its wait", () => {
     })
   )
 
-  it("is kept or dropped, and nothing else", () => {
+  it('`implement` rejects an `early` value other than "keep" or "drop"', () => {
     const wait = untyped<(state: string, cases: object, options: object) => never>(Payments.wait.bind(Payments))
     const Approve = wait("Approve", { Approval: () => Effect.never }, { early: "forget" })
     expect(() => Payments.implement({ Approve, Pay })).toThrow("`early` must be 'keep' or 'drop', not forget")
   })
 
-  it("is in the graph where it is dropped", () => {
-    const [kept, dropped] = [payments, dropping].map(({ graph }) => graph.places[0]?.work)
-    expect(kept).not.toHaveProperty("early")
+  it("the graph records the `early` option only for waits that drop early signals", () => {
+    const [byDefault, dropped] = [payments, dropping].map(({ graph }) => graph.places[0]?.work)
+    expect(byDefault).not.toHaveProperty("early")
     expect(dropped).toMatchObject({ kind: "wait", signals: ["Approval"], early: "drop" })
   })
 })

@@ -1,4 +1,4 @@
-/** Signals that are answered: by the state that takes them, or by nobody. */
+/** Tests requests, which are signals that expect a reply, including the cases in which no state can reply. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -9,11 +9,11 @@ import { Boom, defectsOf, ended, errorOf } from "../../support/runs.ts"
 
 const notWaiting = (signal: string) => new NotWaiting({ workflow: "Onboarding", runId: "ada", signal })
 
-/** A run whose mail has been sent. */
+/** Forks a run and advances it until its confirmation email has been sent. */
 const sent = Effect.tap(onboarding.fork({ token: "t" }, { id: "ada" }), TestClock.adjust(10))
 
-describe("a signal that is answered", () => {
-  it.effect("gives the reply of the state that goes on, or of one that stays", () =>
+describe("signals that expect a reply", () => {
+  it.effect("the sender gets the handler's reply, whether the handler takes a transition or stays in the state", () =>
     Effect.gen(function* () {
       const handle = yield* sent
       expect(yield* onboarding.signal("ada", "Confirm", { token: "?" })).toBe("wrong token")
@@ -25,7 +25,7 @@ describe("a signal that is answered", () => {
     })
   )
 
-  it.effect("is sent through the definition and its Layer, too, and its reply may be void", () =>
+  it.effect("a request can be sent through the definition and its Layer, and its reply may be void", () =>
     Effect.gen(function* () {
       const handle = yield* Onboarding.fork({ token: "t" }, { id: "ada" })
       yield* TestClock.adjust(10)
@@ -34,7 +34,7 @@ describe("a signal that is answered", () => {
     }).pipe(Effect.provide(Workflow.layer(Onboarding.implement({ Send, Confirm, Create }))))
   )
 
-  it.effect("is refused by a run that does not wait for it, and not kept", () =>
+  it.effect("a request that the current state does not handle fails with `NotWaiting` and is not queued", () =>
     Effect.gen(function* () {
       const handle = yield* onboarding.fork({ token: "t" }, { id: "ada" })
       expect(yield* Effect.flip(handle.signal("Confirm", { token: "t" }))).toEqual(notWaiting("Confirm"))
@@ -48,7 +48,7 @@ describe("a signal that is answered", () => {
     })
   )
 
-  it.effect("waits for those before it: the state that they lead to decides", () =>
+  it.effect("concurrent requests are handled in order, each by the state that the previous request led to", () =>
     Effect.gen(function* () {
       const handle = yield* sent
       const both = yield* Effect.forkChild(
@@ -66,7 +66,7 @@ describe("a signal that is answered", () => {
     })
   )
 
-  it.effect("is answered when the transition is final, before it takes effect", () =>
+  it.effect("the reply is sent once the handler has finished, without waiting for a delayed transition", () =>
     Effect.gen(function* () {
       const later = Onboarding.implement({
         Send,
@@ -91,32 +91,34 @@ describe("a signal that is answered", () => {
     })
   )
 
-  it.effect("is answered by the attempt that succeeds, and by nobody when none does", () =>
-    Effect.gen(function* () {
-      const flaky = Onboarding.implement({
-        Send,
-        Confirm: Onboarding.wait("Confirm", {
-          Confirm: ({ attempt, signal, to }) =>
-            attempt % 3 !== 0 || signal.token === "bad"
-              ? Effect.fail(new Boom({ id: "bad" }))
-              : to.Create().reply("welcome"),
-          Resend: ({ payload, to }) => to.Send(payload).reply(),
-          Withdraw: ({ to }) => to.Expired()
+  it.effect(
+    "the reply comes from the attempt that succeeds, and the sender gets `NotWaiting` if every attempt fails",
+    () =>
+      Effect.gen(function* () {
+        const flaky = Onboarding.implement({
+          Send,
+          Confirm: Onboarding.wait("Confirm", {
+            Confirm: ({ attempt, signal, to }) =>
+              attempt % 3 !== 0 || signal.token === "bad"
+                ? Effect.fail(new Boom({ id: "bad" }))
+                : to.Create().reply("welcome"),
+            Resend: ({ payload, to }) => to.Send(payload).reply(),
+            Withdraw: ({ to }) => to.Expired()
+          })
+            .retry({ times: 2 })
+            .catch(({ to }) => to.Expired()),
+          Create
         })
-          .retry({ times: 2 })
-          .catch(({ to }) => to.Expired()),
-        Create
+        const first = yield* flaky.fork({ token: "t" })
+        const second = yield* flaky.fork({ token: "t" }, { id: "ada" })
+        yield* TestClock.adjust(10)
+        expect(yield* first.signal("Confirm", { token: "t" })).toBe("welcome")
+        expect(yield* Effect.flip(second.signal("Confirm", { token: "bad" }))).toEqual(notWaiting("Confirm"))
+        expect((yield* Fiber.join(second.fiber))._tag).toBe("Expired")
       })
-      const first = yield* flaky.fork({ token: "t" })
-      const second = yield* flaky.fork({ token: "t" }, { id: "ada" })
-      yield* TestClock.adjust(10)
-      expect(yield* first.signal("Confirm", { token: "t" })).toBe("welcome")
-      expect(yield* Effect.flip(second.signal("Confirm", { token: "bad" }))).toEqual(notWaiting("Confirm"))
-      expect((yield* Fiber.join(second.fiber))._tag).toBe("Expired")
-    })
   )
 
-  it.effect("is answered by nobody when the run ends instead", () =>
+  it.effect("pending requests fail with `NotWaiting` if the run is interrupted or dies before it replies", () =>
     Effect.gen(function* () {
       const hanging = Onboarding.implement({
         Send,
@@ -144,31 +146,33 @@ describe("a signal that is answered", () => {
     })
   )
 
-  it.effect("is answered by nobody as soon as the run has failed: who has sent it does not wait for the rollback", () =>
-    Effect.gen(function* () {
-      const undone = Onboarding.implement({
-        Send: Onboarding.task("Send", ({ payload, to }) => to.Confirm(payload)).compensate({
-          Confirm: () => Effect.sleep("1 hour")
-        }),
-        Confirm: Onboarding.wait("Confirm", {
-          Confirm: () => Effect.never,
-          Resend: ({ payload, to }) => to.Send(payload).reply(),
-          Withdraw: ({ to }) => to.Expired()
-        }).after("1 day", ({ to }) => to.Create()),
-        Create
+  it.effect(
+    "a pending request fails with `NotWaiting` as soon as the run times out, without waiting for the rollback",
+    () =>
+      Effect.gen(function* () {
+        const undone = Onboarding.implement({
+          Send: Onboarding.task("Send", ({ payload, to }) => to.Confirm(payload)).compensate({
+            Confirm: () => Effect.sleep("1 hour")
+          }),
+          Confirm: Onboarding.wait("Confirm", {
+            Confirm: () => Effect.never,
+            Resend: ({ payload, to }) => to.Send(payload).reply(),
+            Withdraw: ({ to }) => to.Expired()
+          }).after("1 day", ({ to }) => to.Create()),
+          Create
+        })
+        const handle = yield* undone.fork({ token: "t" }, { id: "ada", timeout: "1 minute" })
+        const asked = yield* Effect.forkChild(handle.signal("Confirm", { token: "t" }))
+        yield* TestClock.adjust("1 minute")
+        expect(errorOf(ended(asked)!)).toEqual(notWaiting("Confirm"))
+        expect(yield* Effect.flip(handle.signal("Resend"))).toEqual(notWaiting("Resend"))
+        expect(handle.fiber.pollUnsafe()).toBeUndefined()
+        yield* TestClock.adjust("1 hour")
+        expect(errorOf(ended(handle.fiber)!)).toMatchObject({ _tag: "RunTimeout" })
       })
-      const handle = yield* undone.fork({ token: "t" }, { id: "ada", timeout: "1 minute" })
-      const asked = yield* Effect.forkChild(handle.signal("Confirm", { token: "t" }))
-      yield* TestClock.adjust("1 minute")
-      expect(errorOf(ended(asked)!)).toEqual(notWaiting("Confirm"))
-      expect(yield* Effect.flip(handle.signal("Resend"))).toEqual(notWaiting("Resend"))
-      expect(handle.fiber.pollUnsafe()).toBeUndefined()
-      yield* TestClock.adjust("1 hour")
-      expect(errorOf(ended(handle.fiber)!)).toMatchObject({ _tag: "RunTimeout" })
-    })
   )
 
-  it.effect("whose reply was forgotten in spite of the types ends the run", () =>
+  it.effect("a run dies with `InvalidTransition` if a request's handler bypasses the types and omits the reply", () =>
     Effect.gen(function* () {
       const wait = untyped<(state: string, cases: object) => typeof Confirm>(Onboarding.wait.bind(Onboarding))
       const forgetful = Onboarding.implement({
@@ -184,7 +188,7 @@ describe("a signal that is answered", () => {
   )
 })
 
-describe("a refused request that is sent again with its id", () => {
+describe("resending a rejected request with the same `id`", () => {
   class Account extends Workflow.define("Account")
     .signal("Pay", Schema.Void, { reply: Schema.String })
     .state("Open", Schema.Void, ["Closed"])
@@ -194,32 +198,35 @@ describe("a refused request that is sent again with its id", () => {
   it.effect.each([
     { hasPaid: true, answers: ["refused", "refused", "refused"], warnings: 2 },
     { hasPaid: false, answers: ["refused", "paid", "paid"], warnings: 0 }
-  ])("pays once if a timeout has cut off its handler (after the payment: $hasPaid)", (given) => {
-    const bank = new Set<string>()
-    const warnings: Array<string> = []
-    let calls = 0
-    const account = Account.implement({
-      Open: Account.wait("Open", {
-        Pay: ({ run, stay }) => {
-          const isSlow = calls++ === 0
-          if (given.hasPaid || !isSlow) bank.add(run.idempotencyKey)
-          return isSlow ? Effect.never : Effect.succeed(stay("paid"))
-        }
+  ])(
+    "a payment is made only once if a timeout interrupted the request's first handler (already paid: $hasPaid)",
+    (given) => {
+      const bank = new Set<string>()
+      const warnings: Array<string> = []
+      let calls = 0
+      const account = Account.implement({
+        Open: Account.wait("Open", {
+          Pay: ({ run, stay }) => {
+            const isSlow = calls++ === 0
+            if (given.hasPaid || !isSlow) bank.add(run.idempotencyKey)
+            return isSlow ? Effect.never : Effect.succeed(stay("paid"))
+          }
+        })
+          .timeout("1 minute")
+          .catchTag("StateTimeout", ({ to }) => to.Closed()),
+        Closed: ({ to }) => Effect.as(Effect.sleep("1 second"), to.Open())
       })
-        .timeout("1 minute")
-        .catchTag("StateTimeout", ({ to }) => to.Closed()),
-      Closed: ({ to }) => Effect.as(Effect.sleep("1 second"), to.Open())
-    })
-    const webhook = account
-      .signal("a", "Pay", undefined, { id: "event-1" })
-      .pipe(Effect.catchTag("NotWaiting", () => Effect.succeed("refused")))
-    return Effect.gen(function* () {
-      yield* Effect.andThen(account.fork(undefined, { id: "a" }), TestClock.adjust(1))
-      const first = yield* Effect.forkChild(webhook)
-      yield* TestClock.adjust("90 seconds")
-      const answers = [yield* Fiber.join(first), yield* webhook, yield* webhook]
-      expect([bank.size, answers]).toEqual([1, given.answers])
-      expect(warnings).toEqual(Array(given.warnings).fill(expect.stringContaining("is refused for its `id`")))
-    }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])))
-  })
+      const webhook = account
+        .signal("a", "Pay", undefined, { id: "event-1" })
+        .pipe(Effect.catchTag("NotWaiting", () => Effect.succeed("refused")))
+      return Effect.gen(function* () {
+        yield* Effect.andThen(account.fork(undefined, { id: "a" }), TestClock.adjust(1))
+        const first = yield* Effect.forkChild(webhook)
+        yield* TestClock.adjust("90 seconds")
+        const answers = [yield* Fiber.join(first), yield* webhook, yield* webhook]
+        expect([bank.size, answers]).toEqual([1, given.answers])
+        expect(warnings).toEqual(Array(given.warnings).fill(expect.stringContaining("is refused for its `id`")))
+      }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])))
+    }
+  )
 })

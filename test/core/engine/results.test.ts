@@ -1,4 +1,4 @@
-/** Results of a user's functions: one that is invalid ends the run, and its message names the state. */
+/** Tests invalid return values from user functions, which must end the run with an error that names the state. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Schema } from "effect"
 import { CompensationFailed, InvalidResult, InvalidTransition, InvalidYield, Join, Workflow } from "sluice"
@@ -17,7 +17,7 @@ class Sub extends Workflow.define("Sub")
   .exit("End", Schema.Unknown)
   .start("One") {}
 
-/** What the types would refuse. */
+/** An untyped view of the definition, for building handlers that the types would reject. */
 const loose = untyped<LooseDefinition>(Plain)
 
 type Given = Workflow.Context<typeof Plain, "Work">
@@ -26,20 +26,20 @@ const next = ({ to }: Given) => to.Next("next")
 
 const subLayer = Workflow.layer(Sub.implement({ One: ({ payload, to }) => to.End(payload) }))
 
-/** Runs a handler of the first state; the second one ends as given. */
+/** Runs the workflow with `Work` as the first state's handler. The second state executes `end`. */
 const run = (Work: unknown, end: Effect.Effect<unknown, string> = Effect.void) => {
   const handlers = {
     Work,
     Next: ({ payload, to }: Workflow.Context<typeof Plain, "Next">) => Effect.as(end, to.Done(payload))
   }
   const workflow = untyped<Workflow.Workflow<typeof Plain, unknown, never>>(loose.implement(handlers))
-  // The Layer of the workflow that is called is not in this type.
+  // The cast above hides that the workflow needs the child's Layer.
   return Effect.provide(workflow.run(), subLayer)
 }
 
 const rejected = () => Promise.reject(new Error("nobody hears it"))
 
-/** What is no value, by what the message calls it; made anew each time. */
+/** Factories for invalid results, labelled with the description that the error message uses. */
 const notValues: ReadonlyArray<readonly [what: string, make: () => unknown]> = [
   ["a Promise within its result", () => Effect.succeed(Promise.resolve(1))],
   ["a Promise within its result", () => Effect.succeed(rejected())],
@@ -51,7 +51,7 @@ const notValues: ReadonlyArray<readonly [what: string, make: () => unknown]> = [
 
 const given = (made: unknown): unknown => (Exit.isExit(made) && Exit.isSuccess(made) ? made.value : made)
 
-/** Each position of a function that does not choose a target, and how the message calls it. */
+/** The functions that return a value rather than a transition, labelled as in the error message. */
 const positions: ReadonlyArray<readonly [giver: string, work: (make: () => unknown) => unknown]> = [
   ["branch 'constructor'", (make) => loose.split("Work", { ok: () => 1, constructor: make }).join(Join.settled, next)],
   [
@@ -73,24 +73,26 @@ const positions: ReadonlyArray<readonly [giver: string, work: (make: () => unkno
         )
         .join(Join.all, next)
   ],
-  // It is called and not run: what an Effect would give is in it.
+  // The input function's result is never run as an Effect, so pass it the Effect's value instead.
   ["the input of 'Sub'", (make) => loose.call("Work", Sub, () => given(make()), { End: next })]
 ]
 
-describe("a function that gives a value", () => {
+describe("results of branch, item and child input functions", () => {
   const cases = positions.flatMap(([giver, work]) => notValues.map(([what, make]) => ({ giver, what, make, work })))
 
-  it.effect.each(cases)("is refused in the position of $giver when it gives $what", ({ giver, make, work }) =>
-    Effect.gen(function* () {
-      const [defect, ...others] = defectsOf(yield* settle(run(work(make))))
-      expect(others).toEqual([])
-      expect(defect).toBeInstanceOf(InvalidResult)
-      expect(defect).toMatchObject({ workflow: "Plain", state: "Work", giver })
-      expect((defect as Error).message).toContain(`State 'Work' of workflow 'Plain': ${giver} returned`)
-    })
+  it.effect.each(cases)(
+    "a run dies with `InvalidResult` if the function for $giver returns $what",
+    ({ giver, make, work }) =>
+      Effect.gen(function* () {
+        const [defect, ...others] = defectsOf(yield* settle(run(work(make))))
+        expect(others).toEqual([])
+        expect(defect).toBeInstanceOf(InvalidResult)
+        expect(defect).toMatchObject({ workflow: "Plain", state: "Work", giver })
+        expect((defect as Error).message).toContain(`State 'Work' of workflow 'Plain': ${giver} returned`)
+      })
   )
 
-  it.effect("may give whatever looks like something else, and is no generator", () =>
+  it.effect("a branch may return an iterator, or an object that merely resembles a generator", () =>
     Effect.gen(function* () {
       const cursor = { next: "page 2", *[Symbol.iterator]() {} }
       const values = () => new Map([[1, 2]]).values()
@@ -108,8 +110,8 @@ describe("a function that gives a value", () => {
 
 const resultOf = (make: () => unknown) => given(make())
 
-describe("items", () => {
-  // An async generator gives items.
+describe("the `items` function of a `forEach`", () => {
+  // An async generator is a valid source of items, so it is left out.
   const given = [
     ...notValues
       .filter(([what]) => what !== "an async generator")
@@ -124,7 +126,7 @@ describe("items", () => {
     () => 5
   ]
 
-  it.effect("are refused that are no iterable, or one of something else", () =>
+  it.effect("a run dies with `InvalidResult` if `items` returns a string, an Effect or a non-iterable value", () =>
     Effect.gen(function* () {
       for (const items of given) {
         const [defect] = defectsOf(yield* settle(run(loose.forEach("Work", items, () => 1).join(Join.all, next))))
@@ -135,7 +137,7 @@ describe("items", () => {
   )
 })
 
-describe("an undo", () => {
+describe("results of compensations", () => {
   const release = Effect.sync(() => {})
   const nothingDone: ReadonlyArray<() => unknown> = [
     ...notValues.map(([, make]) => make),
@@ -176,7 +178,7 @@ describe("an undo", () => {
     ]
   ]
 
-  it.effect("that would still have to be called or run is a failure of the rollback", () =>
+  it.effect("the rollback fails if a compensation returns something that still has to be run, such as a function", () =>
     Effect.gen(function* () {
       for (const [of, work] of nothingDone.flatMap(ways)) {
         const error = errorOf(yield* settle(run(work, Effect.fail("later"))))
@@ -189,7 +191,7 @@ describe("an undo", () => {
     })
   )
 
-  it.effect("that is done is one, whatever it gives", () =>
+  it.effect("a compensation succeeds if it returns a plain value, an Effect or a generator", () =>
     Effect.gen(function* () {
       for (const [, work] of undone.flatMap(ways))
         expect(errorOf(yield* settle(run(work, Effect.fail("later"))))).toBe("later")
@@ -197,7 +199,7 @@ describe("an undo", () => {
   )
 })
 
-describe("a function that chooses where the state goes", () => {
+describe("results of functions that must return a transition", () => {
   const choosing: ReadonlyArray<(make: () => unknown) => unknown> = [
     (make) => make,
     (make) => loose.task("Work", make).compensate({ Next: () => undefined }),
@@ -217,21 +219,23 @@ describe("a function that chooses where the state goes", () => {
     (make) => loose.task("Work", () => Effect.fail("no")).catch(make)
   ]
 
-  it.effect("is refused when it gives what is no transition, and what becomes of a Promise is heard", () =>
-    Effect.gen(function* () {
-      for (const work of choosing) {
-        for (const make of [...notValues.map(([, make]) => make), () => undefined, () => ({ _tag: "Elsewhere" })]) {
-          const [defect] = defectsOf(yield* settle(run(work(make))))
-          expect(defect).toBeInstanceOf(InvalidTransition)
-          expect(defect).toMatchObject({ workflow: "Plain", state: "Work" })
+  it.effect(
+    "a run dies with `InvalidTransition` if any kind of handler returns something other than a transition",
+    () =>
+      Effect.gen(function* () {
+        for (const work of choosing) {
+          for (const make of [...notValues.map(([, make]) => make), () => undefined, () => ({ _tag: "Elsewhere" })]) {
+            const [defect] = defectsOf(yield* settle(run(work(make))))
+            expect(defect).toBeInstanceOf(InvalidTransition)
+            expect(defect).toMatchObject({ workflow: "Plain", state: "Work" })
+          }
         }
-      }
-    })
+      })
   )
 })
 
-describe("a generator", () => {
-  it.effect("that yields a value that is not an Effect ends the run with this value", () =>
+describe("generator handlers", () => {
+  it.effect("a run dies with `InvalidYield` if a generator yields a value that is not an Effect", () =>
     Effect.gen(function* () {
       const generators: ReadonlyArray<() => Generator<unknown, unknown>> = [
         function* () {
@@ -258,8 +262,8 @@ describe("a generator", () => {
   )
 })
 
-describe("a guard", () => {
-  it.effect("that gives no Effect ends the run, named", () =>
+describe("results of guards", () => {
+  it.effect("a run dies with `InvalidResult` if its guard does not return an Effect", () =>
     Effect.gen(function* () {
       for (const guard of [() => undefined, () => Promise.resolve(), () => () => Effect.void]) {
         const [defect] = defectsOf(yield* settle(run(loose.task("Work", next).guard(guard))))

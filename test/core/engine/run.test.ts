@@ -1,4 +1,7 @@
-/** Running a workflow: from its start, from an entry, one step; what runs share, and what is refused while one runs. */
+/**
+ * Tests `run`, `runFrom` and `step`, the isolation between runs, and handlers that return something other than a
+ * transition.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -33,8 +36,8 @@ const order = Order.implement({
   }
 })
 
-describe("run", () => {
-  it.effect("goes from the start to an exit, and gives the last transition", () =>
+describe("`workflow.run`", () => {
+  it.effect("a run goes from the start state to an exit, and returns that exit with its payload", () =>
     Effect.gen(function* () {
       expect(yield* valueOf(order.run("book"))).toEqual({
         _tag: "Done",
@@ -44,7 +47,7 @@ describe("run", () => {
     })
   )
 
-  it.effect("does nothing until it is run, and everything again when it is run again", () =>
+  it.effect("`run` returns a lazy Effect, which starts a new run each time it is executed", () =>
     Effect.gen(function* () {
       const ids: Array<string> = []
       const workflow = implement(
@@ -62,7 +65,7 @@ describe("run", () => {
     })
   )
 
-  it.effect("has the id it is given, or a UUID", () =>
+  it.effect("a run uses the id that the caller supplies, or a generated UUID", () =>
     Effect.gen(function* () {
       const workflow = implement(Fan.task("Work", ({ run, to }) => to.Done([run.id, run.id])))
       expect((yield* workflow.run(undefined, { id: "mine" })).payload).toEqual(["mine", "mine"])
@@ -73,7 +76,7 @@ describe("run", () => {
     })
   )
 
-  it.effect("shares nothing with another run of the same workflow", () =>
+  it.effect("100 concurrent runs of one workflow each have their own store, input and attempt counter", () =>
     Effect.gen(function* () {
       class Many extends Workflow.define("Many")
         .store({ seen: Schema.Array(Schema.Number) }, { seen: [] })
@@ -120,7 +123,7 @@ describe("run", () => {
     })
   )
 
-  it.effect("interrupts what it is doing when it is interrupted, and waits for the finalizers", () =>
+  it.effect("interrupting a run interrupts its current handler and waits for the finalizers", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -138,7 +141,7 @@ describe("run", () => {
     })
   )
 
-  it.effect("keeps the scope of its caller for the caller", () =>
+  it.effect("a run releases its own resources and leaves the caller's scope open", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(Fan.task("Work", ({ to }) => Effect.as(time.resource("own"), to.Done("done"))))
@@ -161,8 +164,8 @@ describe("run", () => {
   )
 })
 
-describe("runFrom", () => {
-  it.effect("begins at an entry, with its payload and the input of the run", () =>
+describe("`workflow.runFrom`", () => {
+  it.effect("the run starts at the given entry state, with the given payload and input", () =>
     Effect.gen(function* () {
       expect(yield* valueOf(order.runFrom("Pay", 7, "book"))).toEqual({
         _tag: "Done",
@@ -175,14 +178,14 @@ describe("runFrom", () => {
     })
   )
 
-  it.effect("takes an id", () =>
+  it.effect("the `id` option sets the run's id", () =>
     Effect.gen(function* () {
       const workflow = implement(Fan.task("Work", ({ run, to }) => to.Done(run.id)))
       expect((yield* workflow.runFrom("Work", undefined, undefined, { id: "mine" })).payload).toBe("mine")
     })
   )
 
-  it.effect("refuses a place that is no entry, when the types were bypassed", () =>
+  it.effect("the run dies with `WorkflowDefinitionError` if the given state is not an entry", () =>
     Effect.gen(function* () {
       const [refused] = defectsOf(yield* settle(order.runFrom("Done" as "Pay", 1, "book")))
       expect(refused).toBeInstanceOf(WorkflowDefinitionError)
@@ -193,8 +196,8 @@ describe("runFrom", () => {
   )
 })
 
-describe("step", () => {
-  it.effect("runs one handler once, and gives its transition", () =>
+describe("`workflow.step`", () => {
+  it.effect("`step` executes a single state's handler and returns its transition", () =>
     Effect.gen(function* () {
       expect(yield* valueOf(order.step("Check", "book"))).toEqual({ _tag: "Pay", payload: 4 })
       expect(yield* valueOf(order.step("Check", ""))).toEqual({ _tag: "Refused", payload: undefined })
@@ -206,7 +209,7 @@ describe("step", () => {
     })
   )
 
-  it.effect("of the start has its payload as the input", () =>
+  it.effect("for the start state, the payload also serves as the run's input unless `input` is given", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ input, payload, to }) => (payload === "" ? to.Refused() : to.Pay(input.length)),
@@ -218,7 +221,7 @@ describe("step", () => {
     })
   )
 
-  it.effect("takes `undefined` for an input only where a run can begin with it", () =>
+  it.effect("`input: undefined` counts as an input only if the start state's schema allows `undefined`", () =>
     Effect.gen(function* () {
       class Maybe extends Workflow.define("Maybe")
         .state("Begin", Schema.UndefinedOr(Schema.String), ["End"])
@@ -233,14 +236,14 @@ describe("step", () => {
         Check: ({ input, payload, to }) => (payload === "" ? to.Refused() : to.Pay(input.length)),
         Pay: ({ input, payload, to }) => (payload < 0 ? to.Refused() : to.Done({ input, paid: 1, notes: [] }))
       })
-      // As a test does that passes an option of its own on.
+      // Mimics a test helper that forwards its own optional input.
       const none = { input: undefined as unknown as string }
       expect(yield* workflow.step("Check", "book", none)).toEqual({ _tag: "Pay", payload: 4 })
       expect(defectsOf(yield* settle(workflow.step("Pay", 1, none)))).toMatchObject([{ _tag: "InputNotGiven" }])
     })
   )
 
-  it.effect("without input dies where a handler reads it", () =>
+  it.effect("a handler that reads `input` dies with `InputNotGiven` if `step` was given no input", () =>
     Effect.gen(function* () {
       const [missing] = defectsOf(yield* settle(order.step("Pay", 7)))
       expect(missing).toBeInstanceOf(InputNotGiven)
@@ -248,7 +251,7 @@ describe("step", () => {
     })
   )
 
-  it.effect("applies the policies of the handler", () =>
+  it.effect("`step` applies the handler's policies, such as `retry`", () =>
     Effect.gen(function* () {
       let attempts = 0
       const workflow = implement(
@@ -262,7 +265,7 @@ describe("step", () => {
     })
   )
 
-  it.effect("joins a split", () =>
+  it.effect("`step` executes the branches of a `split` and joins their results", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", { a: () => succeedAfter(10, 1), b: () => 2 }).join(Join.all, ({ results, to }) =>
@@ -273,7 +276,7 @@ describe("step", () => {
     })
   )
 
-  it.effect("has a Scope of its own, closed when the step ends", () =>
+  it.effect("resources that the handler acquires are released when `step` returns", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(Fan.task("Work", ({ to }) => Effect.as(time.resource("work"), to.Done("done"))))
@@ -282,7 +285,7 @@ describe("step", () => {
     })
   )
 
-  it.effect("fails as the handler does, and takes an id", () =>
+  it.effect("`step` accepts a run id, and fails with the handler's error", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.task("Work", ({ run, to }) =>
@@ -295,7 +298,7 @@ describe("step", () => {
   )
 })
 
-describe("what is no transition", () => {
+describe("handlers that return an invalid transition", () => {
   class Two extends Workflow.define("Two")
     .state("Start", Schema.Void, ["Next", "Done"])
     .state("Next", Schema.Void, ["Done"])
@@ -304,7 +307,7 @@ describe("what is no transition", () => {
 
   type To = Readonly<Record<string, (payload?: unknown) => unknown>>
 
-  /** Workflows whose handler returns anything: what an `any` lets through. */
+  /** Builds workflows whose handler may return any value, as it could through an `any`. */
   const returning = (make: (to: To) => unknown) => {
     const work = ({ to }: { readonly to: unknown }) => make(to as To) as Transitions<typeof Two, "Start">
     const Next = ({ to }: Workflow.Context<typeof Two, "Next">) => to.Done(1)
@@ -325,7 +328,7 @@ describe("what is no transition", () => {
     }
   }
 
-  it.effect("is refused: a Promise within an Effect", () =>
+  it.effect("a run dies with advice to use `await` if its handler's Effect succeeds with a Promise", () =>
     Effect.gen(function* () {
       const { waiting } = returning(() => Promise.resolve({ _tag: "Done", payload: 1 }))
       const [defect] = defectsOf(yield* settle(waiting.run()))
@@ -335,12 +338,16 @@ describe("what is no transition", () => {
 
   const wrong = [
     { what: "an unknown tag", make: () => ({ _tag: "Typo", payload: 1 }), says: "a transition to 'Typo'" },
-    { what: "a place that is no target", make: () => ({ _tag: "Start", payload: 1 }), says: "a transition to 'Start'" },
+    {
+      what: "a state that is not a target",
+      make: () => ({ _tag: "Start", payload: 1 }),
+      says: "a transition to 'Start'"
+    },
     { what: "undefined", make: () => undefined, says: "undefined" },
     { what: "a string", make: () => "Done", says: "the text 'Done'" },
     { what: "an object", make: () => ({ to: "Done" }), says: "an object" },
     {
-      what: "a transition that was not called",
+      what: "a transition constructor without calling it",
       make: (to: To) => to.Done,
       says: "the function 'Done'"
     },
@@ -350,10 +357,14 @@ describe("what is no transition", () => {
       make: () => [Effect.sync(() => 1)],
       says: "a list of Effects, which are never run: make one Effect of them with `Effect.all`"
     },
-    { what: "a name of Object.prototype", make: () => ({ _tag: "constructor" }), says: "a transition to 'constructor'" }
+    {
+      what: "a tag inherited from Object.prototype",
+      make: () => ({ _tag: "constructor" }),
+      says: "a transition to 'constructor'"
+    }
   ]
 
-  it.effect.each(wrong)("is refused: $what", ({ make, says }) =>
+  it.effect.each(wrong)("a run dies with `InvalidTransition` if its handler returns $what", ({ make, says }) =>
     Effect.gen(function* () {
       for (const workflow of Object.values(returning(make))) {
         const runs: ReadonlyArray<Effect.Effect<unknown, unknown>> = [workflow.run(), workflow.step("Start", undefined)]

@@ -1,4 +1,4 @@
-/** One Scope per visit of a state: what is acquired in a visit is released when it ends, however it ends. */
+/** Tests that each step has its own Scope, so the resources it acquires are released when it ends, however it ends. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema, type Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -27,8 +27,8 @@ const stages = <E>(
     }
   })
 
-describe("the scope of a visit", () => {
-  it.effect("closes before the next state begins, and waits for the release", () =>
+describe("the `Scope` of a step", () => {
+  it.effect("a step's resources are fully released, in reverse order, before the next state begins", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Stages.implement({
@@ -55,7 +55,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("is a new one for every visit of the same state", () =>
+  it.effect("a state gets a new scope each time the run enters it", () =>
     Effect.gen(function* () {
       class Rounds extends Workflow.define("Rounds")
         .state("Round", Schema.Number, ["Round", "Done"])
@@ -80,7 +80,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("closes when the visit fails", () =>
+  it.effect("a step's resources are released when the step fails", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Stages.implement({
@@ -96,7 +96,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("closes when the visit dies, also in a later state", () =>
+  it.effect("a step's resources are released when the step dies, even if it is not the first step", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Stages.implement({
@@ -115,7 +115,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("closes when what the handler gave is no transition", () =>
+  it.effect("a step's resources are released when its handler returns something other than a transition", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = stages(time, () => Effect.as(time.resource("a"), undefined as never))
@@ -124,7 +124,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("closes once when the visit is interrupted, and the interruption waits for it", () =>
+  it.effect("interrupting a step releases its resources once, and waits for the release to finish", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = stages(time, () => Effect.andThen(time.resource("a", 100), Effect.never))
@@ -136,7 +136,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("closes to the end when the run is interrupted meanwhile", () =>
+  it.effect("a release that is already in progress finishes even if the run is interrupted", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = stages(time, ({ to }) => Effect.as(time.resource("a", 100), to.Second()))
@@ -148,38 +148,40 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("stays open while the state times out, retries and catches, and closes before the next begins", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = Stages.implement({
-        First: Stages.task("First", function* ({ attempt, to }) {
-          yield* time.resource(`${attempt}`)
-          yield* Effect.sleep("1 hour")
-          return to.Second()
-        })
-          .timeout("10 millis")
-          .retry({ times: 1 })
-          .catch(function* ({ to }) {
-            yield* time.resource("caught")
+  it.effect(
+    "resources acquired by timed-out attempts and by the catch handler are all released before the next state begins",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = Stages.implement({
+          First: Stages.task("First", function* ({ attempt, to }) {
+            yield* time.resource(`${attempt}`)
+            yield* Effect.sleep("1 hour")
             return to.Second()
-          }),
-        *Second({ to }) {
-          yield* time.mark("second begins")
-          return to.Done()
-        }
+          })
+            .timeout("10 millis")
+            .retry({ times: 1 })
+            .catch(function* ({ to }) {
+              yield* time.resource("caught")
+              return to.Second()
+            }),
+          *Second({ to }) {
+            yield* time.mark("second begins")
+            return to.Done()
+          }
+        })
+        yield* valueOf(workflow.run())
+        expect(time.entries.filter((entry) => entry.endsWith("acquired"))).toEqual([
+          "0 1 acquired",
+          "10 2 acquired",
+          "20 caught acquired"
+        ])
+        expect(time.entries.filter((entry) => entry.endsWith("released"))).toHaveLength(3)
+        expect(time.entries.at(-1)).toBe("20 second begins")
       })
-      yield* valueOf(workflow.run())
-      expect(time.entries.filter((entry) => entry.endsWith("acquired"))).toEqual([
-        "0 1 acquired",
-        "10 2 acquired",
-        "20 caught acquired"
-      ])
-      expect(time.entries.filter((entry) => entry.endsWith("released"))).toHaveLength(3)
-      expect(time.entries.at(-1)).toBe("20 second begins")
-    })
   )
 
-  it.effect("tells its finalizers how the visit ended", () =>
+  it.effect("a finalizer receives an `Exit` that says whether its step succeeded or failed", () =>
     Effect.gen(function* () {
       const exits: Array<string> = []
       const workflow = Stages.implement({
@@ -198,7 +200,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("fails the run with a defect of a finalizer, and still runs the others", () =>
+  it.effect("a defect in one finalizer ends the run, but the other finalizers still run", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = stages(time, ({ to }) =>
@@ -214,7 +216,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("interrupts what a visit left running in it", () =>
+  it.effect("a fiber forked into the step's scope is interrupted before the next state begins", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Stages.implement({
@@ -232,7 +234,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("of a run within a handler is not that of the handler", () =>
+  it.effect("a run started inside a handler releases its own resources without closing the handler's scope", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const inner = stages(time, ({ to }) => Effect.as(time.resource("inner"), to.Second()))
@@ -257,7 +259,7 @@ describe("the scope of a visit", () => {
     })
   )
 
-  it.effect("of a branch is closed when the branch has ended: what is added later is released at once", () =>
+  it.effect("a resource that is added to a finished branch's scope is released immediately", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const late = Effect.andThen(Effect.sleep(10), time.resource("late"))

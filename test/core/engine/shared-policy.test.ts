@@ -1,4 +1,7 @@
-/** The policy that a workflow has for all its handlers, and the fallback that any of them may go to. */
+/**
+ * Tests the workflow-wide `policy` option, which wraps every handler, and the `fallback` targets that any state may go
+ * to.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Data, Duration, Effect, Exit, Layer, Option, Schedule, Schema, Semaphore } from "effect"
 import { TestClock } from "effect/testing"
@@ -30,7 +33,7 @@ class Plain extends Workflow.define("Plain")
   .exit("Done", Schema.String)
   .start("First") {}
 
-/** As `Plain`, where any failure may end in an exit. */
+/** Like `Plain`, but any state may fall back to the exit `Broken`. */
 class Job extends Workflow.define("Job")
   .fallback(["Broken"])
   .state("First", Schema.String, ["Second"])
@@ -44,8 +47,8 @@ const First = ({ payload, to }: Workflow.Context<typeof Job, "First">) => to.Sec
 const Second = ({ payload, to }: Workflow.Context<typeof Job, "Second">) =>
   payload === "bad" ? Effect.fail(new Boom({ id: "second" })) : Effect.succeed(to.Done(payload))
 
-describe("a policy of the workflow", () => {
-  it.effect("leaves out the states that are excepted from it", () =>
+describe("a workflow-wide policy", () => {
+  it.effect("states listed in `except` are not wrapped by the policy, and the diagram says so", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const plain = Plain.implement(
@@ -64,7 +67,7 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("leaves them out in the test kit, too", () =>
+  it.effect("`Testing.run` does not apply the policy to a stubbed state that is listed in `except`", () =>
     Effect.gen(function* () {
       const job = Job.implement(
         { First: Job.task("First", ({ payload, to }) => Effect.as(boom("first"), to.Second(payload))), Second },
@@ -79,82 +82,84 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it("refuses to except what is no state", () => {
+  it("`implement` rejects an `except` entry that is not a state", () => {
     const except = ["Frist"] as unknown as ReadonlyArray<"First">
     expect(() =>
       Job.implement({ First, Second }, { except, policy: (step) => step.catch(({ to }) => to.Broken("")) })
     ).toThrow("`except` names 'Frist', which is not a state")
   })
 
-  it.effect("stands around every handler, whatever its form", () =>
-    Effect.gen(function* () {
-      const attempts: Array<string> = []
-      /** Fails at the first two attempts. */
-      const flaky = (state: string, attempt: number) => {
-        attempts.push(`${state} ${attempt}`)
-        return attempt < 3 ? Effect.fail(new Boom({ id: state })) : Effect.void
-      }
-      class Kinds extends Workflow.define("Kinds")
-        .signal("Go", Schema.Void)
-        .state("Function", Schema.Void, ["Generator"])
-        .state("Generator", Schema.Void, ["Task"])
-        .state("Task", Schema.Void, ["Split"])
-        .state("Split", Schema.Void, ["ForEach"])
-        .state("ForEach", Schema.Void, ["Pause"])
-        .state("Pause", Schema.Void, ["Wait"])
-        .state("Wait", Schema.Void, ["Poll"])
-        .state("Poll", Schema.Void, ["Call"])
-        .state("Call", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Function") {}
-      const kinds = Kinds.implement(
-        {
-          Function: ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Generator()),
-          *Generator({ attempt, state, to }) {
-            yield* flaky(state, attempt)
-            return to.Task()
+  it.effect(
+    "a workflow-wide `retry` applies to every kind of handler, including splits, waits, polls and child calls",
+    () =>
+      Effect.gen(function* () {
+        const attempts: Array<string> = []
+        /** Fails at the first two attempts. */
+        const flaky = (state: string, attempt: number) => {
+          attempts.push(`${state} ${attempt}`)
+          return attempt < 3 ? Effect.fail(new Boom({ id: state })) : Effect.void
+        }
+        class Kinds extends Workflow.define("Kinds")
+          .signal("Go", Schema.Void)
+          .state("Function", Schema.Void, ["Generator"])
+          .state("Generator", Schema.Void, ["Task"])
+          .state("Task", Schema.Void, ["Split"])
+          .state("Split", Schema.Void, ["ForEach"])
+          .state("ForEach", Schema.Void, ["Pause"])
+          .state("Pause", Schema.Void, ["Wait"])
+          .state("Wait", Schema.Void, ["Poll"])
+          .state("Poll", Schema.Void, ["Call"])
+          .state("Call", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Function") {}
+        const kinds = Kinds.implement(
+          {
+            Function: ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Generator()),
+            *Generator({ attempt, state, to }) {
+              yield* flaky(state, attempt)
+              return to.Task()
+            },
+            Task: Kinds.task("Task", ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Split())),
+            Split: Kinds.split("Split", { a: ({ attempt, state }) => flaky(state, attempt) }).join(Join.all, ({ to }) =>
+              to.ForEach()
+            ),
+            ForEach: Kinds.forEach(
+              "ForEach",
+              () => [1],
+              ({ attempt, state }) => flaky(state, attempt)
+            ).join(Join.all, ({ to }) => to.Pause()),
+            Pause: Kinds.pause("Pause", 1, ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Wait())),
+            Wait: Kinds.wait("Wait", {
+              Go: ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Poll())
+            }),
+            Poll: Kinds.poll("Poll", ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Call()), {
+              schedule: Schedule.spaced(1)
+            }),
+            Call: Workflow.call(Plain, () => "in", {
+              Done: ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Done())
+            })
           },
-          Task: Kinds.task("Task", ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Split())),
-          Split: Kinds.split("Split", { a: ({ attempt, state }) => flaky(state, attempt) }).join(Join.all, ({ to }) =>
-            to.ForEach()
-          ),
-          ForEach: Kinds.forEach(
-            "ForEach",
-            () => [1],
-            ({ attempt, state }) => flaky(state, attempt)
-          ).join(Join.all, ({ to }) => to.Pause()),
-          Pause: Kinds.pause("Pause", 1, ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Wait())),
-          Wait: Kinds.wait("Wait", {
-            Go: ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Poll())
-          }),
-          Poll: Kinds.poll("Poll", ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Call()), {
-            schedule: Schedule.spaced(1)
-          }),
-          Call: Workflow.call(Plain, () => "in", {
-            Done: ({ attempt, state, to }) => Effect.as(flaky(state, attempt), to.Done())
-          })
-        },
-        { policy: (step) => step.retry({ times: 2 }) }
-      )
-      const program = Effect.gen(function* () {
-        const handle = yield* kinds.fork()
-        for (const _ of [1, 2, 3]) yield* handle.signal("Go")
-        yield* TestClock.adjust(100)
-        expect(Exit.isSuccess(ended(handle.fiber))).toBe(true)
-      })
-      const plain = Workflow.layer(
-        Plain.implement({
-          First: ({ payload, to }) => to.Second(payload),
-          Second: ({ payload, to }) => to.Done(payload)
+          { policy: (step) => step.retry({ times: 2 }) }
+        )
+        const program = Effect.gen(function* () {
+          const handle = yield* kinds.fork()
+          for (const _ of [1, 2, 3]) yield* handle.signal("Go")
+          yield* TestClock.adjust(100)
+          expect(Exit.isSuccess(ended(handle.fiber))).toBe(true)
         })
-      )
-      yield* Effect.provide(program, plain)
-      const states = ["Function", "Generator", "Task", "Split", "ForEach", "Pause", "Wait", "Poll", "Call"]
-      expect(attempts).toEqual(states.flatMap((state) => [`${state} 1`, `${state} 2`, `${state} 3`]))
-    })
+        const plain = Workflow.layer(
+          Plain.implement({
+            First: ({ payload, to }) => to.Second(payload),
+            Second: ({ payload, to }) => to.Done(payload)
+          })
+        )
+        yield* Effect.provide(program, plain)
+        const states = ["Function", "Generator", "Task", "Split", "ForEach", "Pause", "Wait", "Poll", "Call"]
+        expect(attempts).toEqual(states.flatMap((state) => [`${state} 1`, `${state} 2`, `${state} 3`]))
+      })
   )
 
-  it.effect("stands outside a handler's own policies, and attempts are counted once for both", () =>
+  it.effect("a workflow-wide `retry` wraps a handler's own `retry`, and both share one attempt counter", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const plain = Plain.implement(
@@ -179,7 +184,7 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("does not see what a handler has caught itself", () =>
+  it.effect("the policy does not see a failure that the handler's own catch has handled", () =>
     Effect.gen(function* () {
       let attempts = 0
       const job = Job.implement(
@@ -197,7 +202,7 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("has an order, as that of a handler", () =>
+  it.effect("the order of `timeout` and `retry` decides whether the limit applies per attempt or per step", () =>
     Effect.gen(function* () {
       const slow = {
         First: ({ payload, to }: Workflow.Context<typeof Plain, "First">) => succeedAfter(60, to.Second(payload)),
@@ -213,23 +218,25 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("times out with StateTimeout, though the state be a split with a limit of its own", () =>
-    Effect.gen(function* () {
-      class Fan extends Workflow.define("Fan")
-        .state("Work", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Work") {}
-      const split = Fan.split("Work", { a: () => Effect.never }).join(Join.all, ({ to }) => to.Done())
-      const limited = (own: number) =>
-        Fan.implement({ Work: split.timeout(own) }, { policy: (step) => step.timeout(100) })
-      expect(yield* failureOf(limited(200).run())).toEqual(
-        new StateTimeout({ state: "Work", duration: Duration.millis(100) })
-      )
-      expect(yield* failureOf(limited(50).run())).toMatchObject({ _tag: "JoinTimeout", state: "Work" })
-    })
+  it.effect(
+    "a workflow-wide timeout fails a `split` with `StateTimeout`, while the split's own timeout gives `JoinTimeout`",
+    () =>
+      Effect.gen(function* () {
+        class Fan extends Workflow.define("Fan")
+          .state("Work", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Work") {}
+        const split = Fan.split("Work", { a: () => Effect.never }).join(Join.all, ({ to }) => to.Done())
+        const limited = (own: number) =>
+          Fan.implement({ Work: split.timeout(own) }, { policy: (step) => step.timeout(100) })
+        expect(yield* failureOf(limited(200).run())).toEqual(
+          new StateTimeout({ state: "Work", duration: Duration.millis(100) })
+        )
+        expect(yield* failureOf(limited(50).run())).toMatchObject({ _tag: "JoinTimeout", state: "Work" })
+      })
   )
 
-  it.effect("has guards, which know the state", () =>
+  it.effect("workflow-wide guards wrap each step and receive the current state and payload", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const line = yield* Semaphore.make(1)
@@ -248,7 +255,8 @@ describe("a policy of the workflow", () => {
       yield* valueOf(Effect.all([plain.run("a"), plain.run("b")], { concurrency: "unbounded" }))
       const starts = (what: RegExp) =>
         time.entries.filter((entry) => what.test(entry) && entry.endsWith("starts")).map((entry) => entry.slice(0, -7))
-      // The guard with the semaphore is the inner one: who has come to the outer one may still be waiting.
+      // The semaphore guard is the inner one, so a run that has entered the outer guard may still be waiting for a
+      // permit.
       expect(starts(/guard/)).toEqual([
         "0 guard of a at First",
         "0 guard of b at First",
@@ -259,7 +267,7 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("is not put around routes", () =>
+  it.effect("the policy is not applied to `route` states", () =>
     Effect.gen(function* () {
       const guarded: Array<string> = []
       const plain = Plain.implement(
@@ -280,7 +288,7 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("leaves defects and interruption alone", () =>
+  it.effect("a workflow-wide `retry` and `catch` ignore defects and interruptions", () =>
     Effect.gen(function* () {
       let attempts = 0
       const bug = new Error("bug")
@@ -305,7 +313,7 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("is part of a single step", () =>
+  it.effect("`workflow.step` applies the workflow-wide policy to the state it executes", () =>
     Effect.gen(function* () {
       const job = Job.implement(
         { First, Second },
@@ -316,7 +324,7 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("is the workflow's: the same handlers have another one elsewhere, or none", () =>
+  it.effect("the policy does not affect another workflow that is built from the same handlers", () =>
     Effect.gen(function* () {
       const flaky = Plain.task("First", ({ attempt, payload, to }) =>
         attempt < 2 ? Effect.fail(new Boom({ id: payload })) : Effect.succeed(to.Second(payload))
@@ -329,7 +337,7 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("may need services", () =>
+  it.effect("the policy's callbacks can use services that are provided to the run", () =>
     Effect.gen(function* () {
       class Most extends Context.Service<Most, { readonly times: number }>()("test/Most") {}
       let attempts = 0
@@ -352,7 +360,7 @@ describe("a policy of the workflow", () => {
     })
   )
 
-  it.effect("is given to a Layer in the same way", () =>
+  it.effect("the policy also applies, and gets its services, when the workflow is provided as a Layer", () =>
     Effect.gen(function* () {
       class Limits extends Context.Service<Limits, { readonly note: string }>()("test/Limits") {}
       const layer = Workflow.layer(
@@ -373,55 +381,57 @@ describe("a policy of the workflow", () => {
   )
 })
 
-describe("a fallback", () => {
-  it.effect("is where a failure of any state leads, with all that is known of it", () =>
-    Effect.gen(function* () {
-      class Noted extends Workflow.define("Noted")
-        .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
-        .fallback(["Broken"])
-        .state("First", Schema.String, ["Second"])
-        .state("Second", Schema.Number, ["Done"])
-        .exit("Done", Schema.Void)
-        .exit("Broken", Workflow.type<unknown>())
-        .start("First") {}
-      const noted = Noted.implement(
-        {
-          *First({ payload, store, to }) {
-            yield* store.append("notes", "first")
-            return payload === "worse" ? yield* new Bust({ by: 3 }) : to.Second(7)
+describe("fallback targets", () => {
+  it.effect(
+    "a workflow-wide `catch` can send any state's failure to the fallback, and receives that state's full context",
+    () =>
+      Effect.gen(function* () {
+        class Recorded extends Workflow.define("Noted")
+          .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
+          .fallback(["Broken"])
+          .state("First", Schema.String, ["Second"])
+          .state("Second", Schema.Number, ["Done"])
+          .exit("Done", Schema.Void)
+          .exit("Broken", Workflow.type<unknown>())
+          .start("First") {}
+        const recorded = Recorded.implement(
+          {
+            *First({ payload, store, to }) {
+              yield* store.append("notes", "first")
+              return payload === "worse" ? yield* new Bust({ by: 3 }) : to.Second(7)
+            },
+            Second: ({ to }) => (Math.PI > 4 ? Effect.succeed(to.Done()) : failAfter(10, "second"))
           },
-          Second: ({ to }) => (Math.PI > 4 ? Effect.succeed(to.Done()) : failAfter(10, "second"))
-        },
-        {
-          policy: (step) =>
-            step.retry({ times: 1 }).catch(function* ({ attempt, error, input, payload, run, state, store, to }) {
-              const notes = yield* store.get("notes")
-              return to.Broken({ attempt, error, input, payload, id: run.id, state, notes })
-            })
-        }
-      )
-      expect((yield* valueOf(noted.run("worse", { id: "a" }))).payload).toEqual({
-        attempt: 2,
-        error: new Bust({ by: 3 }),
-        input: "worse",
-        payload: "worse",
-        id: "a",
-        state: "First",
-        notes: ["first", "first"]
+          {
+            policy: (step) =>
+              step.retry({ times: 1 }).catch(function* ({ attempt, error, input, payload, run, state, store, to }) {
+                const notes = yield* store.get("notes")
+                return to.Broken({ attempt, error, input, payload, id: run.id, state, notes })
+              })
+          }
+        )
+        expect((yield* valueOf(recorded.run("worse", { id: "a" }))).payload).toEqual({
+          attempt: 2,
+          error: new Bust({ by: 3 }),
+          input: "worse",
+          payload: "worse",
+          id: "a",
+          state: "First",
+          notes: ["first", "first"]
+        })
+        expect((yield* valueOf(recorded.run("bad", { id: "b" }))).payload).toEqual({
+          attempt: 2,
+          error: new Boom({ id: "second" }),
+          input: "bad",
+          payload: 7,
+          id: "b",
+          state: "Second",
+          notes: ["first"]
+        })
       })
-      expect((yield* valueOf(noted.run("bad", { id: "b" }))).payload).toEqual({
-        attempt: 2,
-        error: new Boom({ id: "second" }),
-        input: "bad",
-        payload: 7,
-        id: "b",
-        state: "Second",
-        notes: ["first"]
-      })
-    })
   )
 
-  it.effect("takes the failures it names, and lets others end the run", () =>
+  it.effect("a workflow-wide `catchTag` sends matching errors to the fallback, while other errors fail the run", () =>
     Effect.gen(function* () {
       const job = Job.implement(
         {
@@ -442,32 +452,34 @@ describe("a fallback", () => {
     })
   )
 
-  it.effect("takes several by their tags, the timeout among them", () =>
-    Effect.gen(function* () {
-      const job = Job.implement(
-        {
-          First: ({ payload, to }) => succeedAfter(payload === "slow" ? 1_000 : 1, to.Second(payload)),
-          Second
-        },
-        {
-          policy: (step) =>
-            step.timeout(100).catchTags({
-              Boom: ({ error, to }) => to.Broken(error.id),
-              StateTimeout: ({ error, to }) => to.Broken.after("1 second", `late in ${error.state}`)
-            })
-        }
-      )
-      expect((yield* valueOf(job.run("good")))._tag).toBe("Done")
-      expect((yield* valueOf(job.run("bad"))).payload).toBe("second")
-      const handle = yield* job.fork("slow")
-      yield* TestClock.adjust(1_099)
-      expect(handle.fiber.pollUnsafe()).toBeUndefined()
-      yield* TestClock.adjust(1)
-      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Broken", payload: "late in First" }))
-    })
+  it.effect(
+    "a workflow-wide `catchTags` can send several kinds of error to the fallback, including `StateTimeout`",
+    () =>
+      Effect.gen(function* () {
+        const job = Job.implement(
+          {
+            First: ({ payload, to }) => succeedAfter(payload === "slow" ? 1_000 : 1, to.Second(payload)),
+            Second
+          },
+          {
+            policy: (step) =>
+              step.timeout(100).catchTags({
+                Boom: ({ error, to }) => to.Broken(error.id),
+                StateTimeout: ({ error, to }) => to.Broken.after("1 second", `late in ${error.state}`)
+              })
+          }
+        )
+        expect((yield* valueOf(job.run("good")))._tag).toBe("Done")
+        expect((yield* valueOf(job.run("bad"))).payload).toBe("second")
+        const handle = yield* job.fork("slow")
+        yield* TestClock.adjust(1_099)
+        expect(handle.fiber.pollUnsafe()).toBeUndefined()
+        yield* TestClock.adjust(1)
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Broken", payload: "late in First" }))
+      })
   )
 
-  it.effect("whose function fails or dies ends the run with that", () =>
+  it.effect("if the workflow-wide catch handler itself fails or dies, the run ends with that error", () =>
     Effect.gen(function* () {
       const failing = Job.implement(
         { First, Second },
@@ -495,7 +507,7 @@ describe("a fallback", () => {
     })
   )
 
-  /** A fallback that goes on: its own failures have nowhere to fall back to. */
+  /** A workflow whose fallback is a state. That state's own failures have nowhere to fall back to. */
   class Rescue extends Workflow.define("Rescue")
     .fallback(["Repair", "Lost"])
     .state("Work", Schema.String, ["Done"])
@@ -530,7 +542,7 @@ describe("a fallback", () => {
       }
     )
 
-  it.effect("may be a state, which goes on from there", () =>
+  it.effect("a fallback may be a state, from which the run continues", () =>
     Effect.gen(function* () {
       const attempts: Array<string> = []
       expect(yield* rescue(attempts).run("bad")).toEqual({ _tag: "Done", payload: "good" })
@@ -539,7 +551,7 @@ describe("a fallback", () => {
     })
   )
 
-  it.effect("is not put around the states of the fallback themselves, and is around those after them", () =>
+  it.effect("the workflow-wide policy skips a fallback state, but applies to the states that follow it", () =>
     Effect.gen(function* () {
       const attempts: Array<string> = []
       const error: Bust = yield* failureOf(rescue(attempts).run("beyond repair"))
@@ -551,7 +563,7 @@ describe("a fallback", () => {
     })
   )
 
-  it.effect("is an edge from every state, which its handler may take itself, and is undone as any other", () =>
+  it.effect("a handler can go to a fallback directly, and that transition can be compensated like any other", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       class Trade extends Workflow.define("Trade")
@@ -574,7 +586,7 @@ describe("a fallback", () => {
     })
   )
 
-  it("is in the graph, with the policies around all handlers", () => {
+  it("the graph records the fallback targets and lists workflow-wide policies separately from each state's policies", () => {
     const policy = Job.implement(
       { First, Second: Job.task("Second", Second).retry({ times: 3 }) },
       {
@@ -608,7 +620,7 @@ describe("a fallback", () => {
   })
 })
 
-describe("a fallback after steps that can be undone", () => {
+describe("fallbacks in a workflow with compensations", () => {
   class Booking extends Workflow.define("Booking")
     .fallback(["Broken", "Kept"])
     .state("Hotel", Schema.String, ["Flight"])
@@ -642,7 +654,7 @@ describe("a fallback after steps that can be undone", () => {
       }
     )
 
-  it.effect("undoes them at an exit that rolls back, each once", () =>
+  it.effect("falling back to an exit with `rollback: true` compensates each completed step once", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       expect(yield* valueOf(booking(undone).run("full"))).toEqual({ _tag: "Broken", payload: "full" })
@@ -650,7 +662,7 @@ describe("a fallback after steps that can be undone", () => {
     })
   )
 
-  it.effect("leaves them at any other exit", () =>
+  it.effect("falling back to an exit without `rollback` runs no compensations", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       expect(yield* valueOf(booking(undone).run("late"))).toEqual({ _tag: "Kept", payload: "late" })
@@ -659,95 +671,100 @@ describe("a fallback after steps that can be undone", () => {
     })
   )
 
-  it.effect("undoes the branches of a join that fails before the policy sees the failure", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      class Fan extends Workflow.define("Fan")
-        .fallback(["Broken"])
-        .state("Work", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .exit("Broken", Schema.String)
-        .start("Work") {}
-      const split = (undo: Effect.Effect<void, Boom>) =>
-        Fan.implement(
-          {
-            Work: Fan.split("Work", { good: () => "good", bad: () => failAfter(10, "bad") })
-              .compensate({ good: ({ value }) => Effect.andThen(time.mark(`undo ${value}`), undo) })
-              .join(Join.all, ({ to }) => to.Done())
-          },
-          {
-            policy: (step) =>
-              step.retry({ times: 1 }).catch(({ error, to }) => Effect.as(time.mark("caught"), to.Broken(error._tag)))
-          }
-        )
-      expect((yield* valueOf(split(Effect.void).run()))._tag).toBe("Broken")
-      expect(time.entries).toEqual(["10 undo good", "20 undo good", "20 caught"])
+  it.effect(
+    "the completed branches of a failed join are compensated before the workflow-wide policy sees the failure",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        class Fan extends Workflow.define("Fan")
+          .fallback(["Broken"])
+          .state("Work", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .exit("Broken", Schema.String)
+          .start("Work") {}
+        const split = (undo: Effect.Effect<void, Boom>) =>
+          Fan.implement(
+            {
+              Work: Fan.split("Work", { good: () => "good", bad: () => failAfter(10, "bad") })
+                .compensate({ good: ({ value }) => Effect.andThen(time.mark(`undo ${value}`), undo) })
+                .join(Join.all, ({ to }) => to.Done())
+            },
+            {
+              policy: (step) =>
+                step.retry({ times: 1 }).catch(({ error, to }) => Effect.as(time.mark("caught"), to.Broken(error._tag)))
+            }
+          )
+        expect((yield* valueOf(split(Effect.void).run()))._tag).toBe("Broken")
+        expect(time.entries).toEqual(["10 undo good", "20 undo good", "20 caught"])
 
-      // What could not be undone ends the run: neither retried nor caught.
-      const error: CompensationFailed = yield* failureOf(split(Effect.fail(new Boom({ id: "undo" }))).run())
-      expect(error._tag).toBe("CompensationFailed")
-      expect(errorOf(Exit.failCause(error.cause))).toEqual(new Boom({ id: "bad" }))
-      expect(time.entries.slice(3)).toEqual(["3600010 undo good"])
-    })
-  )
-
-  it.effect("does not take that a callee could not undo its steps, which the call's own catch does", () =>
-    Effect.gen(function* () {
-      class Booked extends Workflow.define("Booked")
-        .failure(Schema.Union([CompensationFailed, Schema.String]))
-        .state("Hold", Schema.Void, ["Confirm"])
-        .state("Confirm", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Hold") {}
-      class Trip extends Workflow.define("Trip")
-        .fallback(["Broken"])
-        .state("Book", Schema.Void, ["Done", "Stuck"])
-        .exit("Done", Schema.Void)
-        .exit("Stuck", Schema.String)
-        .exit("Broken", Schema.String)
-        .start("Book") {}
-      let confirmed = 0
-      const booked = Workflow.layer(
-        Booked.implement({
-          Hold: Booked.task("Hold", ({ to }) => to.Confirm()).compensate({
-            Confirm: () => (confirmed === 3 ? Effect.fail("undo") : Effect.void)
-          }),
-          Confirm: ({ to }) => Effect.suspend(() => (++confirmed > 9 ? Effect.succeed(to.Done()) : Effect.fail("no")))
-        })
-      )
-      const Book = Trip.task(
-        "Book",
-        Workflow.call(Booked, () => undefined, {
-          Done: ({ payload, to }) => (payload === undefined ? Effect.succeed(to.Done()) : Effect.succeed(to.Stuck("")))
-        })
-      )
-      const policy = Trip.implement(
-        { Book },
-        { policy: (step) => step.retry({ times: 5 }).catch(({ to }) => to.Broken("")) }
-      )
-      const exit = yield* settle(Effect.provide(policy.run(), booked))
-      expect(errorOf(exit)).toMatchObject({ workflow: "Booked", failures: [{ state: "Hold" }] })
-      // Where that was, the callee has said.
-      const context = Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))
-      expect(context).toMatchObject({ workflow: "Booked", state: "Confirm" })
-      // Failures before it were retried, and it was not.
-      expect(confirmed).toBe(3)
-
-      confirmed = 2
-      const own = Trip.implement(
-        {
-          Book: Book.catch(({ error, to }) => to.Stuck(typeof error === "string" ? error : error._tag))
-        },
-        { policy: (step) => step.catch(({ to }) => to.Broken("")) }
-      )
-      expect(yield* valueOf(Effect.provide(own.run(), booked))).toEqual({
-        _tag: "Stuck",
-        payload: "CompensationFailed"
+        // A failed compensation ends the run, and is neither retried nor caught.
+        const error: CompensationFailed = yield* failureOf(split(Effect.fail(new Boom({ id: "undo" }))).run())
+        expect(error._tag).toBe("CompensationFailed")
+        expect(errorOf(Exit.failCause(error.cause))).toEqual(new Boom({ id: "bad" }))
+        expect(time.entries.slice(3)).toEqual(["3600010 undo good"])
       })
-    })
   )
 
-  it.effect("leaves all defects of branches that call as they are", () =>
+  it.effect(
+    "a child's `CompensationFailed` bypasses the workflow-wide policy, but the calling state's own catch can handle it",
+    () =>
+      Effect.gen(function* () {
+        class Booked extends Workflow.define("Booked")
+          .failure(Schema.Union([CompensationFailed, Schema.String]))
+          .state("Hold", Schema.Void, ["Confirm"])
+          .state("Confirm", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Hold") {}
+        class Trip extends Workflow.define("Trip")
+          .fallback(["Broken"])
+          .state("Book", Schema.Void, ["Done", "Stuck"])
+          .exit("Done", Schema.Void)
+          .exit("Stuck", Schema.String)
+          .exit("Broken", Schema.String)
+          .start("Book") {}
+        let confirmed = 0
+        const booked = Workflow.layer(
+          Booked.implement({
+            Hold: Booked.task("Hold", ({ to }) => to.Confirm()).compensate({
+              Confirm: () => (confirmed === 3 ? Effect.fail("undo") : Effect.void)
+            }),
+            Confirm: ({ to }) => Effect.suspend(() => (++confirmed > 9 ? Effect.succeed(to.Done()) : Effect.fail("no")))
+          })
+        )
+        const Book = Trip.task(
+          "Book",
+          Workflow.call(Booked, () => undefined, {
+            Done: ({ payload, to }) =>
+              payload === undefined ? Effect.succeed(to.Done()) : Effect.succeed(to.Stuck(""))
+          })
+        )
+        const policy = Trip.implement(
+          { Book },
+          { policy: (step) => step.retry({ times: 5 }).catch(({ to }) => to.Broken("")) }
+        )
+        const exit = yield* settle(Effect.provide(policy.run(), booked))
+        expect(errorOf(exit)).toMatchObject({ workflow: "Booked", failures: [{ state: "Hold" }] })
+        // The failure context points to the child's state.
+        const context = Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))
+        expect(context).toMatchObject({ workflow: "Booked", state: "Confirm" })
+        // The two earlier failures were retried, but `CompensationFailed` was not.
+        expect(confirmed).toBe(3)
+
+        confirmed = 2
+        const own = Trip.implement(
+          {
+            Book: Book.catch(({ error, to }) => to.Stuck(typeof error === "string" ? error : error._tag))
+          },
+          { policy: (step) => step.catch(({ to }) => to.Broken("")) }
+        )
+        expect(yield* valueOf(Effect.provide(own.run(), booked))).toEqual({
+          _tag: "Stuck",
+          payload: "CompensationFailed"
+        })
+      })
+  )
+
+  it.effect("when two branches' child workflows both die, the run reports both defects instead of falling back", () =>
     Effect.gen(function* () {
       class Called extends Workflow.define("Called")
         .state("Work", Schema.Number, ["Done"])
@@ -759,7 +776,7 @@ describe("a fallback after steps that can be undone", () => {
         .exit("Done", Schema.Void)
         .exit("Broken", Schema.Void)
         .start("Work") {}
-      // The first one has died, and still cleans up when the second one does.
+      // The first child is still cleaning up after its defect when the second child dies.
       const called = Workflow.layer(
         Called.implement({
           Work: ({ payload, to }) => {

@@ -1,4 +1,4 @@
-/** Signals as branches: each goes to the first that accepts it, and is joined with the others. */
+/** Tests branches that wait for a signal (`Workflow.signal`). Each signal goes to the first branch that accepts it. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -72,8 +72,8 @@ const build = (accepts?: () => boolean) =>
     }).join(Join.all, ({ results, to }) => to.Published(results))
   })
 
-describe("a branch that waits for a signal", () => {
-  it.effect("takes the first one that it accepts, and strangers are dropped", () =>
+describe("branches that wait for a signal", () => {
+  it.effect("each branch receives the first signal that its filter accepts, and non-matching signals are ignored", () =>
     Effect.gen(function* () {
       const run = yield* payment.fork(directors)
       for (const by of ["Mallory", "Ada", "Ada", "Eve"]) yield* run.signal("Approval", { by })
@@ -81,7 +81,7 @@ describe("a branch that waits for a signal", () => {
     })
   )
 
-  it.effect("is stopped by a deadline, and by another signal", () =>
+  it.effect("the state's deadline or another signal's handler can end the step while branches are still waiting", () =>
     Effect.gen(function* () {
       const late = yield* payment.fork(directors)
       const cancelled = yield* payment.fork(directors)
@@ -95,7 +95,7 @@ describe("a branch that waits for a signal", () => {
     })
   )
 
-  it.effect("takes one that has come before the branch began", () =>
+  it.effect("a branch receives a signal that arrived before the branch started", () =>
     Effect.gen(function* () {
       const run = yield* oneByOne.fork(directors)
       for (const by of ["Eve", "Bob", "Ada"]) yield* run.signal("Approval", { by })
@@ -103,7 +103,7 @@ describe("a branch that waits for a signal", () => {
     })
   )
 
-  it.effect("stands beside other branches, in any order", () =>
+  it.effect("signal branches can be joined with ordinary branches, and their signals may arrive in any order", () =>
     Effect.gen(function* () {
       const run = yield* build().fork()
       yield* run.signal("Signed", "Ada")
@@ -114,7 +114,7 @@ describe("a branch that waits for a signal", () => {
     })
   )
 
-  it.effect("dies of what its function throws, and not the sender", () =>
+  it.effect("if a branch's signal filter throws, the run dies but the sender succeeds", () =>
     Effect.gen(function* () {
       const run = yield* build(() => {
         throw new Error("bug")
@@ -125,9 +125,9 @@ describe("a branch that waits for a signal", () => {
   )
 })
 
-describe("in a durable run, a branch that waits for a signal", () => {
+describe("branches that wait for a signal in a durable run", () => {
   it.effect.each([undefined, [true], [false, true, true]])(
-    "keeps what it has taken, where processes die by %j",
+    "signals that branches have already received survive parking and crashes (crash pattern: %j)",
     (pattern) =>
       Effect.gen(function* () {
         const memory = new MemoryDatabase()
@@ -162,9 +162,9 @@ describe("in a durable run, a branch that waits for a signal", () => {
   )
 
   it.effect.each([
-    ["its items come one after the other", streamed],
-    ["a later branch needs the first signal", oneByOne]
-  ] as const)("takes all signals and writes little, where %s", ([, workflow]) =>
+    ["the items come from a slow stream", streamed],
+    ["the first signal is for a branch that starts later", oneByOne]
+  ] as const)("every signal reaches its branch within 10 journal commits when %s", ([, workflow]) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       let commits = 0
@@ -187,7 +187,7 @@ describe("in a durable run, a branch that waits for a signal", () => {
     })
   )
 
-  it.effect("waits in its process beside a function whose value is not kept", () =>
+  it.effect("signal branches join correctly with an ordinary branch whose result is not stored in the journal", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const done = yield* passing(

@@ -1,4 +1,7 @@
-/** The function of a branch is asked about many signals, and sees each of them in its context. */
+/**
+ * Tests that a branch's signal filter, which is called for many signals, sees the right signal in its context each
+ * time.
+ */
 import { assert, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -9,26 +12,31 @@ class Vote extends Workflow.define("Vote")
   .exit("Done", Schema.Array(Schema.Int))
   .start("Collect") {}
 
-const collect = (kept: Array<{ readonly item: number; readonly signal: number }>) => ({
+const collect = (filterCalls: Array<{ readonly item: number; readonly signal: number }>) => ({
   byName: Vote.forEach(
     "Collect",
     ({ payload }) => payload,
-    Workflow.signal("Cast", ({ item, signal }) => kept.push({ item, signal }) > 0 && item === signal)
+    Workflow.signal("Cast", ({ item, signal }) => filterCalls.push({ item, signal }) > 0 && item === signal)
   ),
   whole: Vote.forEach(
     "Collect",
     ({ payload }) => payload,
-    Workflow.signal("Cast", (context) => kept.push(context) > 0 && context.item === context.signal)
+    Workflow.signal("Cast", (context) => filterCalls.push(context) > 0 && context.item === context.signal)
   )
 })
 
-it.effect.each(["byName", "whole"] as const)("signals in reverse order find their branches: %s", (kind) =>
-  Effect.gen(function* () {
-    const kept: Parameters<typeof collect>[0] = []
-    const Collect = collect(kept)[kind].join(Join.all, ({ results, to }) => to.Done(results))
-    const run = yield* Vote.implement({ Collect }).fork([1, 2, 3])
-    for (const signal of [3, 2, 1]) yield* run.signal("Cast", signal)
-    assert.deepStrictEqual((yield* Fiber.join(run.fiber)).payload, [1, 2, 3])
-    assert.strictEqual(kept.map(({ item, signal }) => `${item}:${signal}`).join(" "), "1:3 2:3 3:3 1:2 2:2 1:1")
-  })
+it.effect.each(["byName", "whole"] as const)(
+  "signals sent in reverse order reach the right branches, and each filter call sees its own signal (%s)",
+  (kind) =>
+    Effect.gen(function* () {
+      const filterCalls: Parameters<typeof collect>[0] = []
+      const Collect = collect(filterCalls)[kind].join(Join.all, ({ results, to }) => to.Done(results))
+      const run = yield* Vote.implement({ Collect }).fork([1, 2, 3])
+      for (const signal of [3, 2, 1]) yield* run.signal("Cast", signal)
+      assert.deepStrictEqual((yield* Fiber.join(run.fiber)).payload, [1, 2, 3])
+      assert.strictEqual(
+        filterCalls.map(({ item, signal }) => `${item}:${signal}`).join(" "),
+        "1:3 2:3 3:3 1:2 2:2 1:1"
+      )
+    })
 )

@@ -1,4 +1,4 @@
-/** Signals: what a run is sent from outside, kept until a state waits for it, and taken once. */
+/** Tests signals, which are sent to a run from outside, queued until a state waits for them, and handled once. */
 import { describe, expect, it } from "@effect/vitest"
 import { Array, Context, Effect, Exit, Fiber, Layer, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -7,7 +7,7 @@ import { untyped } from "../../support/loose.ts"
 import { Boom, defectsOf, ended, errorOf, isInterrupted, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Timeline } from "../../support/timeline.ts"
 
-/** Is drafted for 100 milliseconds, and then waits. */
+/** Spends 100 milliseconds in `Draft`, and then waits for a signal in `Review`. */
 class Request extends Workflow.define("Request")
   .signal("Approval", Schema.Struct({ by: Schema.String }))
   .signal("Withdrawal", Schema.Void)
@@ -26,27 +26,29 @@ const Review = Request.wait("Review", {
 
 const request = Request.implement({ Draft, Review })
 
-/** Forks a run, and lets it come to its wait. */
+/** Forks a run and advances the clock until the run is waiting. */
 const waiting = (id: string) => Effect.tap(request.fork("plan", { id }), TestClock.adjust(100))
 
-/** What sending a signal to nobody fails with. */
+/** The error for a signal to an unknown run. */
 const notFound = (runId: string) => new RunNotFound({ workflow: "Request", runId })
 
-/** What a handle says, which knows that its run was there. */
+/** The error for a signal sent through the handle of a run that has ended. */
 const hasEnded = (runId: string) => new RunNotFound({ workflow: "Request", runId, hasEnded: true })
 
-describe("a signal", () => {
-  it.effect("goes where its function says, with the payloads of signal and state", () =>
-    Effect.gen(function* () {
-      const handle = yield* waiting("a")
-      expect(handle.fiber.pollUnsafe()).toBeUndefined()
-      expect(yield* handle.state).toBe("Review")
-      yield* handle.signal("Approval", { by: "Ada" })
-      expect(yield* Fiber.join(handle.fiber)).toEqual({ _tag: "Approved", payload: "plan by Ada" })
-    })
+describe("sending a signal", () => {
+  it.effect(
+    "a signal's handler receives the payloads of both the signal and the state, and chooses the transition",
+    () =>
+      Effect.gen(function* () {
+        const handle = yield* waiting("a")
+        expect(handle.fiber.pollUnsafe()).toBeUndefined()
+        expect(yield* handle.state).toBe("Review")
+        yield* handle.signal("Approval", { by: "Ada" })
+        expect(yield* Fiber.join(handle.fiber)).toEqual({ _tag: "Approved", payload: "plan by Ada" })
+      })
   )
 
-  it.effect("needs no payload when its schema is void", () =>
+  it.effect("a signal with a void schema can be sent without a payload", () =>
     Effect.gen(function* () {
       const handle = yield* waiting("a")
       yield* handle.signal("Withdrawal")
@@ -54,7 +56,7 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("is sent through the handle, the workflow, or the definition and its Layer", () =>
+  it.effect("a signal can be sent through the run's handle, the workflow, or the definition with its Layer", () =>
     Effect.gen(function* () {
       const first = yield* waiting("first")
       yield* first.signal("Approval", { by: "the handle" })
@@ -78,7 +80,7 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("reaches a run that is waited for, and not only one that was forked", () =>
+  it.effect("a signal reaches a run that was started with `run` rather than `fork`", () =>
     Effect.gen(function* () {
       const run = yield* Effect.forkChild(request.run("plan", { id: "a" }))
       yield* TestClock.adjust(100)
@@ -91,7 +93,7 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("can be sent as soon as the run is forked, by its handle", () =>
+  it.effect("a signal can be sent through the handle immediately after `fork` returns", () =>
     Effect.gen(function* () {
       const handle = yield* request.fork("plan")
       yield* handle.signal("Withdrawal")
@@ -100,7 +102,7 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("can be sent as soon as the run is forked, by its id", () =>
+  it.effect("a signal can be sent by run id immediately after `fork` returns", () =>
     Effect.gen(function* () {
       const handle = yield* request.fork("plan", { id: "a" })
       yield* request.signal("a", "Withdrawal")
@@ -109,7 +111,7 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("that comes before its wait is kept", () =>
+  it.effect("a signal that arrives before its wait is queued and handled when the wait begins", () =>
     Effect.gen(function* () {
       const handle = yield* request.fork("plan", { id: "a" })
       yield* TestClock.adjust(50)
@@ -120,7 +122,7 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("is the first that came, whichever of the names it has", () =>
+  it.effect("a wait for several signal names handles the queued signal that arrived first", () =>
     Effect.gen(function* () {
       const handle = yield* request.fork("plan")
       yield* handle.signal("Withdrawal")
@@ -130,7 +132,7 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("is the run's own", () =>
+  it.effect("a signal reaches only the run that it is addressed to", () =>
     Effect.gen(function* () {
       const first = yield* waiting("first")
       const second = yield* waiting("second")
@@ -143,7 +145,7 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("can be sent by the run to itself", () =>
+  it.effect("a run can send a signal to itself from one of its handlers", () =>
     Effect.gen(function* () {
       const itself: Workflow.Workflow<typeof Request, RunNotFound, never> = Request.implement({
         *Draft({ payload, run, to }) {
@@ -156,7 +158,7 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("that is not declared is refused, and leaves the run as it was", () =>
+  it.effect("sending an undeclared signal is a defect for the sender, and does not affect the run", () =>
     Effect.gen(function* () {
       const handle = yield* waiting("a")
       const send = untyped<(id: string, name: string) => Effect.Effect<void, RunNotFound>>(request.signal)
@@ -169,8 +171,11 @@ describe("a signal", () => {
   )
 })
 
-describe("signals that are kept", () => {
-  /** From its tenth millisecond it waits for numbers until it is told to stop, takes one more, and gives them in order. */
+describe("queued signals", () => {
+  /**
+   * After 10 milliseconds, collects numbers until it receives `Stop`. Then takes one more number and returns them all
+   * in order.
+   */
   class Collect extends Workflow.define("Collect")
     .signal("Item", Schema.Number)
     .signal("Stop", Schema.Void)
@@ -194,7 +199,7 @@ describe("signals that are kept", () => {
     })
   })
 
-  it.effect("are taken once each, the oldest first", () =>
+  it.effect("queued signals are handled once each, oldest first", () =>
     Effect.gen(function* () {
       const handle = yield* collect.fork()
       for (const item of [3, 1, 2]) yield* handle.signal("Item", item)
@@ -207,7 +212,7 @@ describe("signals that are kept", () => {
     })
   )
 
-  it.effect("are taken as they come by a state that is entered again and again", () =>
+  it.effect("a wait that loops back to itself handles signals in the order they arrive", () =>
     Effect.gen(function* () {
       const handle = yield* collect.fork()
       yield* TestClock.adjust(10)
@@ -218,7 +223,7 @@ describe("signals that are kept", () => {
     })
   )
 
-  it.effect("are passed over by a state that does not wait for them, and keep their order", () =>
+  it.effect("a wait skips queued signals that it has no handler for, and takes the oldest matching signal", () =>
     Effect.gen(function* () {
       const handle = yield* collect.fork()
       yield* handle.signal("Stop")
@@ -229,7 +234,7 @@ describe("signals that are kept", () => {
     })
   )
 
-  it.effect("may be thousands", () =>
+  it.effect("5,000 queued signals are all handled in order", () =>
     Effect.gen(function* () {
       const items = Array.range(1, 5_000)
       const handle = yield* collect.fork()
@@ -242,8 +247,8 @@ describe("signals that are kept", () => {
   )
 })
 
-describe("a function for a signal", () => {
-  it.effect("is given all that any other function of a handler is", () =>
+describe("signal handlers", () => {
+  it.effect("a signal handler receives the usual handler context plus the signal's payload", () =>
     Effect.gen(function* () {
       class Counted extends Workflow.define("Counted")
         .signal("Go", Schema.Number)
@@ -274,37 +279,39 @@ describe("a function for a signal", () => {
     })
   )
 
-  it.effect("can wait, use services, and acquire what is released at the end of the visit", () =>
-    Effect.gen(function* () {
-      class Names extends Context.Service<Names, { readonly of: (id: string) => Effect.Effect<string> }>()(
-        "test/Names"
-      ) {}
-      const time = new Timeline()
-      const named = Request.implement({
-        Draft,
-        Review: Request.wait("Review", {
-          *Approval({ signal, to }) {
-            yield* time.resource("ledger")
-            const name = yield* Names.use((_) => _.of(signal.by))
-            yield* time.mark(name)
-            return to.Approved(name)
-          },
-          Withdrawal: ({ to }) => Effect.succeed(to.Closed(""))
+  it.effect(
+    "a signal handler can be asynchronous, use services, and acquire resources that are released when the step ends",
+    () =>
+      Effect.gen(function* () {
+        class Names extends Context.Service<Names, { readonly of: (id: string) => Effect.Effect<string> }>()(
+          "test/Names"
+        ) {}
+        const time = new Timeline()
+        const named = Request.implement({
+          Draft,
+          Review: Request.wait("Review", {
+            *Approval({ signal, to }) {
+              yield* time.resource("ledger")
+              const name = yield* Names.use((_) => _.of(signal.by))
+              yield* time.mark(name)
+              return to.Approved(name)
+            },
+            Withdrawal: ({ to }) => Effect.succeed(to.Closed(""))
+          })
         })
+        const program = Effect.gen(function* () {
+          const handle = yield* named.fork("plan")
+          yield* handle.signal("Approval", { by: "ada" })
+          yield* TestClock.adjust(150)
+          expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Approved", payload: "Ada L." }))
+        })
+        const names = Layer.succeed(Names, Names.of({ of: () => succeedAfter(50, "Ada L.") }))
+        yield* Effect.provide(program, names)
+        expect(time.entries).toEqual(["100 ledger acquired", "150 Ada L.", "150 ledger released"])
       })
-      const program = Effect.gen(function* () {
-        const handle = yield* named.fork("plan")
-        yield* handle.signal("Approval", { by: "ada" })
-        yield* TestClock.adjust(150)
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Approved", payload: "Ada L." }))
-      })
-      const names = Layer.succeed(Names, Names.of({ of: () => succeedAfter(50, "Ada L.") }))
-      yield* Effect.provide(program, names)
-      expect(time.entries).toEqual(["100 ledger acquired", "150 Ada L.", "150 ledger released"])
-    })
   )
 
-  it.effect("that dies ends the run with its defect", () =>
+  it.effect("a run dies if its signal handler throws", () =>
     Effect.gen(function* () {
       const bug = new Error("bug")
       const broken = Request.implement({
@@ -326,51 +333,55 @@ describe("a function for a signal", () => {
 })
 
 describe("policies around a wait", () => {
-  it.effect("may begin it twice: each signal is taken by one of the two, and their limit stays", () =>
-    Effect.gen(function* () {
-      const taken: Array<string> = []
-      const twice = Request.wait("Review", {
-        Approval: ({ signal, to }) => {
-          taken.push(signal.by)
-          return to.Approved(signal.by)
-        }
-      })
-        .after("1 hour", ({ to }) => to.Closed("late"))
-        .guard((wait) =>
-          Effect.gen(function* () {
-            const first = yield* Effect.forkChild(wait)
-            const second = yield* Effect.forkChild(wait)
-            return yield* Effect.race(Fiber.join(first), Effect.delay(Fiber.join(second), "1 minute"))
-          })
-        )
-      const signalled = yield* Request.implement({ Draft, Review: twice }).fork("plan")
-      yield* TestClock.adjust(100)
-      yield* signalled.signal("Approval", { by: "Ada" })
-      expect(yield* Fiber.join(signalled.fiber)).toEqual({ _tag: "Approved", payload: "Ada" })
-      expect(taken).toEqual(["Ada"])
+  it.effect(
+    "if a guard starts a wait twice concurrently, a signal is handled only once and the deadline still applies",
+    () =>
+      Effect.gen(function* () {
+        const taken: Array<string> = []
+        const twice = Request.wait("Review", {
+          Approval: ({ signal, to }) => {
+            taken.push(signal.by)
+            return to.Approved(signal.by)
+          }
+        })
+          .after("1 hour", ({ to }) => to.Closed("late"))
+          .guard((wait) =>
+            Effect.gen(function* () {
+              const first = yield* Effect.forkChild(wait)
+              const second = yield* Effect.forkChild(wait)
+              return yield* Effect.race(Fiber.join(first), Effect.delay(Fiber.join(second), "1 minute"))
+            })
+          )
+        const signalled = yield* Request.implement({ Draft, Review: twice }).fork("plan")
+        yield* TestClock.adjust(100)
+        yield* signalled.signal("Approval", { by: "Ada" })
+        expect(yield* Fiber.join(signalled.fiber)).toEqual({ _tag: "Approved", payload: "Ada" })
+        expect(taken).toEqual(["Ada"])
 
-      const late = yield* Request.implement({ Draft, Review: twice }).fork("plan")
-      yield* TestClock.adjust("1 hour")
-      expect(late.fiber.pollUnsafe()).toBeUndefined()
-      yield* TestClock.adjust(100)
-      expect(yield* Fiber.join(late.fiber)).toEqual({ _tag: "Closed", payload: "late" })
-    })
+        const late = yield* Request.implement({ Draft, Review: twice }).fork("plan")
+        yield* TestClock.adjust("1 hour")
+        expect(late.fiber.pollUnsafe()).toBeUndefined()
+        yield* TestClock.adjust(100)
+        expect(yield* Fiber.join(late.fiber)).toEqual({ _tag: "Closed", payload: "late" })
+      })
   )
 
-  it.effect("may give the second wait up: the first one still takes its signal", () =>
-    Effect.gen(function* () {
-      const review = Review.guard((wait) =>
-        Effect.gen(function* () {
-          const first = yield* Effect.forkChild(wait)
-          yield* Effect.timeoutOption(wait, "1 second")
-          return yield* Fiber.join(first)
-        })
-      )
-      const run = yield* Request.implement({ Draft, Review: review }).fork("plan")
-      yield* TestClock.adjust("1 minute")
-      yield* run.signal("Withdrawal")
-      expect(yield* Fiber.join(run.fiber)).toEqual({ _tag: "Closed", payload: "plan" })
-    })
+  it.effect(
+    "if a guard starts a wait twice and abandons the second copy, the first copy still receives the signal",
+    () =>
+      Effect.gen(function* () {
+        const review = Review.guard((wait) =>
+          Effect.gen(function* () {
+            const first = yield* Effect.forkChild(wait)
+            yield* Effect.timeoutOption(wait, "1 second")
+            return yield* Fiber.join(first)
+          })
+        )
+        const run = yield* Request.implement({ Draft, Review: review }).fork("plan")
+        yield* TestClock.adjust("1 minute")
+        yield* run.signal("Withdrawal")
+        expect(yield* Fiber.join(run.fiber)).toEqual({ _tag: "Closed", payload: "plan" })
+      })
   )
 
   const flaky = Request.wait("Review", {
@@ -381,7 +392,7 @@ describe("policies around a wait", () => {
     Withdrawal: ({ payload, to }) => to.Closed(payload)
   })
 
-  it.effect("retry finds the signal that the failed attempt took", () =>
+  it.effect("`retry` gives the next attempt the same signal that the failed attempt was handling", () =>
     Effect.gen(function* () {
       const seen: Array<string> = []
       const Review = Request.wait("Review", {
@@ -402,7 +413,7 @@ describe("policies around a wait", () => {
     })
   )
 
-  it.effect("catch takes what the function of a signal fails with", () =>
+  it.effect("`catchTag` receives the failure of a signal handler", () =>
     Effect.gen(function* () {
       const caught = flaky.catchTag("Boom", ({ error, to }) => to.Closed(error.id))
       const handle = yield* Request.implement({ Draft, Review: caught }).fork("plan")
@@ -412,7 +423,7 @@ describe("policies around a wait", () => {
     })
   )
 
-  it.effect("without one, a failure is that of the run", () =>
+  it.effect("an uncaught failure of a signal handler fails the run", () =>
     Effect.gen(function* () {
       const handle = yield* Request.implement({ Draft, Review: flaky }).fork("plan")
       yield* handle.signal("Approval", { by: "nobody" })
@@ -421,7 +432,7 @@ describe("policies around a wait", () => {
     })
   )
 
-  it.effect("timeout bounds the wait", () =>
+  it.effect("`timeout` fails a wait with `StateTimeout` if no signal arrives in time", () =>
     Effect.gen(function* () {
       const limited = Request.implement({ Draft, Review: Review.timeout("1 second") })
       const late = yield* limited.fork("plan")
@@ -437,7 +448,7 @@ describe("policies around a wait", () => {
     })
   )
 
-  it.effect("a timeout loses no signal: one that comes later is there for the next wait", () =>
+  it.effect("a signal that arrives at or just after a wait's timeout is not lost", () =>
     Effect.gen(function* () {
       class Escalate extends Workflow.define("Escalate")
         .signal("Answer", Schema.String)
@@ -457,7 +468,8 @@ describe("policies around a wait", () => {
       yield* TestClock.adjust(30)
       expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: "boss: yes" }))
 
-      // At the very moment of the timeout, before it or after it, the signal is taken by one of the two, and once.
+      // A signal that is sent at the exact moment of the timeout is handled by one of the two waits, whichever event
+      // comes first.
       const sender = (id: string) =>
         Effect.forkChild(
           Effect.andThen(Effect.sleep(100), Effect.orDie(escalate.signal(id, "Answer", "on the stroke")))
@@ -476,7 +488,7 @@ describe("policies around a wait", () => {
     })
   )
 
-  it.effect("retry after a timeout finds the signal that came in between", () =>
+  it.effect("a wait that is retried after timeouts handles a signal that arrives during a later attempt", () =>
     Effect.gen(function* () {
       const again = Request.implement({
         Draft,
@@ -490,8 +502,8 @@ describe("policies around a wait", () => {
   )
 })
 
-describe("a run that waits", () => {
-  it.effect("is interrupted at once, and leaves nothing behind", () =>
+describe("a run that is waiting for a signal", () => {
+  it.effect("a waiting run is interrupted immediately, and its id can then be reused", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const handle = yield* waiting("a")
@@ -500,7 +512,7 @@ describe("a run that waits", () => {
       expect(isInterrupted(ended(handle.fiber))).toBe(true)
       expect(yield* Effect.flip(request.signal("a", "Withdrawal"))).toEqual(notFound("a"))
       expect(yield* Effect.flip(handle.signal("Withdrawal"))).toEqual(hasEnded("a"))
-      // The id is free, and the new run has nothing of the old one.
+      // The id is free again, and the new run inherits nothing from the old one.
       const again = yield* waiting("a")
       yield* TestClock.adjust("1 day")
       expect(again.fiber.pollUnsafe()).toBeUndefined()
@@ -509,7 +521,7 @@ describe("a run that waits", () => {
     })
   )
 
-  it.effect("takes what it had not taken with it", () =>
+  it.effect("an interrupted run's queued signals are not delivered to a new run with the same id", () =>
     Effect.gen(function* () {
       const first = yield* request.fork("plan", { id: "a" })
       yield* TestClock.adjust(50)
@@ -521,7 +533,7 @@ describe("a run that waits", () => {
     })
   )
 
-  it.effect("can be one of thousands, each with its own signal", () =>
+  it.effect("2,000 runs can wait at the same time, and each receives only its own signal", () =>
     Effect.gen(function* () {
       const ids = Array.makeBy(2_000, (i) => `run-${i}`)
       const handles = yield* Effect.forEach(ids, (id) => request.fork(id, { id }))
@@ -545,7 +557,7 @@ describe("a run that waits", () => {
     })
   )
 
-  it.effect("is ended by the limit of the run, and is not found any more", () =>
+  it.effect("a waiting run fails with `RunTimeout` at its time limit, and later signals fail with `RunNotFound`", () =>
     Effect.gen(function* () {
       const handle = yield* request.fork("plan", { id: "a", timeout: "1 minute" })
       yield* TestClock.adjust("1 minute")
@@ -554,7 +566,7 @@ describe("a run that waits", () => {
     })
   )
 
-  it.effect("tells that it waits, the signal that comes, and when it has left its state", () =>
+  it.effect("the run emits `Waiting`, then `Signalled` when the signal arrives, then `TransitionTaken`", () =>
     Effect.gen(function* () {
       const handle = yield* waiting("a")
       yield* TestClock.adjust(900)
@@ -580,8 +592,8 @@ describe("a run that waits", () => {
   )
 })
 
-describe("a signal to no run", () => {
-  it.effect("fails with RunNotFound, which names workflow and run", () =>
+describe("sending a signal to a run that is not in progress", () => {
+  it.effect("a signal to an unknown id fails with `RunNotFound`, which names the workflow and the run", () =>
     Effect.gen(function* () {
       const error = yield* Effect.flip(request.signal("nobody", "Withdrawal"))
       expect(error).toEqual(notFound("nobody"))
@@ -593,7 +605,7 @@ describe("a signal to no run", () => {
     })
   )
 
-  it.effect("is one to a run that has ended, however it did", () =>
+  it.effect("a signal to an ended run fails with `RunNotFound`, however the run ended", () =>
     Effect.gen(function* () {
       const ways = {
         "reached an exit": Effect.succeed("exit" as const),
@@ -615,7 +627,7 @@ describe("a signal to no run", () => {
     })
   )
 
-  it.effect("is one to a run of another workflow, or of another Layer of the same", () =>
+  it.effect("a signal sent through another implementation or Layer of the same definition does not find the run", () =>
     Effect.gen(function* () {
       const other = Request.implement({ Draft, Review })
       yield* waiting("a")
@@ -629,11 +641,11 @@ describe("a signal to no run", () => {
     })
   )
 
-  it.effect("is one to a run that was described and not started", () =>
+  it.effect("a signal fails with `RunNotFound` if the Effect returned by `run` has not been executed yet", () =>
     Effect.gen(function* () {
       const run = request.run("plan", { id: "a" })
       expect(yield* Effect.flip(request.signal("a", "Withdrawal"))).toEqual(notFound("a"))
-      // The same description can be run any number of times, one after the other.
+      // The same Effect can be executed any number of times in sequence.
       for (const _ of [1, 2]) {
         const fiber = yield* Effect.forkChild(run)
         yield* TestClock.adjust(100)
@@ -644,8 +656,8 @@ describe("a signal to no run", () => {
   )
 })
 
-describe("two runs of one id", () => {
-  it.effect("cannot be in progress at once: the second fails, and the first goes on", () =>
+describe("two runs with the same id", () => {
+  it.effect("starting a run with an id that is in use fails with `RunIdInUse`, and the first run continues", () =>
     Effect.gen(function* () {
       const first = yield* waiting("a")
       const exit = yield* settle(request.run("other", { id: "a" }))
@@ -658,7 +670,7 @@ describe("two runs of one id", () => {
     })
   )
 
-  it.effect("do no work before that is found out", () =>
+  it.effect("a run that is rejected for a duplicate id executes no handlers", () =>
     Effect.gen(function* () {
       let drafted = 0
       const counted = Request.implement({
@@ -675,7 +687,7 @@ describe("two runs of one id", () => {
     })
   )
 
-  it.effect("can follow each other, and can be of two workflows", () =>
+  it.effect("an id can be reused after its run ends, or at the same time by a different workflow", () =>
     Effect.gen(function* () {
       for (const _ of [1, 2]) {
         const handle = yield* waiting("a")
@@ -692,26 +704,24 @@ describe("two runs of one id", () => {
     })
   )
 
-  it.effect(
-    "cannot be in progress at once where there are no signals either, unless a random id is given to each",
-    () =>
-      Effect.gen(function* () {
-        class Silent extends Workflow.define("Silent")
-          .state("Work", Schema.Void, ["Done"])
-          .exit("Done", Schema.String)
-          .start("Work") {}
-        const silent = Silent.implement({ Work: ({ run, to }) => succeedAfter(10, to.Done(run.id)) })
-        const first = yield* silent.fork(undefined, { id: "a" })
-        const exit = yield* settle(silent.run(undefined, { id: "a" }))
-        expect(errorOf(exit)).toEqual(new RunIdInUse({ workflow: "Silent", runId: "a" }))
-        expect((yield* valueOf(Fiber.join(first.fiber))).payload).toBe("a")
-        const others = Effect.all([silent.run(), silent.run()], { concurrency: "unbounded" })
-        expect(new Set((yield* valueOf(others)).map((outcome) => outcome.payload)).size).toBe(2)
-      })
+  it.effect("a workflow without signals also rejects a duplicate id, while runs with generated ids can overlap", () =>
+    Effect.gen(function* () {
+      class Silent extends Workflow.define("Silent")
+        .state("Work", Schema.Void, ["Done"])
+        .exit("Done", Schema.String)
+        .start("Work") {}
+      const silent = Silent.implement({ Work: ({ run, to }) => succeedAfter(10, to.Done(run.id)) })
+      const first = yield* silent.fork(undefined, { id: "a" })
+      const exit = yield* settle(silent.run(undefined, { id: "a" }))
+      expect(errorOf(exit)).toEqual(new RunIdInUse({ workflow: "Silent", runId: "a" }))
+      expect((yield* valueOf(Fiber.join(first.fiber))).payload).toBe("a")
+      const others = Effect.all([silent.run(), silent.run()], { concurrency: "unbounded" })
+      expect(new Set((yield* valueOf(others)).map((outcome) => outcome.payload)).size).toBe(2)
+    })
   )
 })
 
-describe("a signal to a called workflow", () => {
+describe("sending a signal to a child workflow", () => {
   class Purchase extends Workflow.define("Purchase")
     .signal("Approval", Schema.Struct({ by: Schema.String }))
     .state("Permit", Schema.String, ["Ask"])
@@ -727,25 +737,27 @@ describe("a signal to a called workflow", () => {
     Ask: Purchase.wait("Ask", { Approval: ({ payload, signal, to }) => to.Done(`${payload}, then by ${signal.by}`) })
   })
 
-  it.effect("is sent by the id of its run: that of the caller and the state", () =>
-    Effect.gen(function* () {
-      const program = Effect.gen(function* () {
-        const handle = yield* purchase.fork("plan", { id: "a" })
-        yield* TestClock.adjust(100)
-        // The caller has a signal of the same name, which is another.
-        yield* handle.signal("Approval", { by: "Bob" })
-        yield* TestClock.adjust("1 day")
-        expect(yield* handle.state).toBe("Permit")
-        expect(yield* Effect.flip(Request.signal("a", "Withdrawal"))).toEqual(notFound("a"))
-        yield* Request.signal("a/Permit", "Approval", { by: "Ada" })
-        expect((yield* Fiber.join(handle.fiber)).payload).toBe("plan by Ada, then by Bob")
-        expect(yield* Effect.flip(Request.signal("a/Permit", "Withdrawal"))).toEqual(notFound("a/Permit"))
+  it.effect(
+    "a child is addressed by its parent's id and the calling state, and does not receive the parent's signals",
+    () =>
+      Effect.gen(function* () {
+        const program = Effect.gen(function* () {
+          const handle = yield* purchase.fork("plan", { id: "a" })
+          yield* TestClock.adjust(100)
+          // The parent declares a signal with the same name, but it is a separate signal.
+          yield* handle.signal("Approval", { by: "Bob" })
+          yield* TestClock.adjust("1 day")
+          expect(yield* handle.state).toBe("Permit")
+          expect(yield* Effect.flip(Request.signal("a", "Withdrawal"))).toEqual(notFound("a"))
+          yield* Request.signal("a/Permit", "Approval", { by: "Ada" })
+          expect((yield* Fiber.join(handle.fiber)).payload).toBe("plan by Ada, then by Bob")
+          expect(yield* Effect.flip(Request.signal("a/Permit", "Withdrawal"))).toEqual(notFound("a/Permit"))
+        })
+        yield* Effect.provide(program, Workflow.layer(Request.implement({ Draft, Review })))
       })
-      yield* Effect.provide(program, Workflow.layer(Request.implement({ Draft, Review })))
-    })
   )
 
-  it.effect("finds nobody once the caller was interrupted", () =>
+  it.effect("a signal to a child fails with `RunNotFound` after its parent has been interrupted", () =>
     Effect.gen(function* () {
       const program = Effect.gen(function* () {
         const handle = yield* purchase.fork("plan", { id: "a" })
@@ -758,8 +770,8 @@ describe("a signal to a called workflow", () => {
   )
 })
 
-describe("the graph", () => {
-  it("shows the signals of the definition, and those a state waits for", () => {
+describe("signals in the workflow's graph", () => {
+  it("the graph lists the declared signals and the signals that each wait handles", () => {
     expect(Request.graph.signals.map((signal) => signal.name)).toEqual(["Approval", "Withdrawal"])
     const review = request.graph.places.find((place) => place.name === "Review")
     expect(review?.work).toEqual({ kind: "wait", signals: ["Approval", "Withdrawal"], policies: [] })

@@ -1,4 +1,4 @@
-/** Snapshot of a forked run at any moment, in the form of durable runs. */
+/** Tests the snapshot of a forked run, which has the same shape as the snapshot of a durable run. */
 import { describe, expect, it } from "@effect/vitest"
 import { DateTime, Effect, Exit, Fiber, Layer, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -34,8 +34,8 @@ const request = Request.implement({
 
 const at = (millis: number) => DateTime.makeUnsafe(millis)
 
-describe("a run", () => {
-  it.effect("says where it is, what it waits for and until when, and what has come of it", () =>
+describe("the `snapshot` of a run handle", () => {
+  it.effect("the snapshot shows the current state, the awaited signals and the deadline, and finally the outcome", () =>
     Effect.gen(function* () {
       const run = yield* request.fork("a", { id: "r" })
       const always = { id: "r", version: 1, input: "a", tags: {}, startedAt: at(0), attempt: 1 }
@@ -60,7 +60,7 @@ describe("a run", () => {
     })
   )
 
-  describe("waits only as long as nothing is done:", () => {
+  describe("the status while a run is idle", () => {
     class Parcel extends Workflow.define("Parcel")
       .signal("Scan", Schema.Void)
       .state("Move", Schema.Void, ["Done"])
@@ -75,34 +75,36 @@ describe("a run", () => {
       })
     }
     const handlers = {
-      "a wait whose time is up": wait.after(20, done),
-      "a wait that its timeout ends": wait.timeout(20).catch(done),
+      "a wait that reaches its deadline": wait.after(20, done),
+      "a wait that times out": wait.timeout(20).catch(done),
       "a pause": Parcel.pause("Move", 20, done),
-      "a retry": Parcel.task("Move", ({ attempt, ...context }) =>
+      "a retry delay": Parcel.task("Move", ({ attempt, ...context }) =>
         attempt === 1 ? Effect.fail("no" as const) : done({ attempt, ...context })
       ).retry({ schedule: Schedule.spaced(20) }),
-      "a retry that a timeout ends": Parcel.task("Move", () => Effect.fail("no" as const))
+      "a retry delay that is cut short by a timeout": Parcel.task("Move", () => Effect.fail("no" as const))
         .retry({ schedule: Schedule.spaced("1 hour") })
         .timeout(20)
         .catch(done),
-      "a poll": asked()
+      "a poll interval": asked()
     }
 
-    it.effect.each(Object.entries(handlers))("%s", ([_, Move]) =>
-      Effect.gen(function* () {
-        const run = yield* Parcel.implement({ Move }).fork(undefined)
-        yield* TestClock.adjust(19)
-        expect(yield* run.snapshot).toMatchObject({ status: "waiting", state: "Move", since: at(0) })
-        yield* TestClock.adjust(5)
-        const working = { status: "running", state: "Move", since: at(20), waitsFor: [], wakeAt: undefined }
-        expect(yield* run.snapshot).toMatchObject(working)
-        yield* TestClock.adjust(10)
-        expect(yield* run.snapshot).toMatchObject({ status: "done" })
-      })
+    it.effect.each(Object.entries(handlers))(
+      "the status is `waiting` during %s, and `running` once a handler executes again",
+      ([_, Move]) =>
+        Effect.gen(function* () {
+          const run = yield* Parcel.implement({ Move }).fork(undefined)
+          yield* TestClock.adjust(19)
+          expect(yield* run.snapshot).toMatchObject({ status: "waiting", state: "Move", since: at(0) })
+          yield* TestClock.adjust(5)
+          const working = { status: "running", state: "Move", since: at(20), waitsFor: [], wakeAt: undefined }
+          expect(yield* run.snapshot).toMatchObject(working)
+          yield* TestClock.adjust(10)
+          expect(yield* run.snapshot).toMatchObject({ status: "done" })
+        })
     )
   })
 
-  it.effect("is at the next place already while it waits to enter that", () =>
+  it.effect("during a delayed transition, the snapshot already shows the target state, with the status `waiting`", () =>
     Effect.gen(function* () {
       const late = Request.implement({
         Draft: ({ to }) => to.Review.after("1 minute", { text: "b" }),
@@ -120,7 +122,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("is being undone, and then undone, at an exit that rolls back", () =>
+  it.effect("at an exit that rolls back, the status is `undoing` and then `undone`", () =>
     Effect.gen(function* () {
       const run = yield* request.fork("a")
       yield* TestClock.adjust(115)
@@ -130,7 +132,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("that has failed says why, and one that was interrupted is cancelled", () =>
+  it.effect("a failed run's snapshot gives the reason, and an interrupted run has the status `cancelled`", () =>
     Effect.gen(function* () {
       const failing = yield* request.fork("")
       const stopped = yield* request.fork("a")
@@ -144,7 +146,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("can be forked at an entry", () =>
+  it.effect("the snapshot of a run forked at an entry state has a path that starts at that state", () =>
     Effect.gen(function* () {
       const run = yield* request.fork("a", { from: { Review: { text: "b" } }, id: "r" })
       expect(yield* run.snapshot).toMatchObject({
@@ -158,9 +160,9 @@ describe("a run", () => {
     })
   )
 
-  it.effect("stands as a durable one does, whose handle says what is in its journal", () =>
+  it.effect("a durable run's handle returns the same snapshots as an in-memory run's handle", () =>
     Effect.gen(function* () {
-      // Writing takes a moment: whoever has the handle finds the run all the same.
+      // Creating the run in the journal is slow here, but the handle must still find it immediately.
       const journal = make()
       const slow = { ...journal, create: (run: NewRun) => Effect.andThen(Effect.yieldNow, journal.create(run)) }
       const live = Durable.layer(request).pipe(Layer.provide(Layer.succeed(Durable.Journal, slow)))

@@ -1,4 +1,4 @@
-/** Whatever a run fails or dies with, saying so never takes its place. */
+/** Tests unusual error values. Formatting or reporting an error must never throw and replace the original error. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Schema, Tracer } from "effect"
 import {
@@ -27,17 +27,17 @@ class Two extends Workflow.define("Two")
 
 const First = Two.task("First", ({ payload, to }) => Effect.succeed(to.Second(payload)))
 
-/** What a run ended with: its errors and defects. */
+/** Returns the errors and defects that a run ended with. */
 const endedWith = (exit: Exit.Exit<unknown, unknown>): ReadonlyArray<unknown> =>
   causeOf(exit).reasons.map((reason) =>
     Cause.isFailReason(reason) ? reason.error : Cause.isDieReason(reason) ? reason.defect : "interrupted"
   )
 
-/** The same value, whatever it is; a matcher would look into it. */
+/** Compares by identity, because a matcher would inspect the value and might throw. */
 const isOnly = (values: ReadonlyArray<unknown>, value: unknown) => values.length === 1 && Object.is(values[0], value)
 
-describe.for(strangeErrors)("%s", ([, error]) => {
-  it.effect("is what a run fails or dies with, also while it is watched, drawn, measured and traced", () =>
+describe.for(strangeErrors)("an unusual error value: %s", ([, error]) => {
+  it.effect("a run fails or dies with exactly this value, even with observers, metrics and tracing enabled", () =>
     Effect.gen(function* () {
       const ways: ReadonlyArray<Effect.Effect<never, unknown>> = [
         Effect.fail(error),
@@ -66,7 +66,7 @@ describe.for(strangeErrors)("%s", ([, error]) => {
     })
   )
 
-  it.effect("is what a compensation fails or dies with", () =>
+  it.effect("`CompensationFailed` preserves this value when a compensation fails or dies with it", () =>
     Effect.gen(function* () {
       for (const undo of [Effect.fail(error), Effect.die(error)]) {
         const workflow = Two.implement({
@@ -80,7 +80,7 @@ describe.for(strangeErrors)("%s", ([, error]) => {
     })
   )
 
-  it("is said in the messages and the JSON of the errors that hold it, in a bounded line", () => {
+  it("Sluice errors that wrap this value have short message lines and can be serialized to JSON", () => {
     const failures = [{ branch: "a", error }]
     const reasons = [Cause.fail(error), Cause.die(error)]
     const step = { workflow: "Two", state: "First", payload: error }
