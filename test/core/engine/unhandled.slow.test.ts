@@ -1,4 +1,4 @@
-/** Failures of runs that nobody takes: they are logged, once, and those that somebody takes are not. */
+/** Tests that a run's failure is logged exactly once if no caller receives it, and not at all if a caller does. */
 import { spawn } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "@effect/vitest"
@@ -16,7 +16,9 @@ class Booking extends Workflow.define("Booking")
 
 const Charge = Booking.task("Charge", ({ payload, to }) => Effect.succeed(to.Ship(payload)))
 
-/** Ships as given, after so many milliseconds; what was charged is undone as given. */
+/**
+ * Builds a workflow that executes `ship` after as many milliseconds as its input says. `undo` compensates the charge.
+ */
 const booking = <E>(ship: Effect.Effect<string, E>, undo: Effect.Effect<unknown, unknown> = Effect.void) =>
   Booking.implement({
     Charge: Charge.compensate({ Ship: () => undo }),
@@ -36,7 +38,7 @@ interface Line {
   readonly annotations: Readonly<Record<string, unknown>>
 }
 
-/** What is logged while an Effect runs. */
+/** Returns the lines that are logged while an Effect runs. */
 const logged = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
   Effect.gen(function* () {
     const lines: Array<Line> = []
@@ -48,7 +50,7 @@ const logged = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
     return lines
   })
 
-const said = ({ annotations, level, message }: Line) => ({
+const summarize = ({ annotations, level, message }: Line) => ({
   level,
   message,
   run: `${annotations["workflow.name"]} ${annotations["workflow.run.id"]}`
@@ -57,8 +59,8 @@ const said = ({ annotations, level, message }: Line) => ({
 const unawaited = { level: "Error", message: ["Forked run failed, and no fiber awaits its result"], run: "Booking b-1" }
 const notUndone = { level: "Error", message: ["Compensations of an interrupted run failed"], run: "Booking b-1" }
 
-describe("a forked run that fails", () => {
-  it.effect("is logged with its cause when nobody waits for it, at once or later, failing or dying", () =>
+describe("logging the failure of a forked run", () => {
+  it.effect("a failure or defect is logged with its cause if no fiber awaits the run", () =>
     Effect.gen(function* () {
       for (const input of [0, 10]) {
         for (const fail of [Effect.fail(boom), Effect.die(boom)]) {
@@ -68,14 +70,14 @@ describe("a forked run that fails", () => {
               yield* TestClock.adjust(100)
             })
           )
-          expect(lines.map(said)).toEqual([unawaited])
+          expect(lines.map(summarize)).toEqual([unawaited])
           expect(Cause.squash(lines[0]!.cause)).toBe(boom)
         }
       }
     })
   )
 
-  it.effect("is logged when it could not be rolled back, and when it is only watched", () =>
+  it.effect("a failed rollback is logged if the caller only reads the run's events and never awaits it", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {
@@ -85,12 +87,12 @@ describe("a forked run that fails", () => {
           expect((yield* Fiber.join(watching)).at(-1)?._tag).toBe("RunFinished")
         })
       )
-      expect(lines.map(said)).toEqual([unawaited])
+      expect(lines.map(summarize)).toEqual([unawaited])
       expect(Cause.squash(lines[0]!.cause)).toBeInstanceOf(CompensationFailed)
     })
   )
 
-  it.effect("is not logged when somebody waits: at once, since before, or with others", () =>
+  it.effect("a failure is not logged if another fiber joins or awaits the run's fiber", () =>
     Effect.gen(function* () {
       const fail = booking(Effect.fail(boom))
       const waits: ReadonlyArray<(fiber: Fiber.Fiber<unknown, unknown>) => Effect.Effect<unknown>> = [
@@ -115,7 +117,7 @@ describe("a forked run that fails", () => {
     })
   )
 
-  it.effect("is not logged when a fiber waits through the handle", () =>
+  it.effect("a failure is not logged if another fiber is waiting for the run through its handle", () =>
     Effect.gen(function* () {
       const fail = booking(Effect.fail(boom))
       const waits: ReadonlyArray<(handle: Handle) => Effect.Effect<unknown>> = [
@@ -139,7 +141,7 @@ describe("a forked run that fails", () => {
     })
   )
 
-  it.effect("is logged when whoever waited has given up", () =>
+  it.effect("a failure is logged if the only fiber that awaited the run timed out earlier", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {
@@ -148,11 +150,11 @@ describe("a forked run that fails", () => {
           yield* TestClock.adjust(1_000)
         })
       )
-      expect(lines.map(said)).toEqual([unawaited])
+      expect(lines.map(summarize)).toEqual([unawaited])
     })
   )
 
-  it.effect("is logged when `await` of the handle was given up before", () =>
+  it.effect("a failure is logged if a call to `handle.await` timed out earlier", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {
@@ -161,11 +163,11 @@ describe("a forked run that fails", () => {
           yield* TestClock.adjust(1_000)
         })
       )
-      expect(lines.map(said)).toEqual([unawaited])
+      expect(lines.map(summarize)).toEqual([unawaited])
     })
   )
 
-  it.effect("is logged when its fiber was read, and never awaited", () =>
+  it.effect("a failure is logged if the caller read `handle.fiber` but never awaited it", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {
@@ -174,11 +176,11 @@ describe("a forked run that fails", () => {
           expect(fiber.pollUnsafe()?._tag).toBe("Failure")
         })
       )
-      expect(lines.map(said)).toEqual([unawaited])
+      expect(lines.map(summarize)).toEqual([unawaited])
     })
   )
 
-  it.effect("is logged as Effect is told to log what nobody handles", () =>
+  it.effect("Effect's `UnhandledLogLevel` sets the level of the log message, or turns the message off", () =>
     Effect.gen(function* () {
       const lines = (level: "Warn" | undefined) =>
         booking(Effect.fail(boom))
@@ -187,14 +189,14 @@ describe("a forked run that fails", () => {
             Effect.andThen(TestClock.adjust(100)),
             Effect.provideService(References.UnhandledLogLevel, level),
             logged,
-            Effect.map((lines) => lines.map(said))
+            Effect.map((lines) => lines.map(summarize))
           )
       expect(yield* lines("Warn")).toEqual([{ ...unawaited, level: "Warn" }])
       expect(yield* lines(undefined)).toEqual([])
     })
   )
 
-  it.effect("ends as it did, whatever its error and whatever a logger makes of it", () =>
+  it.effect("a run still fails with its original error if the logger throws while reporting that error", () =>
     Effect.gen(function* () {
       const failing = Logger.make<unknown, void>(() => {
         throw new Error("disk full")
@@ -208,8 +210,8 @@ describe("a forked run that fails", () => {
   )
 })
 
-describe("a run that is interrupted", () => {
-  it.effect("is not logged, forked or not, when there is nothing that could not be undone", () =>
+describe("logging for interrupted runs", () => {
+  it.effect("an interrupted run logs nothing if all of its compensations succeed", () =>
     Effect.gen(function* () {
       const workflow = booking(Effect.never)
       const lines = yield* logged(
@@ -229,114 +231,123 @@ describe("a run that is interrupted", () => {
     })
   )
 
-  it.effect("is logged with what could not be undone, forked or not, once", () =>
-    Effect.gen(function* () {
-      const workflow = booking(Effect.never, noRefund)
-      class Outer extends Workflow.define("Outer")
-        .state("Book", Schema.Number, ["Done"])
-        .exit("Done", Schema.String)
-        .start("Book") {}
-      const outer = Outer.implement({
-        *Book({ payload, to }) {
-          const { payload: shipped } = yield* workflow.run(payload, { id: "b-1" })
-          return to.Done(shipped)
+  it.effect(
+    "a compensation that fails after an interruption is logged once, however the run was started or interrupted",
+    () =>
+      Effect.gen(function* () {
+        const workflow = booking(Effect.never, noRefund)
+        class Outer extends Workflow.define("Outer")
+          .state("Book", Schema.Number, ["Done"])
+          .exit("Done", Schema.String)
+          .start("Book") {}
+        const outer = Outer.implement({
+          *Book({ payload, to }) {
+            const { payload: shipped } = yield* workflow.run(payload, { id: "b-1" })
+            return to.Done(shipped)
+          }
+        })
+        const options = { id: "b-1" }
+        const interrupted: ReadonlyArray<Effect.Effect<unknown, unknown, Scope.Scope>> = [
+          Effect.flatMap(workflow.fork(0, options), ({ interrupt }) => Effect.andThen(Effect.sleep(10), interrupt)),
+          Effect.flatMap(Effect.forkChild(workflow.run(0, options)), (fiber) =>
+            Effect.andThen(Effect.sleep(10), Fiber.interrupt(fiber))
+          ),
+          Effect.flatMap(Effect.forkChild(outer.run(0)), (fiber) =>
+            Effect.andThen(Effect.sleep(10), Fiber.interrupt(fiber))
+          ),
+          Effect.timeoutOption(workflow.run(0, options), 10),
+          Effect.race(workflow.run(0, options), succeedAfter(10, "first")),
+          Effect.andThen(Effect.scoped(workflow.fork(0, options)), Effect.void)
+        ]
+        for (const effect of interrupted) {
+          const lines = yield* logged(settle(effect))
+          expect(lines.map(summarize)).toEqual([notUndone])
+          const failure = Cause.squash(lines[0]!.cause)
+          expect(failure).toBeInstanceOf(CompensationFailed)
+          expect((failure as CompensationFailed).message).toContain("'Charge': Error: no refund")
         }
       })
-      const options = { id: "b-1" }
-      const interrupted: ReadonlyArray<Effect.Effect<unknown, unknown, Scope.Scope>> = [
-        Effect.flatMap(workflow.fork(0, options), ({ interrupt }) => Effect.andThen(Effect.sleep(10), interrupt)),
-        Effect.flatMap(Effect.forkChild(workflow.run(0, options)), (fiber) =>
-          Effect.andThen(Effect.sleep(10), Fiber.interrupt(fiber))
-        ),
-        Effect.flatMap(Effect.forkChild(outer.run(0)), (fiber) =>
-          Effect.andThen(Effect.sleep(10), Fiber.interrupt(fiber))
-        ),
-        Effect.timeoutOption(workflow.run(0, options), 10),
-        Effect.race(workflow.run(0, options), succeedAfter(10, "first")),
-        Effect.andThen(Effect.scoped(workflow.fork(0, options)), Effect.void)
-      ]
-      for (const effect of interrupted) {
-        const lines = yield* logged(settle(effect))
-        expect(lines.map(said)).toEqual([notUndone])
-        const failure = Cause.squash(lines[0]!.cause)
-        expect(failure).toBeInstanceOf(CompensationFailed)
-        expect((failure as CompensationFailed).message).toContain("'Charge': Error: no refund")
+  )
+
+  it.effect(
+    "a child's failed compensation is logged once if the parent is interrupted, but not if the parent times out",
+    () =>
+      Effect.gen(function* () {
+        class Caller extends Workflow.define("Caller")
+          .state("Book", Schema.Number, ["Done"])
+          .exit("Done", Schema.String)
+          .start("Book") {}
+        class Called extends Workflow.define("Called")
+          .state("Charge", Schema.Number, ["Ship"])
+          .state("Ship", Schema.Number, ["Shipped"])
+          .exit("Shipped", Schema.String)
+          .failure(CompensationFailed)
+          .start("Charge") {}
+        const Book = Caller.task(
+          "Book",
+          Workflow.call(Called, ({ payload }) => payload, {
+            Shipped: ({ result, to }) => to.Done(result)
+          })
+        )
+        const services = Workflow.layer(
+          Called.implement({
+            Charge: Called.task("Charge", ({ payload, to }) => to.Ship(payload)).compensate({ Ship: () => noRefund }),
+            Ship: ({ to }) => Effect.as(Effect.never, to.Shipped("never"))
+          })
+        )
+        const caller = Caller.implement({ Book })
+        const options = { id: "c-1" }
+        const interrupted = yield* logged(
+          settle(Effect.timeoutOption(Effect.provide(caller.run(0, options), services), 10))
+        )
+        expect(interrupted.map(summarize)).toEqual([{ ...notUndone, run: "Caller c-1" }])
+        const timedOut = caller.run(0, { ...options, timeout: 10 })
+        expect(yield* logged(settle(Effect.provide(timedOut, services)))).toEqual([])
+      })
+  )
+
+  it.for(["run", "fork"])(
+    "after Ctrl-C, a failed compensation is printed to the terminal exactly once (started with `%s`)",
+    async (how) => {
+      const program = fileURLToPath(new URL("../../support/interrupted.ts", import.meta.url))
+      const child = spawn(process.execPath, [program, how], { env: { ...process.env, NO_COLOR: "1" } })
+      let output = ""
+      const read = (chunk: Buffer) => {
+        const wasReady = output.includes("ready")
+        output += chunk.toString()
+        // Interrupt the process as soon as it reports that its step has completed.
+        if (!wasReady && output.includes("ready")) child.kill("SIGINT")
       }
-    })
-  )
-
-  it.effect("is logged once where it was called by another, and not where that one has a failure of its own", () =>
-    Effect.gen(function* () {
-      class Caller extends Workflow.define("Caller")
-        .state("Book", Schema.Number, ["Done"])
-        .exit("Done", Schema.String)
-        .start("Book") {}
-      class Called extends Workflow.define("Called")
-        .state("Charge", Schema.Number, ["Ship"])
-        .state("Ship", Schema.Number, ["Shipped"])
-        .exit("Shipped", Schema.String)
-        .failure(CompensationFailed)
-        .start("Charge") {}
-      const Book = Caller.task(
-        "Book",
-        Workflow.call(Called, ({ payload }) => payload, {
-          Shipped: ({ result, to }) => to.Done(result)
-        })
-      )
-      const services = Workflow.layer(
-        Called.implement({
-          Charge: Called.task("Charge", ({ payload, to }) => to.Ship(payload)).compensate({ Ship: () => noRefund }),
-          Ship: ({ to }) => Effect.as(Effect.never, to.Shipped("never"))
-        })
-      )
-      const caller = Caller.implement({ Book })
-      const options = { id: "c-1" }
-      const interrupted = yield* logged(
-        settle(Effect.timeoutOption(Effect.provide(caller.run(0, options), services), 10))
-      )
-      expect(interrupted.map(said)).toEqual([{ ...notUndone, run: "Caller c-1" }])
-      const timedOut = caller.run(0, { ...options, timeout: 10 })
-      expect(yield* logged(settle(Effect.provide(timedOut, services)))).toEqual([])
-    })
-  )
-
-  it.for(["run", "fork"])("by Ctrl-C says on the terminal what it could not undo: %s", async (how) => {
-    const program = fileURLToPath(new URL("../../support/interrupted.ts", import.meta.url))
-    const child = spawn(process.execPath, [program, how], { env: { ...process.env, NO_COLOR: "1" } })
-    let output = ""
-    const read = (chunk: Buffer) => {
-      const wasReady = output.includes("ready")
-      output += chunk.toString()
-      // It is interrupted as soon as the step is done.
-      if (!wasReady && output.includes("ready")) child.kill("SIGINT")
+      child.stdout.on("data", read)
+      child.stderr.on("data", read)
+      await new Promise((resolve) => child.on("close", resolve))
+      expect(output).toContain("ready")
+      expect(output).toContain("Compensations of an interrupted run failed")
+      expect(output).toContain("'Charge': Error: no refund")
+      expect(output.match(/could not be rolled back/g)).toHaveLength(1)
     }
-    child.stdout.on("data", read)
-    child.stderr.on("data", read)
-    await new Promise((resolve) => child.on("close", resolve))
-    expect(output).toContain("ready")
-    expect(output).toContain("Compensations of an interrupted run failed")
-    expect(output).toContain("'Charge': Error: no refund")
-    expect(output.match(/could not be rolled back/g)).toHaveLength(1)
-  })
+  )
 })
 
-describe("a run with compensations that has reached its exit", () => {
+describe("starting a workflow with compensations from inside a handler", () => {
   class Shop extends Workflow.define("Shop").state("Sell", Schema.Void, ["Sold"]).exit("Sold").start("Sell") {}
 
-  it.effect.each([0, 10])("is warned of once if a handler has started it, and it takes %i ms", (millis) =>
-    Effect.gen(function* () {
-      const workflow = booking(Effect.succeed("box"))
-      const shop = Shop.implement({ Sell: ({ to }) => Effect.as(workflow.run(millis), to.Sold()) })
-      expect(yield* logged(settle(workflow.run(millis)))).toEqual([])
-      const lines = yield* logged(settle(Effect.andThen(shop.run(), shop.run())))
-      expect(lines).toMatchObject([
-        {
-          level: "Warn",
-          message: [
-            "A handler of workflow 'Shop' has started a run of 'Booking', whose completed steps are not undone if 'Shop' fails. To undo them, use `Workflow.call`"
-          ]
-        }
-      ])
-    })
+  it.effect.each([0, 10])(
+    "a single warning recommends `Workflow.call`, because the inner run will not be rolled back (duration: %i ms)",
+    (millis) =>
+      Effect.gen(function* () {
+        const workflow = booking(Effect.succeed("box"))
+        const shop = Shop.implement({ Sell: ({ to }) => Effect.as(workflow.run(millis), to.Sold()) })
+        expect(yield* logged(settle(workflow.run(millis)))).toEqual([])
+        const lines = yield* logged(settle(Effect.andThen(shop.run(), shop.run())))
+        expect(lines).toMatchObject([
+          {
+            level: "Warn",
+            message: [
+              "A handler of workflow 'Shop' has started a run of 'Booking', whose completed steps are not undone if 'Shop' fails. To undo them, use `Workflow.call`"
+            ]
+          }
+        ])
+      })
   )
 })

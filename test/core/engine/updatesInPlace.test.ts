@@ -1,4 +1,4 @@
-/** In memory, a signal handler changes a value in place, and fails. */
+/** Tests in-memory runs in which a signal handler mutates a store value in place and then fails. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,35 +24,38 @@ class Shop extends Workflow.define("Shop")
 
 type Context = Pick<Workflow.Context<typeof Shop, "Open">, "store" | "to">
 
-it.effect.each(["retry", "timeout", "beside work"] as const)("an update in place counts once: %s", (kind) => {
-  let calls = 0
-  const done = ({ store, to }: Context) => Effect.map(store.get("cart"), (cart) => to.Done(cart))
-  const Add = ({ store, to }: Context) =>
-    Effect.gen(function* () {
-      const before = yield* store.get("cart")
-      expect(yield* store.update("cart", add)).toBe(before)
-      if (calls++ === 0) yield* Effect.delay(Effect.fail("busy"), "5 seconds")
-      return yield* done({ store, to })
+it.effect.each(["retry", "timeout", "beside work"] as const)(
+  "an in-place store update is reverted when its signal handler fails, so it is not applied twice (%s)",
+  (kind) => {
+    let calls = 0
+    const done = ({ store, to }: Context) => Effect.map(store.get("cart"), (cart) => to.Done(cart))
+    const Add = ({ store, to }: Context) =>
+      Effect.gen(function* () {
+        const before = yield* store.get("cart")
+        expect(yield* store.update("cart", add)).toBe(before)
+        if (calls++ === 0) yield* Effect.delay(Effect.fail("busy"), "5 seconds")
+        return yield* done({ store, to })
+      })
+    const Open = {
+      retry: Shop.wait("Open", { Add }).retry({ times: 1 }),
+      timeout: Shop.wait("Open", { Add }).timeout("2 seconds").retry({ times: 1 }),
+      "beside work": Shop.task("Open", ({ store }) =>
+        Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds"), Effect.never)
+      )
+        .on({ Add })
+        .catch(done)
+    }[kind]
+    return Effect.gen(function* () {
+      const run = yield* Shop.implement({ Open }).fork()
+      yield* run.signal("Add")
+      yield* TestClock.adjust("1 minute")
+      expect((yield* Fiber.join(run.fiber)).payload).toEqual(add(empty()))
     })
-  const Open = {
-    retry: Shop.wait("Open", { Add }).retry({ times: 1 }),
-    timeout: Shop.wait("Open", { Add }).timeout("2 seconds").retry({ times: 1 }),
-    "beside work": Shop.task("Open", ({ store }) =>
-      Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds"), Effect.never)
-    )
-      .on({ Add })
-      .catch(done)
-  }[kind]
-  return Effect.gen(function* () {
-    const run = yield* Shop.implement({ Open }).fork()
-    yield* run.signal("Add")
-    yield* TestClock.adjust("1 minute")
-    expect((yield* Fiber.join(run.fiber)).payload).toEqual(add(empty()))
-  })
-})
+  }
+)
 
 it.effect(
-  "a handler beside the work copies nothing to set a value, and an update of the work still counts once",
+  "`store.set` in a concurrent signal handler does not copy the value, and the main handler's update applies once",
   () => {
     let reads = 0
     const cart = Object.defineProperty(empty(), "probe", { enumerable: true, get: () => reads++ })
@@ -77,7 +80,7 @@ it.effect(
   }
 )
 
-it("a loop of updates does not copy a row for each one, and takes all their changes back", () => {
+it("`MutationSnapshot` reverts a long series of in-place updates without copying a row for every update", () => {
   const copiesFor = (updates: number) => {
     let copies = 0
     const ownKeys = (row: object) => {

@@ -1,4 +1,4 @@
-/** States that wait for a time: the limits of waits, pauses, and transitions that take effect later. */
+/** Tests time-based waiting: the deadlines of waits, pauses, and delayed transitions. */
 import { afterEach, describe, expect, it, vi } from "@effect/vitest"
 import { Clock, DateTime, Duration, Effect, Exit, Fiber, Schedule, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -8,7 +8,7 @@ import { sleepyClock } from "../../support/clock.ts"
 import { Boom, defectsOf, ended, errorOf, isInterrupted, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Timeline } from "../../support/timeline.ts"
 
-/** Waits for an answer; the exit tells how it went on. */
+/** Waits for an answer, and exits at `Answered` or `Late`. */
 class Ask extends Workflow.define("Ask")
   .signal("Answer", Schema.String)
   .state("Wait", Schema.Number, ["Answered", "Late"])
@@ -18,23 +18,22 @@ class Ask extends Workflow.define("Ask")
 
 const wait = Ask.wait("Wait", { Answer: ({ signal, to }) => to.Answered(signal) })
 
-/** The instant so many milliseconds after the test began. */
+/** The instant `millis` milliseconds after the test began. */
 const instant = (millis: number) => DateTime.makeUnsafe(millis)
 
-/** Whether a run is still going on. */
 const isRunning = <A, E>(handle: { readonly fiber: Fiber.Fiber<A, E> }) => handle.fiber.pollUnsafe() === undefined
 
-describe("the limit of a wait", () => {
+describe("the deadline of a wait", () => {
   const implement = <E, R>(handler: Handler<typeof Ask, "Wait", "Answered" | "Late", E, R>) =>
     Ask.implement({ Wait: handler })
 
   it.effect.each([
-    { name: "a text", limit: "1 second" },
+    { name: "a string", limit: "1 second" },
     { name: "milliseconds", limit: 1_000 },
     { name: "a Duration", limit: Duration.seconds(1) },
     { name: "an instant", limit: instant(1_000) },
     { name: "an instant in a time zone", limit: DateTime.setZoneOffset(instant(1_000), 3_600_000) }
-  ] as const)("is $name", ({ limit }) =>
+  ] as const)("a wait expires at the right moment when its deadline is given as $name", ({ limit }) =>
     Effect.gen(function* () {
       const workflow = implement(wait.after(limit, ({ payload, to }) => to.Late(`late ${payload}`)))
       const handle = yield* workflow.fork(7)
@@ -45,7 +44,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("is no limit for a signal in time, and does nothing afterwards", () =>
+  it.effect("a signal that arrives before the deadline ends the wait, and the timer handler never runs", () =>
     Effect.gen(function* () {
       let late = 0
       const workflow = implement(
@@ -63,7 +62,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("has an idempotency key of its own, and so has each signal", () =>
+  it.effect("the timer handler and each signal get distinct idempotency keys", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       const workflow = implement(
@@ -90,7 +89,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("when there is none, the state waits for ever", () =>
+  it.effect("a wait without a deadline still accepts a signal after ten years", () =>
     Effect.gen(function* () {
       const handle = yield* implement(wait.catch(({ to }) => to.Late("never"))).fork(7)
       yield* TestClock.adjust("3650 days")
@@ -100,7 +99,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("that is infinite is none", () =>
+  it.effect("a wait with an infinite deadline never expires", () =>
     Effect.gen(function* () {
       const handle = yield* implement(wait.after(Duration.infinity, ({ to }) => to.Late("never"))).fork(7)
       yield* TestClock.adjust("3650 days")
@@ -110,7 +109,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("that has passed already is up at once", () =>
+  it.effect("a wait expires immediately if its deadline has already passed", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("1 hour")
       for (const limit of [instant(0), instant(3_600_000), 0, Duration.zero] as const) {
@@ -121,7 +120,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("is a function of the context, of either kind", () =>
+  it.effect("the deadline can be a function of the context that returns a duration or an instant", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       const byPayload = implement(
@@ -154,7 +153,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("whose function throws is a defect of the run", () =>
+  it.effect("a run dies if the function that computes its wait's deadline throws", () =>
     Effect.gen(function* () {
       const bug = new Error("bug")
       const workflow = implement(
@@ -169,7 +168,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("may be longer than 25 days", () =>
+  it.effect("a deadline can be 400 days away, far beyond the 25-day limit of `setTimeout`", () =>
     Effect.gen(function* () {
       const handle = yield* implement(wait.after("400 days", ({ to }) => to.Late("late"))).fork(7)
       yield* TestClock.adjust("399 days")
@@ -182,32 +181,34 @@ describe("the limit of a wait", () => {
   it.effect.each([
     [50, "in time"],
     [99, "late"]
-  ] as const)("lets a signal that came before the wait count if it came before the deadline: %j", ([sent, payload]) =>
-    Effect.gen(function* () {
-      class Slow extends Workflow.define("Slow")
-        .signal("Answer", Schema.String)
-        .state("Before", Schema.Void, ["Wait"])
-        .state("Wait", Schema.Void, ["Done"])
-        .exit("Done", Schema.String)
-        .start("Before") {}
-      const slow = Slow.implement({
-        Before: ({ to }) => succeedAfter(100, to.Wait()),
-        Wait: Slow.wait("Wait", { Answer: ({ signal, to }) => to.Done(signal) }).after(instant(50), ({ to }) =>
-          to.Done("late")
-        )
+  ] as const)(
+    "a signal queued before the wait began is handled only if it arrived before the deadline: %j",
+    ([sent, payload]) =>
+      Effect.gen(function* () {
+        class Slow extends Workflow.define("Slow")
+          .signal("Answer", Schema.String)
+          .state("Before", Schema.Void, ["Wait"])
+          .state("Wait", Schema.Void, ["Done"])
+          .exit("Done", Schema.String)
+          .start("Before") {}
+        const slow = Slow.implement({
+          Before: ({ to }) => succeedAfter(100, to.Wait()),
+          Wait: Slow.wait("Wait", { Answer: ({ signal, to }) => to.Done(signal) }).after(instant(50), ({ to }) =>
+            to.Done("late")
+          )
+        })
+        const handle = yield* slow.fork()
+        yield* TestClock.adjust(sent)
+        yield* handle.signal("Answer", "in time")
+        yield* TestClock.adjust(100 - sent)
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload }))
       })
-      const handle = yield* slow.fork()
-      yield* TestClock.adjust(sent)
-      yield* handle.signal("Answer", "in time")
-      yield* TestClock.adjust(100 - sent)
-      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload }))
-    })
   )
 
-  it.effect("lets a signal count that is there when the time is up", () =>
+  it.effect("a signal that arrives at the exact moment of the deadline wins over the timer", () =>
     Effect.gen(function* () {
       const workflow = implement(wait.after(1_000, ({ to }) => to.Late("late")))
-      // The sender has been asleep for longer than the run, so that of two who wake together it is the first.
+      // The sender starts sleeping before the run does, so it wakes first when both are due at the same time.
       yield* Effect.forkChild(
         Effect.andThen(Effect.sleep(1_000), Effect.orDie(workflow.signal("a", "Answer", "on the stroke"))),
         { startImmediately: true }
@@ -218,7 +219,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("counts anew in each visit and in each attempt", () =>
+  it.effect("the time limit restarts on each retry and each time the run enters the state", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       class Remind extends Workflow.define("Remind")
@@ -252,7 +253,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("leads to a function that may wait, fail and be caught, like any other", () =>
+  it.effect("a timer handler can be asynchronous, and its failures can be caught like any other", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const waits = implement(
@@ -274,7 +275,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("keeps the run in its state while that function works, and takes no signal any more", () =>
+  it.effect("a signal that arrives while the timer handler is running is not handled by the expired wait", () =>
     Effect.gen(function* () {
       const handle = yield* implement(wait.after(100, ({ to }) => succeedAfter(50, to.Late("late")))).fork(7)
       yield* TestClock.adjust(120)
@@ -285,7 +286,7 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("of a wait that is interrupted never comes", () =>
+  it.effect("the timer handler never runs if the wait is interrupted first", () =>
     Effect.gen(function* () {
       let late = 0
       const workflow = implement(
@@ -303,14 +304,14 @@ describe("the limit of a wait", () => {
     })
   )
 
-  it.effect("can be tried as a step", () =>
+  it.effect("`workflow.step` on a wait returns the timer handler's transition once the deadline passes", () =>
     Effect.gen(function* () {
       const workflow = implement(wait.after(100, ({ to }) => to.Late("late")))
       expect(yield* valueOf(workflow.step("Wait", 7))).toEqual({ _tag: "Late", payload: "late" })
     })
   )
 
-  it("is shown in the graph, as what it is", () => {
+  it('the graph records a wait\'s deadline as a duration, an instant or "computed"', () => {
     const limitOf = (workflow: { readonly graph: Workflow.Workflow<typeof Ask, never, never>["graph"] }) =>
       workflow.graph.places.find((place) => place.name === "Wait")?.work?.limit
     expect(limitOf(implement(wait.after("2 days", ({ to }) => to.Late("late"))))).toEqual(Duration.days(2))
@@ -343,11 +344,11 @@ const Read = Rest.wait("Read", { Note: ({ payload, signal, to }) => to.Done(`${p
   ({ payload, to }) => to.Done(payload)
 )
 
-describe("a pause", () => {
+describe("`pause` states", () => {
   it.effect.each([
     { name: "a duration", until: "10 minutes" },
     { name: "an instant", until: instant(600_000) }
-  ] as const)("lasts for or until $name", ({ until }) =>
+  ] as const)("a pause ends at the right moment when its end is given as $name", ({ until }) =>
     Effect.gen(function* () {
       const workflow = Rest.implement({
         Cool: Rest.pause("Cool", until, ({ payload, to }) => to.Read(`rested ${payload}`)),
@@ -361,7 +362,7 @@ describe("a pause", () => {
     })
   )
 
-  it.effect("lasts as long as a function of the context says", () =>
+  it.effect("the length of a pause can be computed from the handler context", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Rest.implement({
@@ -378,7 +379,7 @@ describe("a pause", () => {
     })
   )
 
-  it.effect("keeps the signals that come meanwhile for who waits for them", () =>
+  it.effect("a signal that arrives during a pause is queued for a later wait", () =>
     Effect.gen(function* () {
       const workflow = Rest.implement({ Cool: Rest.pause("Cool", 100, ({ to }) => to.Read("rested")), Read })
       const handle = yield* workflow.fork(7)
@@ -390,7 +391,7 @@ describe("a pause", () => {
     })
   )
 
-  it.effect("can be interrupted, timed out and retried", () =>
+  it.effect("a pause can be interrupted, timed out and retried", () =>
     Effect.gen(function* () {
       const pause = Rest.pause("Cool", "1 hour", ({ to }) => to.Read("rested"))
       const handle = yield* Rest.implement({ Cool: pause, Read }).fork(7)
@@ -406,7 +407,7 @@ describe("a pause", () => {
     })
   )
 
-  it("is a wait without signals in the graph", () => {
+  it("the graph represents a pause as a wait without signals", () => {
     const workflow = Rest.implement({ Cool: Rest.pause("Cool", "1 hour", ({ to }) => to.Read("")), Read })
     expect(workflow.graph.places.find((place) => place.name === "Cool")?.work).toEqual({
       kind: "wait",
@@ -417,7 +418,7 @@ describe("a pause", () => {
   })
 })
 
-/** Each state goes on a second later. */
+/** Three states in a row, for testing delayed transitions. */
 class Later extends Workflow.define("Later")
   .signal("Note", Schema.String)
   .state("First", Schema.String, ["Second"])
@@ -426,8 +427,8 @@ class Later extends Workflow.define("Later")
   .exit("Done", Schema.String)
   .start("First") {}
 
-describe("a transition that takes effect later", () => {
-  it.effect("waits before the next state, from every form of handler, several times in a row, and before an exit", () =>
+describe("delayed transitions (`to.State.after`)", () => {
+  it.effect("every kind of handler can return a delayed transition, to either a state or an exit", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       class Forms extends Workflow.define("Forms")
@@ -521,7 +522,7 @@ describe("a transition that takes effect later", () => {
       )
     })
 
-  it.effect("releases first what the visit acquired", () =>
+  it.effect("a step's resources are released before the delay begins", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       expect(yield* valueOf(chain(time).run("a"))).toStrictEqual({ _tag: "Done", payload: "a" })
@@ -529,7 +530,7 @@ describe("a transition that takes effect later", () => {
     })
   )
 
-  it.effect("is taken when it is made, and its target entered when it takes effect", () =>
+  it.effect("`TransitionTaken` is emitted before the delay, and `StateEntered` after it", () =>
     Effect.gen(function* () {
       const handle = yield* chain(new Timeline()).fork("a")
       yield* TestClock.adjust(500)
@@ -560,7 +561,7 @@ describe("a transition that takes effect later", () => {
     })
   )
 
-  it.effect("keeps the signals that come meanwhile", () =>
+  it.effect("a signal that arrives during the delay is queued for a later wait", () =>
     Effect.gen(function* () {
       const handle = yield* chain(new Timeline()).fork("a")
       yield* TestClock.adjust(500)
@@ -570,7 +571,7 @@ describe("a transition that takes effect later", () => {
     })
   )
 
-  it.effect("is interrupted at once, and nothing follows", () =>
+  it.effect("interrupting a run during the delay stops it immediately, and the next state never starts", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const handle = yield* chain(time).fork("a", { id: "run-1" })
@@ -583,7 +584,7 @@ describe("a transition that takes effect later", () => {
     })
   )
 
-  it.effect("is within the limit of the run, and outside that of its state", () =>
+  it.effect("the delay counts towards the run's timeout, but not towards the state's timeout", () =>
     Effect.gen(function* () {
       const handlers = {
         First: Later.task("First", ({ payload, to }) => succeedAfter(10, to.Second.after("1 second", payload))).timeout(
@@ -599,7 +600,7 @@ describe("a transition that takes effect later", () => {
     })
   )
 
-  it.effect("has been made when the run is interrupted: what it completed is undone", () =>
+  it.effect("interrupting a run during the delay compensates the step that has just completed", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       const workflow = Later.implement({
@@ -619,7 +620,7 @@ describe("a transition that takes effect later", () => {
     })
   )
 
-  it.effect("of no time is as one without a delay", () =>
+  it.effect("a transition with a delay of zero takes effect immediately", () =>
     Effect.gen(function* () {
       const workflow = Later.implement({
         First: ({ payload, to }) => to.Second.after(0, payload),
@@ -632,27 +633,29 @@ describe("a transition that takes effect later", () => {
     })
   )
 
-  it.effect("may take effect at a point in time, and at once when that has passed", () =>
-    Effect.gen(function* () {
-      const workflow = Later.implement({
-        First: ({ payload, to }) => succeedAfter(300, to.Second.after(instant(1_000), payload)),
-        Second: ({ payload, to }) => to.Third.after(instant(500), payload),
-        Third: ({ payload, to }) => to.Done.after(DateTime.setZoneOffset(instant(2_000), 3_600_000), payload)
+  it.effect(
+    "a transition can be delayed until an instant, and takes effect immediately if that instant has passed",
+    () =>
+      Effect.gen(function* () {
+        const workflow = Later.implement({
+          First: ({ payload, to }) => succeedAfter(300, to.Second.after(instant(1_000), payload)),
+          Second: ({ payload, to }) => to.Third.after(instant(500), payload),
+          Third: ({ payload, to }) => to.Done.after(DateTime.setZoneOffset(instant(2_000), 3_600_000), payload)
+        })
+        const handle = yield* workflow.fork("a")
+        yield* TestClock.adjust(999)
+        expect(yield* handle.state).toBe("First")
+        yield* TestClock.adjust(1)
+        expect(yield* handle.state).toBe("Third")
+        yield* TestClock.adjust(999)
+        expect(isRunning(handle)).toBe(true)
+        yield* TestClock.adjust(1)
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: "a" }))
+        expect(yield* workflow.step("Second", "a")).toEqual({ _tag: "Third", payload: "a", after: instant(500) })
       })
-      const handle = yield* workflow.fork("a")
-      yield* TestClock.adjust(999)
-      expect(yield* handle.state).toBe("First")
-      yield* TestClock.adjust(1)
-      expect(yield* handle.state).toBe("Third")
-      yield* TestClock.adjust(999)
-      expect(isRunning(handle)).toBe(true)
-      yield* TestClock.adjust(1)
-      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: "a" }))
-      expect(yield* workflow.step("Second", "a")).toEqual({ _tag: "Third", payload: "a", after: instant(500) })
-    })
   )
 
-  it.effect("may take longer than 25 days", () =>
+  it.effect("a delay can be 100 days, far beyond the 25-day limit of `setTimeout`", () =>
     Effect.gen(function* () {
       const workflow = Later.implement({
         First: ({ payload, to }) => to.Second.after("100 days", payload),
@@ -667,7 +670,7 @@ describe("a transition that takes effect later", () => {
     })
   )
 
-  it.effect("can follow another thousands of times", () =>
+  it.effect("a run can take 5,000 delayed transitions in a row", () =>
     Effect.gen(function* () {
       class Tick extends Workflow.define("Tick")
         .state("Again", Schema.Number, ["Again", "Done"])
@@ -684,7 +687,7 @@ describe("a transition that takes effect later", () => {
     })
   )
 
-  it.effect("is plain data, which a step shows without waiting", () =>
+  it.effect("`workflow.step` returns a delayed transition as plain data, without waiting for the delay", () =>
     Effect.gen(function* () {
       const workflow = chain(new Timeline())
       expect(yield* workflow.step("Third", "a")).toStrictEqual({
@@ -697,14 +700,14 @@ describe("a transition that takes effect later", () => {
   )
 })
 
-describe("a limit that is none, where it is known only when the run is there", () => {
+describe("invalid time limits that are only known at run time", () => {
   const invalid = (workflow: string, state: string, problem: string) => new InvalidLimit({ workflow, state, problem })
 
   it.effect.each([
     { given: Number.NaN, problem: "the deadline is neither a duration nor a point in time: NaN" },
     { given: -5, problem: "the deadline is less than zero: -5" },
     { given: "soon" as "1 second", problem: 'the deadline is neither a duration nor a point in time: "soon"' }
-  ])("ends the run that a function of the context gives $given, by a defect that says where", ({ given, problem }) =>
+  ])("a run dies with `InvalidLimit`, naming the state, if a computed deadline is $given", ({ given, problem }) =>
     Effect.gen(function* () {
       const late = wait.after(
         () => given,
@@ -719,7 +722,7 @@ describe("a limit that is none, where it is known only when the run is there", (
         Second: ({ payload, to }) => to.Third(payload),
         Third: ({ payload, to }) => to.Done(payload)
       })
-      // It is no failure, that a catch or a retry would take.
+      // The error is a defect, so neither the retry nor the catch receives it.
       const handler = late.retry({ times: 3 }).catch(({ to }) => to.Late("caught"))
       expect(defectsOf(yield* settle(Ask.implement({ Wait: handler }).run(7)))).toEqual([
         invalid("Ask", "Wait", problem)
@@ -728,7 +731,7 @@ describe("a limit that is none, where it is known only when the run is there", (
     })
   )
 
-  it.effect("ends the run that goes to a place after it", () =>
+  it.effect("a run dies with `InvalidLimit` if a transition's delay is negative or not a valid time", () =>
     Effect.gen(function* () {
       const going = (delay: Duration.Input | DateTime.DateTime) =>
         Later.implement({
@@ -750,7 +753,7 @@ describe("a limit that is none, where it is known only when the run is there", (
     })
   )
 
-  it.effect("ends the run that falls back to a place after it", () =>
+  it.effect("a run dies with `InvalidLimit` if the transition to a fallback has an invalid delay", () =>
     Effect.gen(function* () {
       class Fallen extends Workflow.define("Fallen")
         .fallback(["Lost"])
@@ -773,7 +776,7 @@ describe("a limit that is none, where it is known only when the run is there", (
   )
 
   it.effect.each(["timeout", "compensationTimeout"] as const)(
-    "as the option %s, ends the run before it begins",
+    "an invalid `%s` option causes a defect before any handler runs",
     (option) =>
       Effect.gen(function* () {
         let begun = 0
@@ -798,8 +801,8 @@ describe("a limit that is none, where it is known only when the run is there", (
   )
 })
 
-describe("on a machine that sleeps", () => {
-  /** A workflow for each way to wait, of one that never gets a signal. */
+describe("waiting on a machine that suspends or changes its clock", () => {
+  /** Builds one workflow for each way of waiting. */
   const waiting = (limit: Duration.Input | DateTime.DateTime) => ({
     pause: Later.implement({
       First: Later.pause("First", limit, ({ payload, to }) => to.Second(payload)),
@@ -830,7 +833,7 @@ describe("on a machine that sleeps", () => {
   const kinds = ["pause", "wait", "transition"] as const
 
   it.effect.each(kinds)(
-    "a %s until a point in time ends within a minute of it, also when that was slept through",
+    "a %s that ends at an instant finishes within a minute of it, even if the machine was suspended",
     (kind) =>
       Effect.gen(function* () {
         const { handle, sleep } = yield* started(kind, instant(8 * 3_600_000))
@@ -848,7 +851,7 @@ describe("on a machine that sleeps", () => {
       })
   )
 
-  it.effect.each(kinds)("a %s of a duration counts the sleep", (kind) =>
+  it.effect.each(kinds)("a %s with a duration counts the time for which the machine was suspended", (kind) =>
     Effect.gen(function* () {
       const { handle, sleep } = yield* started(kind, "2 days")
       yield* TestClock.adjust("1 hour")
@@ -860,7 +863,7 @@ describe("on a machine that sleeps", () => {
     })
   )
 
-  it.effect.each(kinds)("a %s of a duration is no longer when the clock is set back", (kind) =>
+  it.effect.each(kinds)("a %s with a duration does not last longer when the system clock is set back", (kind) =>
     Effect.gen(function* () {
       const { handle, sleep } = yield* started(kind, "2 hours")
       yield* TestClock.adjust("1 hour")
@@ -872,19 +875,21 @@ describe("on a machine that sleeps", () => {
     })
   )
 
-  it.effect.each(kinds)("a %s until a point in time waits for it when the clock is set back", (kind) =>
-    Effect.gen(function* () {
-      const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
-      yield* TestClock.adjust("1 hour")
-      yield* sleep(-60)
-      yield* TestClock.adjust("119 minutes")
-      expect(isRunning(handle)).toBe(true)
-      yield* TestClock.adjust("1 minute")
-      expect(isRunning(handle)).toBe(false)
-    })
+  it.effect.each(kinds)(
+    "a %s that ends at an instant keeps waiting for that instant when the system clock is set back",
+    (kind) =>
+      Effect.gen(function* () {
+        const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
+        yield* TestClock.adjust("1 hour")
+        yield* sleep(-60)
+        yield* TestClock.adjust("119 minutes")
+        expect(isRunning(handle)).toBe(true)
+        yield* TestClock.adjust("1 minute")
+        expect(isRunning(handle)).toBe(false)
+      })
   )
 
-  it.effect("a signal is still taken at once", () =>
+  it.effect("a signal is handled immediately, without waiting for the next periodic check of the clock", () =>
     Effect.gen(function* () {
       const { handle } = yield* started("wait", instant(8 * 3_600_000))
       yield* TestClock.adjust(90_500)
@@ -893,7 +898,7 @@ describe("on a machine that sleeps", () => {
     })
   )
 
-  it.effect("the clock is read once a minute; the one of a test, whose time and timers are one, once", () =>
+  it.effect("a pause checks a real clock once a minute, but sets only one timer on the test clock", () =>
     Effect.gen(function* () {
       const sleepy = yield* started("pause", instant(3_600_000))
       const test = yield* Clock.Clock
@@ -915,7 +920,7 @@ describe("on a machine that sleeps", () => {
   )
 
   it.effect.each(["an arrow", "a function", "a method"] as const)(
-    "a test clock has one timer for a day, if %s tells its time",
+    "a day-long pause sets only one timer on a test clock whose `currentTimeMillisUnsafe` is %s",
     (form) =>
       Effect.gen(function* () {
         const test = yield* Clock.Clock
@@ -941,7 +946,7 @@ describe("on a machine that sleeps", () => {
       })
   )
 
-  it.effect("a test clock with its own time is read once a minute, without `adjust`", () =>
+  it.effect("a custom clock without `adjust` is checked once a minute, like a real clock", () =>
     Effect.gen(function* () {
       const test = yield* TestClock.testClockWith(Effect.succeed)
       const { adjust: _, ...withoutAdjust } = test
@@ -960,12 +965,12 @@ describe("on a machine that sleeps", () => {
   )
 })
 
-describe("under the clock of the machine", () => {
+describe("waiting with the system clock", () => {
   afterEach(() => {
     vi.useRealTimers()
   })
 
-  /** Lets the timers of so many days go off, and the fibers that they wake run. */
+  /** Advances the fake timers by `days`, and lets the fibers that they wake run. */
   const pass = async (days: number) => {
     await vi.advanceTimersByTimeAsync(days * 86_400_000)
     await new Promise((resolve) => setImmediate(resolve))
@@ -979,7 +984,7 @@ describe("under the clock of the machine", () => {
     Third: ({ payload, to }) => to.Done(payload)
   })
 
-  it("a point in time that the machine sleeps through is noticed within a minute", async () => {
+  it("a deadline that passes while the machine is suspended is noticed within a minute of waking", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] })
     const end = DateTime.makeUnsafe(Date.now() + 90 * 86_400_000)
     const until = Later.implement({
@@ -995,7 +1000,7 @@ describe("under the clock of the machine", () => {
     expect(fiber.pollUnsafe()).toEqual(Exit.succeed({ _tag: "Done", payload: "a" }))
   })
 
-  it("a time longer than a timer can be is waited for, and not cut short", async () => {
+  it("30-day waits last their full length, although they exceed the limit of `setTimeout`", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] })
     const fiber = Effect.runFork(months.run("a"))
     for (const days of [29, 30, 30]) {

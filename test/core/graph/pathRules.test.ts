@@ -29,7 +29,7 @@ const problemsOf = (builder: unknown, rules: ReadonlyArray<object>, entries = ["
   }
 }
 
-describe("`.start`", () => {
+describe("checking `.never` path rules in `.start`", () => {
   it.each([
     [
       { reach: "Shipped", without: "Approve -> Ship" },
@@ -41,7 +41,7 @@ describe("`.start`", () => {
     ],
     [{ reach: "Edit", after: "Edit" }, "'Edit' can be reached after 'Edit': Edit → Approve → Edit"],
     [{ reach: "Check" }, "'Check' can be reached: Check"]
-  ])("throws with a shortest path if %j is broken", (rule, message) => {
+  ])("`.start` throws an error showing a shortest violating path if the rule %j is broken", (rule, message) => {
     expect(problemsOf(draft, [rule])).toEqual([`rule broken: ${message}`])
   })
 
@@ -51,7 +51,7 @@ describe("`.start`", () => {
     { reach: "Ship", after: "Ship" },
     { reach: "any exit", without: "Check" },
     { reach: "any exit", after: "Approve -> Ship", without: ["Shipped"] }
-  ])("accepts %j, which holds", (rule) => {
+  ])("`.start` accepts the rule %j, which no path violates", (rule) => {
     expect(problemsOf(draft, [rule])).toEqual([])
   })
 
@@ -66,28 +66,28 @@ describe("`.start`", () => {
     [{ reach: "Ship", without: ["Approve", "Ship"] }, "without: 'Ship', which it also has as reach"],
     [{ reach: "Ship", afer: "Edit", without: "Approve" }, "'afer', which is not 'reach', 'after' or 'without'"],
     [{ without: "Approve" }, "reach: 'undefined', which is not declared"]
-  ])("rejects the invalid rule %j", (rule, message) => {
+  ])("`.start` rejects the malformed rule %j", (rule, message) => {
     expect(problemsOf(draft, [rule])).toEqual([`a rule has ${message}`])
   })
 
-  it("reports every broken rule", () => {
+  it("the error reports every broken rule, not only the first", () => {
     const rules = [{ reach: "Shipped", without: "Ship" }, { reach: "Ship", after: "Ship" }, { reach: "Dropped" }]
     expect(problemsOf(draft, rules)).toHaveLength(2)
   })
 
-  it("searches from every start state", () => {
+  it("a rule is checked against paths from every entry state", () => {
     expect(problemsOf(draft, [{ reach: "Ship", without: "Approve" }], ["Check", "Ship"])).toEqual([
       "rule broken: 'Ship' can be reached without 'Approve': Ship"
     ])
   })
 
-  it("follows the transitions of the fallback", () => {
+  it("a rule is checked against paths that go through a fallback", () => {
     expect(problemsOf(draft.fallback(["Dropped"]), [{ reach: "Dropped", without: "Approve" }])).toEqual([
       "rule broken: 'Dropped' can be reached without 'Approve': Check → Dropped"
     ])
   })
 
-  it("checks a rule against places that are declared after it", () => {
+  it("a rule is checked against states and exits that are declared after the rule", () => {
     const shared = Workflow.define("Order").never({ reach: "Shipped", without: "Approve" })
     const extended = shared
       .state("Check", Schema.Void, ["Approve", "Shipped"])
@@ -97,29 +97,29 @@ describe("`.start`", () => {
     ])
   })
 
-  describe.each(["any exit", "A -> B"] as const)("with a place named '%s'", (name) => {
+  describe.each(["any exit", "A -> B"] as const)("an exit named '%s', which clashes with the rule syntax", (name) => {
     const ambiguous = Workflow.define("Odd").state("Check", Schema.Void, [name]).exit(name)
 
-    it("rejects a rule that mentions the place", () => {
+    it("a rule that mentions the exit is rejected as ambiguous", () => {
       const message = `a rule cannot mention '${name}', because that name is ambiguous: rename the place`
       expect(problemsOf(ambiguous, [{ reach: name }])).toEqual([message])
       expect(problemsOf(ambiguous, [{ reach: "Check", after: `Check -> ${name}` }])).toEqual([message])
     })
 
-    it("accepts other rules", () => {
+    it("a rule that does not mention the exit is accepted", () => {
       expect(problemsOf(ambiguous, [{ reach: "Check", after: "Check" }])).toEqual([])
     })
   })
 })
 
-it("the graph lists the rules, and has no `rules` if there are none", () => {
+it("the graph lists the `.never` rules, and omits `rules` if there are none", () => {
   expect(draft.start("Check").graph).not.toHaveProperty("rules")
   expect(draft.never({ reach: "Ship", without: "Approve" }).start("Check").graph.rules).toStrictEqual([
     { reach: "Ship", without: ["Approve"] }
   ])
 })
 
-it.effect("a workflow with rules runs like any other", () =>
+it.effect("a workflow that declares `.never` rules runs normally", () =>
   Effect.gen(function* () {
     class Order extends Workflow.define("Order")
       .places({ Approve: { to: { Shipped: true } }, Shipped: {} })

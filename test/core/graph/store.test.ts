@@ -1,4 +1,4 @@
-/** The store of a run: its cells, its operations, and whose it is. */
+/** Tests a run's store: its keys, its operations, and its isolation from other runs. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Option, Schema } from "effect"
 import { Join, StoreKeyMissing, Workflow } from "sluice"
@@ -22,15 +22,15 @@ class Ledger extends Workflow.define("Ledger")
 
 type LedgerStore = Workflow.Context<typeof Ledger, "Book">["store"]
 
-/** Does something with the store of a run, and gives what came of it. */
+/** Calls `use` with the store of a new run, and returns the result. */
 const withStore = <A, E>(use: (store: LedgerStore) => Effect.Effect<A, E>) =>
   Effect.map(
     Ledger.implement({ Book: ({ store, to }) => Effect.map(use(store), (result) => to.Done(result)) }).run(),
     (outcome) => outcome.payload
   )
 
-describe("a cell with an initial value", () => {
-  it.effect("has it from the beginning", () =>
+describe("a store key with an initial value", () => {
+  it.effect("the key holds its initial value from the start of the run", () =>
     Effect.gen(function* () {
       const result = yield* withStore((store) =>
         Effect.all({
@@ -45,7 +45,7 @@ describe("a cell with an initial value", () => {
     })
   )
 
-  it.effect("has it again when its value is removed", () =>
+  it.effect("`remove` resets the key to its initial value", () =>
     Effect.gen(function* () {
       const result = yield* withStore((store) =>
         Effect.gen(function* () {
@@ -60,8 +60,8 @@ describe("a cell with an initial value", () => {
   )
 })
 
-describe("a cell without an initial value", () => {
-  it.effect("has none until it is set", () =>
+describe("a store key without an initial value", () => {
+  it.effect("the key has no value until it is set", () =>
     Effect.gen(function* () {
       const result = yield* withStore((store) =>
         Effect.gen(function* () {
@@ -74,7 +74,7 @@ describe("a cell without an initial value", () => {
     })
   )
 
-  it.effect("has none again when its value is removed", () =>
+  it.effect("the key has no value again after `remove`", () =>
     Effect.gen(function* () {
       const result = yield* withStore((store) =>
         Effect.gen(function* () {
@@ -87,7 +87,7 @@ describe("a cell without an initial value", () => {
     })
   )
 
-  it.effect("fails get, update and modify with StoreKeyMissing, which names it, and calls no function", () =>
+  it.effect("`get`, `update` and `modify` on an unset key fail with `StoreKeyMissing`, which names the key", () =>
     Effect.gen(function* () {
       const errors = yield* withStore((store) =>
         Effect.all([
@@ -103,7 +103,7 @@ describe("a cell without an initial value", () => {
     })
   )
 
-  it.effect("holds a value that is undefined", () =>
+  it.effect("a key that is set to `undefined` counts as having a value", () =>
     Effect.gen(function* () {
       class Maybe extends Workflow.define("Maybe")
         .store({ value: Schema.UndefinedOr(Schema.String) })
@@ -120,7 +120,7 @@ describe("a cell without an initial value", () => {
     })
   )
 
-  it.effect("can be in memory only", () =>
+  it.effect("a key declared with `Workflow.type` can hold a non-serializable value such as a Map", () =>
     Effect.gen(function* () {
       const cache = new Map([["a", 1]])
       const result = yield* withStore((store) => Effect.andThen(store.set("cache", cache), store.get("cache")))
@@ -129,8 +129,8 @@ describe("a cell without an initial value", () => {
   )
 })
 
-describe("the operations", () => {
-  it.effect("update gives the new value, modify the result", () =>
+describe("store operations", () => {
+  it.effect("`update` returns the new value, and `modify` returns the result that its function computes", () =>
     Effect.gen(function* () {
       const result = yield* withStore((store) =>
         Effect.gen(function* () {
@@ -143,7 +143,7 @@ describe("the operations", () => {
     })
   )
 
-  it.effect("append adds to the end of a list, and makes one of an empty cell", () =>
+  it.effect("`append` adds items to the end of a list, and creates the list if the key is unset", () =>
     Effect.gen(function* () {
       const result = yield* withStore((store) =>
         Effect.gen(function* () {
@@ -159,29 +159,31 @@ describe("the operations", () => {
     })
   )
 
-  it.effect("keys names the cells that have a value, as declared; clear begins anew", () =>
-    Effect.gen(function* () {
-      const result = yield* withStore((store) =>
-        Effect.gen(function* () {
-          const before = yield* store.keys
-          yield* store.append("lines", 1)
-          yield* store.set("owner", "Ada")
-          yield* store.set("total", 7)
-          const filled = yield* store.keys
-          yield* store.clear
-          return { before, filled, cleared: yield* store.keys, total: yield* store.get("total") }
+  it.effect(
+    "`keys` lists the keys that have a value in declaration order, and `clear` restores the initial values",
+    () =>
+      Effect.gen(function* () {
+        const result = yield* withStore((store) =>
+          Effect.gen(function* () {
+            const before = yield* store.keys
+            yield* store.append("lines", 1)
+            yield* store.set("owner", "Ada")
+            yield* store.set("total", 7)
+            const filled = yield* store.keys
+            yield* store.clear
+            return { before, filled, cleared: yield* store.keys, total: yield* store.get("total") }
+          })
+        )
+        expect(result).toEqual({
+          before: ["total", "notes", "limit"],
+          filled: ["total", "notes", "owner", "lines", "limit"],
+          cleared: ["total", "notes", "limit"],
+          total: 0
         })
-      )
-      expect(result).toEqual({
-        before: ["total", "notes", "limit"],
-        filled: ["total", "notes", "owner", "lines", "limit"],
-        cleared: ["total", "notes", "limit"],
-        total: 0
       })
-    })
   )
 
-  it.effect("do nothing until they are run, and the same again each time", () =>
+  it.effect("a store operation is a lazy Effect, which applies again each time it is run", () =>
     Effect.gen(function* () {
       const result = yield* withStore((store) =>
         Effect.gen(function* () {
@@ -196,7 +198,7 @@ describe("the operations", () => {
     })
   )
 
-  it.effect("die with what their function throws, and leave the value", () =>
+  it.effect("if the function passed to `update` throws, the operation fails and the value is unchanged", () =>
     Effect.gen(function* () {
       const result = yield* withStore((store) =>
         Effect.gen(function* () {
@@ -212,13 +214,13 @@ describe("the operations", () => {
   )
 })
 
-describe("a store that is declared in parts", () => {
+describe("declaring a store with several `.store` calls", () => {
   const common = Workflow.define("Parts")
     .store({ total: Schema.Number, note: Schema.Number }, { total: 1 })
     .state("Begin", Schema.Void, ["Done"])
     .exit("Done", Schema.Tuple([Schema.Number, Schema.String]))
 
-  it.effect("has the cells of all of them, and of two with one key the second", () =>
+  it.effect("the store has the keys from every call, and a later declaration of a key overrides an earlier one", () =>
     Effect.gen(function* () {
       class Parts extends common.store({ note: Schema.String }, { note: "new" }).start("Begin") {}
       const parts = Parts.implement({
@@ -229,7 +231,7 @@ describe("a store that is declared in parts", () => {
   )
 })
 
-describe("the store of a run", () => {
+describe("sharing and isolation of the store", () => {
   class Counting extends Workflow.define("Counting")
     .store({ count: Schema.Number, list: Schema.Array(Schema.Number) }, { count: 0 })
     .state("Fan", Schema.Number, ["Read"])
@@ -242,7 +244,7 @@ describe("the store of a run", () => {
     return to.Done({ count: yield* store.get("count"), list: Option.getOrElse(list, () => []) })
   }
 
-  it.effect("loses no update of concurrent branches", () =>
+  it.effect("no updates are lost when 100 branches change the store concurrently", () =>
     Effect.gen(function* () {
       const workflow = Counting.implement({
         Fan: Counting.forEach(
@@ -265,7 +267,7 @@ describe("the store of a run", () => {
     })
   )
 
-  it.effect("is a fresh one for every run, also for concurrent ones", () =>
+  it.effect("every run gets a fresh store, including runs that execute concurrently", () =>
     Effect.gen(function* () {
       const workflow = Counting.implement({
         *Fan({ payload, store, to }) {
@@ -293,7 +295,7 @@ describe("the store of a run", () => {
     })
   )
 
-  it.effect("is that of the whole run: tasks, branches, joins and catches", () =>
+  it.effect("the branches, join handlers and catch handlers of a run all share one store", () =>
     Effect.gen(function* () {
       const workflow = Counting.implement({
         Fan: Counting.split("Fan", {
@@ -318,7 +320,7 @@ describe("the store of a run", () => {
     })
   )
 
-  it.effect("keeps what a branch did that was stopped", () =>
+  it.effect("store changes made by a branch remain after the branch is interrupted", () =>
     Effect.gen(function* () {
       const workflow = Counting.implement({
         Fan: Counting.split("Fan", {
@@ -332,8 +334,8 @@ describe("the store of a run", () => {
   )
 })
 
-describe("a list that `append` grows in place", () => {
-  it.effect("never changes after user code has received it", () =>
+describe("`append` and in-place mutation", () => {
+  it.effect("a list that user code has read is not changed by a later `append`", () =>
     Effect.gen(function* () {
       const seen = yield* withStore(
         Effect.fnUntraced(function* (store) {
@@ -356,7 +358,7 @@ describe("a list that `append` grows in place", () => {
     })
   )
 
-  it.effect("is never the array that was given to `set`, or the items of an Effect that runs twice", () =>
+  it.effect("`append` never mutates an array passed to `set`, or its own arguments when it runs twice", () =>
     Effect.gen(function* () {
       const given = [1]
       const lines = yield* withStore(

@@ -1,4 +1,4 @@
-/** The rows of the table about splits and forEachs. */
+/** Checks the rows of `docs/reference/event-order.md` about `split` and `forEach` states. */
 import { Effect, Schedule } from "effect"
 import { Join } from "sluice"
 import { dieAfter, failAfter, succeedAfter } from "../../support/runs.ts"
@@ -8,7 +8,7 @@ import { begins, ends, failsTimes, interruptedAfter, Trial, trial, trialOf } fro
 const starts = [...begins, "0 Work AttemptStarted 1", "0 Work BranchStarted a in attempt 1"]
 const startsBoth = [...starts, "0 Work BranchStarted b in attempt 1"]
 
-/** A branch that is stopped in no time, and one whose finalizer takes 5 milliseconds. */
+/** A branch that never ends, and whose finalizer takes 5 milliseconds. */
 const slowToStop = Effect.ensuring(Effect.never, Effect.sleep(5))
 
 const unending = Trial.split("Work", { a: () => Effect.never, b: () => slowToStop }).join(Join.settled, ({ to }) =>
@@ -159,7 +159,7 @@ holdRows("a split, a forEach", [
   },
   {
     what: "a success decides, and the other branches are interrupted",
-    by: "one that is stopped at once",
+    by: "stopping a branch that has no finalizer",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => Effect.never }).join(Join.any, ({ results, to }) =>
         to.Next(results.value)
@@ -243,7 +243,7 @@ holdRows("a split, a forEach", [
   },
   {
     what: "a failure decides",
-    by: "the failure itself",
+    by: "failing a `Join.all`",
     run: trial(
       Trial.split("Work", { a: () => failAfter(10, "a"), b: () => slowToStop }).join(Join.all, ({ to }) => to.Next(0))
     ),
@@ -258,7 +258,7 @@ holdRows("a split, a forEach", [
   },
   {
     what: "a failure decides",
-    by: "a quorum that cannot be reached any more",
+    by: "making a quorum unreachable",
     run: trial(
       Trial.split("Work", { a: () => failAfter(10, "a"), b: () => slowToStop }).join(Join.quorum(2), ({ to }) =>
         to.Next(0)
@@ -359,9 +359,9 @@ holdRows("a split, a forEach", [
     ]
   },
   ...[
-    { by: "who runs it", end: "interrupted", run: interruptedAfter(10, trial(unending)) },
-    { by: "its timeout", end: "JoinTimeout", run: trial(unending.timeout(10)) },
-    { by: "that of the run", end: "RunTimeout", run: trialOf(unending).run("x", { timeout: 10 }) }
+    { by: "the caller", end: "interrupted", run: interruptedAfter(10, trial(unending)) },
+    { by: "the state's timeout", end: "JoinTimeout", run: trial(unending.timeout(10)) },
+    { by: "the run's timeout", end: "RunTimeout", run: trialOf(unending).run("x", { timeout: 10 }) }
   ].map(({ by, end, run }) => ({
     what: "the state is interrupted, or times out",
     by,

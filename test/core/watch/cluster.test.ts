@@ -1,12 +1,15 @@
-/** Events of one's own that a run tells in one process, and that others of a cluster of Effect's follow: as the page of PostgreSQL has it. */
+/**
+ * Tests the recipe from the PostgreSQL documentation for following a run's custom events from other processes of an
+ * Effect cluster.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, PubSub, Schema, Stream } from "effect"
 import { Entity, TestRunner } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import { Workflow } from "sluice"
-import * as Observer from "sluice/observer"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import * as Observer from "sluice/observer"
 
 class Assistant extends Workflow.define("Assistant")
   .event("Token", Schema.String)
@@ -34,7 +37,7 @@ const progress = Progress.toLayer(
   { concurrency: "unbounded" }
 )
 
-const telling = Layer.unwrap(
+const forwardTokens = Layer.unwrap(
   Effect.map(Progress.client, (progressOf) =>
     Observer.of(Assistant, (event) =>
       event._tag === "Emitted" ? progressOf(event.runId).Tell({ token: event.payload }) : Effect.void
@@ -42,7 +45,7 @@ const telling = Layer.unwrap(
   )
 )
 
-it.live("are followed through an entity for each run", () =>
+it.live("a run's custom events can be streamed to other processes through an Effect cluster entity", () =>
   Effect.gen(function* () {
     const progressOf = yield* Progress.client
     const id = yield* Durable.start(Assistant, "one two three")
@@ -51,7 +54,7 @@ it.live("are followed through an entity for each run", () =>
   }).pipe(
     Effect.provide(
       Durable.layer(assistant).pipe(
-        Layer.provide(telling),
+        Layer.provide(forwardTokens),
         Layer.merge(progress),
         Layer.provide(MemoryJournal.layer),
         Layer.provideMerge(TestRunner.layer)

@@ -1,12 +1,14 @@
-/** Events of a definition's own: who emits them, who is told, and how they look to those who only look at runs. */
+/**
+ * Tests custom events: which functions can emit them, who receives them, and how they appear in reports and timelines.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schedule, Schema, Stream } from "effect"
 import { HttpRouter, HttpServerRequest, HttpServerResponse } from "effect/http"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Observer from "sluice/observer"
-import * as Timeline from "sluice/timeline"
 import * as Testing from "sluice/testing"
+import * as Timeline from "sluice/timeline"
 import type { Handler } from "sluice/types"
 import { eventsOf, told } from "../../support/events.ts"
 import { failAfter, settle, succeedAfter } from "../../support/runs.ts"
@@ -23,7 +25,7 @@ class Writer extends Workflow.define("Writer")
 
 const Check = ({ payload, to }: Workflow.Context<typeof Writer, "Check">) => to.Done(payload)
 
-/** A word at a time, 10 milliseconds each. */
+/** Streams the text one word at a time, taking 10 milliseconds for each. */
 const write = (text: string) => Stream.tap(Stream.fromIterable(text.split(" ")), () => Effect.sleep(10))
 
 const writer = Writer.implement({
@@ -34,14 +36,14 @@ const writer = Writer.implement({
   }
 })
 
-/** What is emitted while an Effect runs. */
+/** Returns the custom events that are emitted while an Effect runs. */
 const emitted = <A, E, R>(run: Effect.Effect<A, E, R>) =>
   Effect.map(eventsOf(run), (events) => {
     expect(problemsOf(events)).toEqual([])
     return events.filter(({ _tag }) => _tag === "Emitted").map(told)
   })
 
-it.effect("are told where and when a handler emits them", () =>
+it.effect("a custom event records the time, state and attempt in which the handler emitted it", () =>
   Effect.gen(function* () {
     expect(yield* emitted(writer.run("a b", { id: "w" }))).toEqual([
       '10 Write Emitted Token with "a" in attempt 1',
@@ -51,7 +53,7 @@ it.effect("are told where and when a handler emits them", () =>
   })
 )
 
-it.effect("come from everything that does the work of a state, and say in which attempt", () =>
+it.effect("branches, items, joins, catches, polls and timer handlers can all emit custom events", () =>
   Effect.gen(function* () {
     const tokens = <E, R>(Write: Handler<typeof Writer, "Write", "Check", E, R>) =>
       Effect.map(emitted(Writer.implement({ Write, Check }).run("x")), (all) =>
@@ -75,7 +77,7 @@ it.effect("come from everything that does the work of a state, and say in which 
   })
 )
 
-it.effect("change nothing in a run that nobody watches", () =>
+it.effect("a run that emits custom events completes normally when there is no observer", () =>
   Effect.gen(function* () {
     const fiber = yield* Effect.forkChild(writer.run("a b"))
     yield* TestClock.adjust(20)
@@ -83,7 +85,7 @@ it.effect("change nothing in a run that nobody watches", () =>
   })
 )
 
-it.effect("are not told of a state that has been left, or of a run that has ended", () =>
+it.effect("a custom event is dropped if it is emitted after its step or its run has ended", () =>
   Effect.gen(function* () {
     const late = Writer.implement({
       Write: ({ emit, to }) =>
@@ -100,26 +102,28 @@ it.effect("are not told of a state that has been left, or of a run that has ende
   })
 )
 
-it.effect("go to an observer of their definition, and to none of a namesake", () =>
-  Effect.gen(function* () {
-    class Namesake extends Workflow.define("Writer")
-      .event("Token", Schema.String)
-      .state("Write", Schema.String, ["Done"])
-      .exit("Done", Schema.String)
-      .start("Write") {}
-    const other = Namesake.implement({ Write: ({ emit, to }) => Effect.as(emit.Token("other"), to.Done("")) })
-    const seen: Array<string> = []
-    const watching = Observer.of(Writer, (event) =>
-      Effect.sync(() => {
-        if (event._tag === "Emitted" && event.event === "Token") seen.push(event.payload)
-      })
-    )
-    yield* settle(Effect.provide(Effect.andThen(other.run("x"), writer.run("a b")), watching))
-    expect(seen).toEqual(["a", "b"])
-  })
+it.effect(
+  "`Observer.of` receives custom events from its own definition, but not from another definition with the same name",
+  () =>
+    Effect.gen(function* () {
+      class Namesake extends Workflow.define("Writer")
+        .event("Token", Schema.String)
+        .state("Write", Schema.String, ["Done"])
+        .exit("Done", Schema.String)
+        .start("Write") {}
+      const other = Namesake.implement({ Write: ({ emit, to }) => Effect.as(emit.Token("other"), to.Done("")) })
+      const seen: Array<string> = []
+      const watching = Observer.of(Writer, (event) =>
+        Effect.sync(() => {
+          if (event._tag === "Emitted" && event.event === "Token") seen.push(event.payload)
+        })
+      )
+      yield* settle(Effect.provide(Effect.andThen(other.run("x"), writer.run("a b")), watching))
+      expect(seen).toEqual(["a", "b"])
+    })
 )
 
-it.effect("stream an answer to whoever asks over HTTP", () =>
+it.effect("a run's custom events can be streamed as the body of an HTTP response", () =>
   Effect.gen(function* () {
     const atOnce = Writer.implement({
       Write: ({ emit, payload, to }) => Effect.as(Effect.forEach(payload.split(" "), emit.Token), to.Check(payload)),
@@ -147,7 +151,7 @@ it.effect("stream an answer to whoever asks over HTTP", () =>
   })
 )
 
-it("are what a test can expect, and what a timeline counts", async () => {
+it("`Testing.assertReport` can match custom events, and the timeline shows how many each step emitted", async () => {
   const report = await Effect.runPromise(Testing.run(writer, "a b c"))
   Testing.assertReport(report, {
     events: [

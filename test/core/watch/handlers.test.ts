@@ -1,4 +1,4 @@
-/** The rows of the table about kinds of handlers. */
+/** Checks the rows of `docs/reference/event-order.md` about each kind of handler. */
 import { DateTime, Effect, Fiber, Schedule } from "effect"
 import { Workflow } from "sluice"
 import { Boom, failAfter, succeedAfter } from "../../support/runs.ts"
@@ -41,7 +41,7 @@ holdRows("a task, a route", [
   },
   {
     what: "it chooses a target",
-    by: "a generator that acquires what takes 5 ms to release",
+    by: "a generator with a slow finalizer",
     run: trial(
       Trial.task("Work", function* ({ to }) {
         yield* Effect.acquireRelease(Effect.void, () => Effect.sleep(5))
@@ -75,7 +75,7 @@ holdRows("a wait", [
   },
   {
     what: "the signal arrives",
-    by: "before a limit",
+    by: "beating the wait's deadline",
     run: signalled(
       10,
       Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) }).after(20, ({ to }) => to.Next("late"))
@@ -105,7 +105,7 @@ holdRows("a wait", [
   },
   {
     what: "the signal arrived before the wait",
-    by: "before a limit",
+    by: "beating the wait's deadline",
     run: signalled(
       5,
       Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) })
@@ -193,13 +193,13 @@ holdRows("a pause", [
   }
 ])
 
-/** Gives these one after another, each after 10 milliseconds. */
+/** Returns the given answers in turn, each after 10 milliseconds. */
 const asked = (...answers: ReadonlyArray<Effect.Effect<"yes" | "no", Boom>>) => {
   const left = [...answers]
   return Effect.suspend(() => Effect.delay(left.shift() ?? Effect.succeed("no"), 10))
 }
 
-/** Asks for these answers, again and again. */
+/** Runs a poll that receives the given answers. */
 const polling = (...answers: ReadonlyArray<Effect.Effect<"yes" | "no", Boom>>) =>
   Effect.suspend(() => {
     const ask = asked(...answers)
@@ -229,7 +229,7 @@ holdRows("a poll", [
   },
   {
     what: "no answer, then a failure that `failures` permits, then an answer",
-    by: "the failure first",
+    by: "swapping the first two calls",
     run: polling(down, Effect.succeed("no"), Effect.succeed("yes")),
     told: [
       ...begins,
@@ -261,7 +261,7 @@ holdRows("a poll", [
   }
 ])
 
-/** What a caller begins with, and what its callee does. */
+/** The first events of a parent run and of the child that it calls. */
 const calls = [
   ...begins,
   "0 Work AttemptStarted 1",

@@ -1,4 +1,6 @@
-/** The rows of the table about signals and times that a state hears while it works. */
+/**
+ * Checks the rows of `docs/reference/event-order.md` about signals and timers that a state handles while it is running.
+ */
 import { Effect, Fiber, Schema } from "effect"
 import { Workflow } from "sluice"
 import { Boom, succeedAfter } from "../../support/runs.ts"
@@ -9,7 +11,7 @@ const starts = [...begins, "0 Work AttemptStarted 1"]
 
 const working = Trial.task("Work", ({ to }) => succeedAfter(20, to.Next("y")))
 
-/** A signal comes before the state that hears it. */
+/** A workflow in which a signal can arrive before the state that handles it. */
 class Early extends Workflow.define("Early")
   .signal("Go", Schema.String)
   .state("First", Schema.Void, ["Work"])

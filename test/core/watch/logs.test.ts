@@ -1,4 +1,6 @@
-/** Log lines within a run say where they come from, in whatever function of the user they are written. */
+/**
+ * Tests that log lines written by any user function are annotated with the workflow, run and state that they come from.
+ */
 import { inspect } from "node:util"
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Logger, References, Schedule, Schema } from "effect"
@@ -7,8 +9,8 @@ import { Boom, settle } from "../../support/runs.ts"
 import { watchers } from "../../support/watchers.ts"
 import { interruptedAfter } from "./trial.ts"
 
-/** Keeps lines as they are written. */
-const keeping = <Line>(format: Logger.Logger<unknown, Line>, lines: Array<Line>) =>
+/** A logger Layer that appends each line to `lines`. */
+const collectLines = <Line>(format: Logger.Logger<unknown, Line>, lines: Array<Line>) =>
   Logger.layer([
     Logger.map(format, (line) => {
       lines.push(line)
@@ -19,7 +21,7 @@ const keeping = <Line>(format: Logger.Logger<unknown, Line>, lines: Array<Line>)
 const linesOf = <A, E, R>(run: Effect.Effect<A, E, R>) =>
   Effect.gen(function* () {
     const lines: Array<{ readonly message: unknown; readonly annotations: Readonly<Record<string, unknown>> }> = []
-    yield* settle(Effect.provide(run, keeping(Logger.formatStructured, lines)))
+    yield* settle(Effect.provide(run, collectLines(Logger.formatStructured, lines)))
     return lines.map(({ annotations, message }) => ({ message, annotations }))
   })
 
@@ -109,7 +111,7 @@ const kinds = Kinds.implement(handlers, {
   policy: (step) => step.catch(({ to }) => Effect.as(Effect.log("shared catch"), to.Broken()))
 })
 
-/** Runs it to its end, with the signal that it waits for. */
+/** Runs the workflow to its end, sending the signal that it waits for. */
 const wholeRun = Effect.gen(function* () {
   yield* Effect.log("before")
   const handle = yield* kinds.fork(undefined, { id: "run-1" })
@@ -154,15 +156,17 @@ const expected = [
 
 const outside = (message: string) => ({ message, annotations: { request: "r1" } })
 
-describe("a log line", () => {
-  it.effect.each(watchers)("of every function says where it is from, in a forked run watched by $who", ({ context }) =>
-    Effect.gen(function* () {
-      const lines = yield* linesOf(Effect.provideContext(wholeRun, yield* context))
-      expect(lines).toEqual([outside("before"), ...expected, outside("after")])
-    })
+describe("log annotations", () => {
+  it.effect.each(watchers)(
+    "log lines from every kind of user function name their workflow, run and state when the run is watched by $who",
+    ({ context }) =>
+      Effect.gen(function* () {
+        const lines = yield* linesOf(Effect.provideContext(wholeRun, yield* context))
+        expect(lines).toEqual([outside("before"), ...expected, outside("after")])
+      })
   )
 
-  it.effect("says so in a run that nobody watches at all", () =>
+  it.effect("log lines are annotated even when the run has no handle, observer or tracer", () =>
     Effect.gen(function* () {
       const run = Effect.all(
         [kinds.run(undefined, { id: "run-1" }), Effect.andThen(Effect.sleep(100), kinds.signal("run-1", "Go"))],
@@ -174,10 +178,10 @@ describe("a log line", () => {
     })
   )
 
-  it.effect("says so in formatted text, after the caller's annotations", () =>
+  it.effect("in logfmt output, the workflow's annotations follow the caller's annotations", () =>
     Effect.gen(function* () {
       const lines: Array<string> = []
-      yield* settle(Effect.provide(wholeRun, keeping(Logger.formatLogFmt, lines)))
+      yield* settle(Effect.provide(wholeRun, collectLines(Logger.formatLogFmt, lines)))
       const line = lines.find((line) => line.includes("generator"))
       expect(line).toMatch(
         / message=generator request=r1 workflow\.name=Kinds workflow\.run\.id=run-1 workflow\.state=Generator$/
@@ -199,7 +203,7 @@ describe("a log line", () => {
 
   const own = { "workflow.name": "One", "workflow.run.id": "1", "workflow.state": "Work" }
 
-  it.effect("says so on Node's console, which does not look into proxies", () =>
+  it.effect("the annotations print correctly with Node's `inspect`, which bypasses proxies", () =>
     Effect.gen(function* () {
       const shown: Array<string> = []
       const logger = Logger.make(
@@ -211,7 +215,7 @@ describe("a log line", () => {
     })
   )
 
-  it.effect("carries what a handler and a compensation add, beside what it has from the run", () =>
+  it.effect("annotations that a handler or compensation adds are merged with the run's annotations", () =>
     Effect.gen(function* () {
       const adding = (what: string) => Effect.annotateLogs(Effect.log(what), { order: 7 })
       const run = one(adding("work"), adding("undo")).run(undefined, { id: "1", timeout: "1 minute" })
@@ -222,14 +226,14 @@ describe("a log line", () => {
     })
   )
 
-  it.effect("of a compensation is from the state whose step it undoes, when its run is interrupted", () =>
+  it.effect("a compensation's log lines name the state being compensated, not the state that was interrupted", () =>
     Effect.gen(function* () {
       const run = one(Effect.void, Effect.log("undo")).run(undefined, { id: "1" })
       expect(yield* linesOf(interruptedAfter(10, run))).toEqual([{ message: "undo", annotations: own }])
     })
   )
 
-  it.effect("of what is released when a run fails says so, too", () =>
+  it.effect("log lines from the finalizers of a failed step are annotated with that step's state", () =>
     Effect.gen(function* () {
       const work = Effect.andThen(
         Effect.acquireRelease(Effect.void, () => Effect.log("release")),
@@ -246,7 +250,7 @@ describe("a log line", () => {
     })
   )
 
-  it.effect("of runs side by side is each from its own", () =>
+  it.effect("log lines from concurrent runs each carry their own run's id", () =>
     Effect.gen(function* () {
       const workflow = One.implement({
         *Work({ run, to }) {
@@ -264,7 +268,7 @@ describe("a log line", () => {
     })
   )
 
-  it.effect("of a single step is from that state", () =>
+  it.effect("log lines written during `workflow.step` name the executed state", () =>
     Effect.gen(function* () {
       const step = one(Effect.log("work")).step("Work", undefined, { id: "1" })
       expect(yield* linesOf(step)).toEqual([{ message: "work", annotations: own }])

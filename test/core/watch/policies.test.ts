@@ -1,14 +1,14 @@
-/** The rows of the table about how a visit can go, whatever the handler, and about policies. */
+/** Checks the rows of `docs/reference/event-order.md` about the ways in which any step can end, and about policies. */
 import { Effect, Schedule, Schema } from "effect"
 import { Workflow } from "sluice"
 import { Boom, dieAfter, failAfter, succeedAfter } from "../../support/runs.ts"
 import { holdRows } from "./table.ts"
 import { begins, ends, failsTimes, interruptedAfter, signalled, Trial, trial, trialOf } from "./trial.ts"
 
-/** A task that fails so many times. */
+/** A task whose first `times` attempts fail. */
 const failing = (times: number) => Trial.task("Work", ({ attempt, to }) => failsTimes(times, attempt, to.Next("y")))
 
-/** A task whose attempts come to no end, but one. */
+/** A task that hangs in every attempt except attempt number `ending`. */
 const hanging = (ending: number) =>
   Trial.task("Work", ({ attempt, to }) => (attempt === ending ? succeedAfter(10, to.Next("y")) : Effect.never))
 
@@ -35,7 +35,7 @@ holdRows("any handler", [
   },
   {
     what: "the run is interrupted, or times out",
-    by: "who runs it",
+    by: "the caller",
     run: interruptedAfter(
       10,
       trial(Trial.task("Work", ({ to }) => Effect.ensuring(Effect.as(Effect.never, to.Next("y")), Effect.sleep(5))))
@@ -44,13 +44,13 @@ holdRows("any handler", [
   },
   {
     what: "the run is interrupted, or times out",
-    by: "the time of the run",
+    by: "the run's timeout",
     run: trialOf(hanging(0)).run("x", { timeout: 10 }),
     told: [...starts, "10 Work AttemptInterrupted 1 after 10", "10 Work RunFinished after 10: RunTimeout"]
   },
   {
     what: "the run is interrupted, or times out",
-    by: "itself",
+    by: "its own handler",
     run: trial(Trial.task("Work", ({ to }) => Effect.as(Effect.interrupt, to.Next("y")))),
     told: [...starts, "0 Work AttemptInterrupted 1 after 0", "0 Work RunFinished after 0: interrupted"]
   },
@@ -70,7 +70,7 @@ holdRows("any handler", [
   },
   {
     what: "the handler returns a value that is not a transition",
-    // Only from outside the types.
+    // Only possible by bypassing the types.
     run: trial(Trial.task("Work", () => ({ _tag: "Elsewhere" }) as never)),
     told: [...starts, "0 Work RunFinished after 0: died of InvalidTransition"]
   },
@@ -109,7 +109,7 @@ holdRows("any handler", [
 holdRows("`.retry(o)`", [
   {
     what: "the last attempt succeeds",
-    by: "at once",
+    by: "an immediate retry",
     run: trial(failing(1).retry({ times: 1 })),
     told: [
       ...starts,
@@ -122,7 +122,7 @@ holdRows("`.retry(o)`", [
   },
   {
     what: "the last attempt succeeds",
-    by: "a schedule",
+    by: "a scheduled retry",
     run: trial(failing(1).retry(Schedule.exponential("100 millis"))),
     told: [
       ...starts,
@@ -160,7 +160,7 @@ holdRows("`.timeout(d)`", [
   },
   {
     what: "the handler times out",
-    by: "a finalizer after a failure",
+    by: "a slow finalizer after a failure",
     run: trial(
       Trial.task("Work", ({ to }) =>
         Effect.as(Effect.ensuring(failAfter(5, "bad"), Effect.sleep(15)), to.Next("y"))
@@ -200,7 +200,7 @@ holdRows("`.timeout(d).retry(o)`", [
   }
 ])
 
-/** Fails at once in the first attempt, comes to no end in the second, and succeeds in the third. */
+/** Fails in the first attempt, hangs in the second, and succeeds in the third. */
 const changing = Trial.task("Work", ({ attempt, to }) =>
   attempt === 1 ? failAfter(10, "bad") : attempt === 2 ? Effect.never : succeedAfter(10, to.Next("y"))
 )
@@ -299,7 +299,7 @@ holdRows("`.catch(f).retry(o)`", [
 
 const refuse = Effect.fail(new Boom({ id: "refused" }))
 
-/** Refuses the first call, and lets those after it through. */
+/** A guard that rejects the first call and lets later calls through. */
 const refusingOnce = () => {
   let calls = 0
   return <A, E, R>(work: Effect.Effect<A, E, R>): Effect.Effect<A, E | Boom, R> => (calls++ === 0 ? refuse : work)
@@ -333,8 +333,8 @@ holdRows("`.guard(g)`", [
   }
 ])
 
-/** The second state hears a signal, also before its work begins. */
-const hearing = Trial.implement({
+/** The second state handles a signal, even before its main handler starts. */
+const withSignalHandler = Trial.implement({
   Work: later,
   Next: Trial.task("Next", ({ payload, to }) => succeedAfter(5, to.Done(payload))).on({
     Stop: ({ to }) => to.Done("-")
@@ -356,7 +356,7 @@ holdRows("`.on(f)`", [
   {
     what: "the transition to the state takes effect later",
     visit: "Next",
-    run: hearing.run("x", { id: "1" }),
+    run: withSignalHandler.run("x", { id: "1" }),
     told: [
       ...starts,
       '10 Work TransitionTaken to Next with "y" in attempt 1 after 10',

@@ -1,4 +1,6 @@
-/** The rows of the table about what is undone when a run ends badly, or at an exit that rolls back. */
+/**
+ * Checks the rows of `docs/reference/event-order.md` about rollbacks, after a failure or at an exit that rolls back.
+ */
 import { Effect } from "effect"
 import { Workflow } from "sluice"
 import { type Boom, dieAfter, failAfter, succeedAfter } from "../../support/runs.ts"
@@ -6,7 +8,7 @@ import { type Car, Trip, trip } from "../../support/saga.ts"
 import { holdRows } from "./table.ts"
 import { begins, ends, interruptedAfter, Sub, sub, Trial, trial } from "./trial.ts"
 
-/** How every trip begins: two bookings, and a third step. */
+/** The first events of every trip: two completed bookings, and the start of a third step. */
 const booked = [
   '0 Flight RunStarted with "Rome"',
   '0 Flight StateEntered with "Rome"',
@@ -19,7 +21,7 @@ const booked = [
   "20 Car AttemptStarted 1"
 ]
 
-/** What is told of the two bookings while they are undone, each in 3 milliseconds. */
+/** The events of compensating the two bookings, which takes 3 milliseconds each. */
 const undone = (time: number) => [
   `${time} Hotel Compensating Hotel with "room 7"`,
   `${time + 3} Hotel Compensated Hotel after 3`,
@@ -33,13 +35,13 @@ const failingCar: Car<Boom, never> = () => failAfter(10, "car")
 const failing = trip(inTime, failingCar)
 const hanging = trip(inTime, () => Effect.never)
 
-/** Fails each time, but the third. */
+/** Fails twice, and then succeeds. */
 const stubborn = () => {
   let calls = 0
   return Effect.suspend(() => (++calls < 3 ? failAfter(3, "hotel") : Effect.sleep(3)))
 }
 
-/** A caller whose last step fails when the workflow that it calls has reached its exit. */
+/** A parent whose last step fails after its child has reached an exit. */
 const caller = Trial.implement({
   Work: Trial.task(
     "Work",
@@ -72,14 +74,14 @@ holdRows("a rollback", [
   },
   {
     what: "the run is interrupted, or times out",
-    by: "who runs it",
+    by: "the caller",
     visit: "Car",
     run: interruptedAfter(30, hanging.run("Rome")),
     told: [...booked, "30 Car AttemptInterrupted 1 after 10", ...undone(30), "36 Car RunFinished after 36: interrupted"]
   },
   {
     what: "the run is interrupted, or times out",
-    by: "the time of the run",
+    by: "the run's timeout",
     visit: "Car",
     run: hanging.run("Rome", { timeout: 30 }),
     told: [...booked, "30 Car AttemptInterrupted 1 after 10", ...undone(30), "36 Car RunFinished after 36: RunTimeout"]

@@ -1,4 +1,7 @@
-/** Events by receiver: holders of handles, observers, callers and callees, and runs within runs. */
+/**
+ * Tests which events reach handles and observers, including the events of child workflows, and what those events
+ * contain.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Clock, Duration, Effect, Exit, Fiber, Layer, Schedule, Scheduler, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -11,8 +14,8 @@ import { failsTimes, Sub, sub, Trial, trial, trialOf } from "./trial.ts"
 
 type RunEvent = Event.RunEvent
 
-describe("the holder of a handle and an observer", () => {
-  it.effect("are told the same, in the same order", () =>
+describe("events seen by handles and observers", () => {
+  it.effect("a run's handle and an observer receive the same events in the same order", () =>
     Effect.gen(function* () {
       const seen: Array<RunEvent> = []
       const context = yield* collectingIn(seen)
@@ -27,7 +30,7 @@ describe("the holder of a handle and an observer", () => {
     })
   )
 
-  it.effect("are told of a callee: only the observer", () =>
+  it.effect("a child's events go to observers, but not to the parent's handle", () =>
     Effect.gen(function* () {
       const seen: Array<RunEvent> = []
       const caller = Trial.implement({
@@ -59,7 +62,7 @@ describe("the holder of a handle and an observer", () => {
     })
   )
 
-  it.effect("of a callee that is called again in each attempt", () =>
+  it.effect("an observer sees a separate child run for each attempt of a retried child call", () =>
     Effect.gen(function* () {
       let calls = 0
       const layer = sub((to) => succeedAfter(10, ++calls < 3 ? to.Two(8) : to.Good(9)))
@@ -75,7 +78,7 @@ describe("the holder of a handle and an observer", () => {
     })
   )
 
-  it.effect("of a callee, where only the caller's handle is there to watch", () =>
+  it.effect("without an observer, the parent's handle still receives none of the child's events", () =>
     Effect.gen(function* () {
       const call = Trial.task(
         "Work",
@@ -90,8 +93,8 @@ describe("the holder of a handle and an observer", () => {
   )
 })
 
-describe("a run", () => {
-  it.effect("that begins at an entry says so, and has the input of the run", () =>
+describe("the events of a run", () => {
+  it.effect("a run started at an entry state reports that state and the run's input in `RunStarted`", () =>
     Effect.gen(function* () {
       class Late extends Workflow.define("Late")
         .state("Early", Schema.String, ["Work"])
@@ -105,19 +108,21 @@ describe("a run", () => {
     })
   )
 
-  it.effect("whose id is in use is told as one that failed at once, and the other goes on", () =>
-    Effect.gen(function* () {
-      const slow = trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y"))))
-      const events = yield* eventsOf(Effect.all([slow, Effect.exit(slow)], { concurrency: "unbounded" }))
-      const second = events.slice(3, 5)
-      expect(second.map(step)).toEqual(["RunStarted", "RunFinished"])
-      const exit = second[1]?._tag === "RunFinished" ? second[1].exit : Exit.void
-      expect(Exit.isFailure(exit) && Cause.squash(exit.cause)).toBeInstanceOf(RunIdInUse)
-      expect(problemsOf([...events.slice(0, 3), ...events.slice(5)])).toEqual([])
-    })
+  it.effect(
+    "a run with a duplicate id emits `RunStarted` and a failed `RunFinished`, and the original run continues",
+    () =>
+      Effect.gen(function* () {
+        const slow = trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y"))))
+        const events = yield* eventsOf(Effect.all([slow, Effect.exit(slow)], { concurrency: "unbounded" }))
+        const second = events.slice(3, 5)
+        expect(second.map(step)).toEqual(["RunStarted", "RunFinished"])
+        const exit = second[1]?._tag === "RunFinished" ? second[1].exit : Exit.void
+        expect(Exit.isFailure(exit) && Cause.squash(exit.cause)).toBeInstanceOf(RunIdInUse)
+        expect(problemsOf([...events.slice(0, 3), ...events.slice(5)])).toEqual([])
+      })
   )
 
-  it.effect("numbers what its branches do by the attempt that they are of", () =>
+  it.effect("branch events carry the number of the state's attempt that started the branch", () =>
     Effect.gen(function* () {
       const work = Trial.split("Work", { a: ({ attempt }) => failsTimes(1, attempt, 1), b: () => 2 })
         .join(Join.all, ({ results, to }) => to.Next(results))
@@ -141,7 +146,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("is told of before it does what is told, and when that has ended", () =>
+  it.effect("start events are emitted before the user's function runs, and end events after its finalizers", () =>
     Effect.gen(function* () {
       const happened: Array<string> = []
       const does = (what: string) =>
@@ -175,7 +180,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("tells each retry the failure it is for", () =>
+  it.effect("each `Retried` event carries the failure that caused the retry", () =>
     Effect.gen(function* () {
       const work = Trial.task("Work", ({ attempt, to }) =>
         attempt < 4 ? failAfter(10, `of attempt ${attempt}`) : Effect.succeed(to.Next("y"))
@@ -186,7 +191,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("numbers attempts by themselves when a guard has several at once", () =>
+  it.effect("concurrent attempts that a guard starts each have their own attempt number in events", () =>
     Effect.gen(function* () {
       const hedged = Trial.task("Work", ({ attempt, to }) =>
         succeedAfter(attempt === 1 ? 100 : 10, to.Next(attempt))
@@ -201,7 +206,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("that waits for ever says no time", () =>
+  it.effect("the `Waiting` event has no `until` time if the wait has no deadline or an infinite one", () =>
     Effect.gen(function* () {
       const wait = Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) })
       const untold = yield* eventsOf(trial(wait))
@@ -212,7 +217,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("is at its exit when a signal comes while it rolls back there", () =>
+  it.effect("a signal that arrives during the rollback at an exit is reported with that exit as its state", () =>
     Effect.gen(function* () {
       class Off extends Workflow.define("Off")
         .signal("Go", Schema.Void)
@@ -240,7 +245,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("is told of no signal after it has finished, in whatever moment that comes", () =>
+  it.effect("a signal that races with the end of a run emits `Signalled` only if sending it succeeded", () =>
     Effect.gen(function* () {
       const endings = new Set<boolean>()
       for (const turns of Array.from({ length: 60 }, (_, index) => index)) {
@@ -266,7 +271,7 @@ describe("a run", () => {
     })
   )
 
-  it.effect("is told by the clock that it runs under, whose time may go back", () =>
+  it.effect("event times follow the run's clock, while durations stay correct if that clock is set back", () =>
     Effect.gen(function* () {
       const events = yield* eventsOf(
         Effect.andThen(Effect.sleep(1000), trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y")))))

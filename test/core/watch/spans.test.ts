@@ -1,4 +1,6 @@
-/** Spans of a run: run, state, attempt, branch and compensation, below the span of whoever runs it. */
+/**
+ * Tests the tracing spans for runs, states, attempts, branches and compensations, which nest under the caller's span.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Option, Schema, Tracer } from "effect"
 import { TestClock } from "effect/testing"
@@ -38,8 +40,8 @@ const both = Trial.split("Work", {
   b: () => 2
 }).join(Join.all, ({ results, to }) => Effect.withSpan(Effect.succeed(to.Next(results)), "work of the join"))
 
-describe("the spans of a run", () => {
-  it.effect("are a tree below the caller's span, and those of the user are below attempt or branch", () =>
+describe("the tracing spans of a run", () => {
+  it.effect("run, state, attempt and branch spans nest under the caller's span, with user spans inside them", () =>
     Effect.gen(function* () {
       const spans = yield* spansOf(Effect.withSpan(trial(both), "caller"))
       expect(spans.tree()).toEqual([
@@ -59,7 +61,7 @@ describe("the spans of a run", () => {
     })
   )
 
-  it.effect("have the names of what they are of as attributes, and the ending of what they are around", () =>
+  it.effect("each span has attributes for its workflow, run and state, and records how it ended", () =>
     Effect.gen(function* () {
       const spans = yield* spansOf(trialOf(both).run("x", { id: "run-1" }))
       const run = { "workflow.name": "Trial", "workflow.run.id": "run-1" }
@@ -79,7 +81,7 @@ describe("the spans of a run", () => {
     })
   )
 
-  it.effect("last as long as what they are around, finalizers included", () =>
+  it.effect("state and run spans include the time spent in the step's finalizers, but attempt spans do not", () =>
     Effect.gen(function* () {
       const work = Trial.task("Work", function* ({ to }) {
         yield* Effect.acquireRelease(Effect.void, () => Effect.sleep(5))
@@ -100,7 +102,7 @@ describe("the spans of a run", () => {
     })
   )
 
-  it.effect("of attempts stand side by side, each with its ending; what a catch does is of the state", () =>
+  it.effect("each attempt has its own span, and a catch handler's spans nest directly under the state's span", () =>
     Effect.gen(function* () {
       const work = Trial.task("Work", ({ attempt, to }) => failsTimes(2, attempt, to.Next("y")))
         .retry({ times: 1 })
@@ -123,7 +125,7 @@ describe("the spans of a run", () => {
     })
   )
 
-  it.effect("name the items of a forEach by its state and their index", () =>
+  it.effect("the span of a `forEach` item is named after its state and has the item's index as an attribute", () =>
     Effect.gen(function* () {
       const work = Trial.forEach(
         "Work",
@@ -136,7 +138,7 @@ describe("the spans of a run", () => {
     })
   )
 
-  it.effect("say what ended them badly: failures and defects by their type, interruption not", () =>
+  it.effect("spans record `error.type` after a failure or a defect, but not after an interruption", () =>
     Effect.gen(function* () {
       const endings = (work: Effect.Effect<never, Boom>) =>
         Effect.map(spansOf(trial(Trial.task("Work", ({ to }) => Effect.as(work, to.Next("y"))))), (spans) =>
@@ -150,7 +152,7 @@ describe("the spans of a run", () => {
     })
   )
 
-  it.effect("of a callee are below the attempt that calls it", () =>
+  it.effect("a child run's span nests under the span of the parent's attempt", () =>
     Effect.gen(function* () {
       const call = Trial.task(
         "Work",
@@ -172,7 +174,7 @@ describe("the spans of a run", () => {
     })
   )
 
-  it.effect("of a forked run are below the span that forked it, and those of each run are its own", () =>
+  it.effect("a forked run's spans nest under the span that forked it, separately from other runs", () =>
     Effect.gen(function* () {
       const fork = (id: string) => Effect.withSpan(trialOf(both).fork("x", { id }), `fork ${id}`)
       const forks = Effect.gen(function* () {
@@ -198,13 +200,13 @@ describe("the spans of a run", () => {
   )
 })
 
-describe("the spans of a rollback", () => {
+describe("the tracing spans of a rollback", () => {
   const undos = {
     flight: () => Effect.withSpan(Effect.sleep(3), "cancel flight"),
     hotel: () => failAfter(3, "hotel")
   }
 
-  it.effect("are below the run, with their endings", () =>
+  it.effect("compensation spans nest under the run's span, and record whether each compensation succeeded", () =>
     Effect.gen(function* () {
       const spans = yield* spansOf(trip(undos, () => failAfter(10, "car")).run("Rome", { id: "run-1" }))
       expect(spans.tree().slice(-3)).toEqual(["  compensate Hotel", "  compensate Flight", "    cancel flight"])
@@ -232,7 +234,7 @@ describe("the spans of a rollback", () => {
     })
   )
 
-  it.effect("of a join that failed are below its attempt", () =>
+  it.effect("after a failed join, the spans of branch compensations nest under the attempt's span", () =>
     Effect.gen(function* () {
       const work = Trial.split("Work", { a: () => 1, b: () => failAfter(10, "b") })
         .compensate({ a: () => Effect.sleep(3) })
@@ -250,21 +252,23 @@ describe("the spans of a rollback", () => {
     })
   )
 
-  it.effect("of a callee's steps are below the caller's run, under the callee's name", () =>
-    Effect.gen(function* () {
-      const caller = Trial.implement({
-        Work: Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
-        Next: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Done(payload)) : failAfter(10, "next"))
+  it.effect(
+    "the span for compensating a child's step nests under the parent's run, but carries the child's name and id",
+    () =>
+      Effect.gen(function* () {
+        const caller = Trial.implement({
+          Work: Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
+          Next: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Done(payload)) : failAfter(10, "next"))
+        })
+        const layer = sub((to) => succeedAfter(10, to.Good(8)))
+        const spans = yield* spansOf(Effect.provide(caller.run("x", { id: "run-1" }), layer))
+        expect(spans.tree().at(-1)).toBe("  compensate One")
+        expect(described(spans).at(-1)).toMatchObject({ "workflow.name": "Sub", "workflow.run.id": "run-1/Work" })
       })
-      const layer = sub((to) => succeedAfter(10, to.Good(8)))
-      const spans = yield* spansOf(Effect.provide(caller.run("x", { id: "run-1" }), layer))
-      expect(spans.tree().at(-1)).toBe("  compensate One")
-      expect(described(spans).at(-1)).toMatchObject({ "workflow.name": "Sub", "workflow.run.id": "run-1/Work" })
-    })
   )
 })
 
-describe("spans that are cut short", () => {
+describe("the spans of interrupted steps", () => {
   const hanging = Trial.split("Work", {
     a: () => Effect.withSpan(Effect.never, "work of a"),
     b: () => Effect.ensuring(Effect.never, Effect.withSpan(Effect.sleep(5), "finalizer of b"))
@@ -276,7 +280,7 @@ describe("spans that are cut short", () => {
     { by: "the timeout of a run", run: trialOf(hanging).run("x", { timeout: 10 }) }
   ]
 
-  it.effect.each(cuts)("are all ended by $by", ({ run }) =>
+  it.effect.each(cuts)("all spans are closed when a `split` is stopped by $by", ({ run }) =>
     Effect.gen(function* () {
       const spans = yield* spansOf(run)
       expect(spans.tree()).toEqual([
@@ -299,7 +303,7 @@ describe("spans that are cut short", () => {
     })
   )
 
-  it.effect("are those of branches that lost", () =>
+  it.effect("the span of a branch that loses a `Join.any` ends as interrupted", () =>
     Effect.gen(function* () {
       const work = Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => Effect.never }).join(
         Join.any,
@@ -312,7 +316,7 @@ describe("spans that are cut short", () => {
     })
   )
 
-  it.effect("at whatever time, are never left open", () =>
+  it.effect("no span is left open, no matter when the run is interrupted", () =>
     Effect.gen(function* () {
       const undos = { flight: () => Effect.sleep(3), hotel: () => Effect.sleep(3) }
       const run = trip(undos, ({ to }) => succeedAfter(10, to.Cancelled("no car"))).run("Rome")
@@ -332,13 +336,13 @@ describe("spans that are cut short", () => {
   )
 })
 
-describe("without a tracer", () => {
+describe("runs with and without a tracer", () => {
   class Seeing extends Workflow.define("Seeing")
     .state("Work", Schema.Void, ["Done"])
     .exit("Done", Workflow.type<string | undefined>())
     .start("Work") {}
 
-  /** A run that ends with the name of the span its handler is in. */
+  /** A workflow that returns the name of its handler's current span. */
   const seeing = Seeing.implement({
     *Work({ to }) {
       const span = yield* Effect.option(Effect.currentSpan)
@@ -346,7 +350,7 @@ describe("without a tracer", () => {
     }
   })
 
-  it.effect("there are none", () =>
+  it.effect("a run creates no spans without a custom tracer, so its handler sees the caller's span", () =>
     Effect.gen(function* () {
       expect((yield* seeing.run()).payload).toBeUndefined()
       expect((yield* Effect.withSpan(seeing.run(), "caller")).payload).toBe("caller")
@@ -355,7 +359,7 @@ describe("without a tracer", () => {
     })
   )
 
-  it.effect("there are none where tracing is disabled", () =>
+  it.effect("a run creates no spans when tracing is disabled, even if a tracer is provided", () =>
     Effect.gen(function* () {
       const spans = new Spans()
       const run = Effect.withTracerEnabled(seeing.run(), false)
@@ -365,7 +369,7 @@ describe("without a tracer", () => {
     })
   )
 
-  it.effect("and with one, the handler is in the span of its attempt", () =>
+  it.effect("with a tracer, the handler's current span is the span of its attempt", () =>
     Effect.gen(function* () {
       const { tracer } = new Spans()
       expect((yield* Effect.provideService(seeing.run(), Tracer.Tracer, tracer)).payload).toBe("attempt Work")

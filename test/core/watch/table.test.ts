@@ -1,11 +1,11 @@
-/** The documentation of events is complete, and every row of its table of orders is held by a test. */
+/** Checks that every event is documented, and that every row of the documented table of event orders has a test. */
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "@effect/vitest"
 import type { Event } from "sluice"
 import { fields, orders } from "./table.ts"
 
-/** Every event, as the types have it. */
+/** Every event type. The compiler checks that the list is complete. */
 const tags: Readonly<Record<Event.RunEvent["_tag"], true>> = {
   RunStarted: true,
   RunResumed: true,
@@ -33,11 +33,11 @@ const tags: Readonly<Record<Event.RunEvent["_tag"], true>> = {
   RunFinished: true
 }
 
-it("every event is in the documentation", () => {
+it("the events reference documents every event type", () => {
   expect([...fields.keys()]).toEqual(Object.keys(tags))
 })
 
-it("everything that has rows in the table has them held", () => {
+it("every section of the documented table of event orders has tests", () => {
   const tests = globSync("*.test.ts", { cwd: import.meta.dirname })
   const text = tests.map((file) => readFileSync(join(import.meta.dirname, file), "utf8")).join("\n")
   const held = [...text.matchAll(/^holdRows\("([^"]+)"/gm)].map(([, of]) => of)

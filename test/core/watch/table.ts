@@ -1,4 +1,4 @@
-/** The table of the documentation, and what holds a row of it. */
+/** Parses the event tables in the documentation, and generates the tests that check them against real runs. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "@effect/vitest"
@@ -7,7 +7,7 @@ import type { RunEvent } from "sluice/types"
 import { eventsOf, step, told } from "../../support/events.ts"
 import { problemsOf } from "../../support/wellFormed.ts"
 
-/** The cells of the rows of the table on a page whose last column is this one. */
+/** Returns the rows, split into columns, of the Markdown table on `page` whose last heading is `column`. */
 const rowsBelow = (page: string, column: string): ReadonlyArray<ReadonlyArray<string>> => {
   const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8")
   const lines = text
@@ -28,12 +28,12 @@ const rowsBelow = (page: string, column: string): ReadonlyArray<ReadonlyArray<st
 
 const codeIn = (cell = ""): ReadonlyArray<string> => [...cell.matchAll(/`([^`]+)`/g)].map(([, code]) => code!)
 
-/** What each event carries, as the documentation says. */
+/** The documented fields of each event type. */
 export const fields: ReadonlyMap<string, ReadonlyArray<string>> = new Map(
   rowsBelow("reference/events.md", "Fields").map(([event, , carries]) => [codeIn(event)[0]!, codeIn(carries)])
 )
 
-/** A row of the table of orders: of what it is, what happens, and what is told in which order. */
+/** A row of the table of event orders: the section, the scenario, and the expected events in order. */
 interface Order {
   readonly of: string
   readonly what: string
@@ -42,46 +42,48 @@ interface Order {
 
 const rows = rowsBelow("reference/event-order.md", "after `StateEntered`")
 
-/** The table of orders. A first cell that is empty is as the last one above it that is not. */
+/** The table of event orders. A row with an empty first column belongs to the section above it. */
 export const orders: ReadonlyArray<Order> = rows.map(([, what = "", steps], index) => ({
   of: rows.slice(0, index + 1).findLast(([of]) => of !== "")?.[0] ?? "",
   what,
   steps: codeIn(steps)
 }))
 
-/** What holds a row. */
+/** A test case for one row of the table. */
 export interface Row {
   readonly what: string
-  /** Which of the ways it is, where a row has several. */
+  /** Distinguishes several test cases for the same row. */
   readonly by?: string
   readonly run: Effect.Effect<unknown, unknown, Scope.Scope>
-  /** Everything that is told of it. */
+  /** Every event that the run is expected to emit. */
   readonly told: ReadonlyArray<string>
-  /** The state whose visit the row is about; `Work` unless given. */
+  /** The state whose step the row describes. Defaults to `Work`. */
   readonly visit?: string
 }
 
-/** Holds the rows of the table that are about something: every one of them, in their order. */
+/** Generates the tests for one section of the table. `rows` must cover every row of the section, in order. */
 export const holdRows = (of: string, rows: ReadonlyArray<Row>): void => {
   const held = orders.filter((order) => order.of === of)
 
-  it(`${of}: every row is held`, () => {
+  it(`every documented event order for ${of} has a test case`, () => {
     expect([...new Set(rows.map(({ what }) => what))]).toEqual(held.map(({ what }) => what))
   })
 
   const named = rows.map((row) => ({ ...row, name: row.by === undefined ? row.what : `${row.what}, by ${row.by}` }))
-  it.effect.each(named)(`${of}: $name`, ({ run, told: expected, visit = "Work", what }) =>
-    Effect.gen(function* () {
-      const events = yield* eventsOf(Effect.scoped(run))
-      expect(events.map(told)).toEqual(expected)
-      expect(stepsOf(events, visit)).toEqual(held.find((order) => order.what === what)?.steps)
-      expect(problemsOf(events)).toEqual([])
-      expect(events.flatMap(undocumented)).toEqual([])
-    })
+  it.effect.each(named)(
+    `${of} emits the documented events when $name`,
+    ({ run, told: expected, visit = "Work", what }) =>
+      Effect.gen(function* () {
+        const events = yield* eventsOf(Effect.scoped(run))
+        expect(events.map(told)).toEqual(expected)
+        expect(stepsOf(events, visit)).toEqual(held.find((order) => order.what === what)?.steps)
+        expect(problemsOf(events)).toEqual([])
+        expect(events.flatMap(undocumented)).toEqual([])
+      })
   )
 }
 
-/** What is told after a state was entered, until the next one is, or until the run has ended where it ends there. */
+/** Returns the events after the given state is entered, up to the next state or the end of the run. */
 const stepsOf = (events: ReadonlyArray<RunEvent>, visit: string): ReadonlyArray<string> => {
   const entries = events.filter((event) => event._tag === "StateEntered")
   const entered = entries.find(({ state }) => state === visit)
@@ -97,10 +99,10 @@ const stepsOf = (events: ReadonlyArray<RunEvent>, visit: string): ReadonlyArray<
     .map((event) => (event.workflow === entered?.workflow ? step(event) : `${event.workflow}: ${step(event)}`))
 }
 
-const ofEvery = ["_tag", "workflow", "runId", "time", "state"]
+const commonFields = ["_tag", "workflow", "runId", "time", "state"]
 
-/** The fields of an event of which the documentation says nothing. */
+/** Returns the fields of an event that the documentation does not mention. */
 const undocumented = (event: RunEvent): ReadonlyArray<string> =>
   Object.keys(event)
-    .filter((field) => !ofEvery.includes(field) && !fields.get(event._tag)?.includes(field))
+    .filter((field) => !commonFields.includes(field) && !fields.get(event._tag)?.includes(field))
     .map((field) => `${event._tag}.${field}`)

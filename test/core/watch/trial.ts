@@ -1,4 +1,4 @@
-/** A state to try handlers in, between the start and what comes next; and workflows that are called and that call. */
+/** Small workflows for trying out a single handler, with or without a child workflow. */
 import { Effect, Fiber, Schema } from "effect"
 import { Workflow } from "sluice"
 import type { Handler, Transitions } from "sluice/types"
@@ -12,17 +12,17 @@ export class Trial extends Workflow.define("Trial")
   .exit("Done", Schema.Unknown)
   .start("Work") {}
 
-/** What the handler of the state is. */
+/** The type of the handler under test. */
 export type Work<E, R> = Handler<typeof Trial, "Work", "Next", E, R>
 
-/** The workflow of a handler. */
+/** Builds a workflow around the handler under test. */
 export const trialOf = <E, R>(Work: Work<E, R>) =>
   Trial.implement({ Work, Next: ({ payload, to }) => to.Done(payload) })
 
-/** A run of a handler. */
+/** Runs a workflow that is built around the handler under test. */
 export const trial = <E, R>(work: Work<E, R>) => trialOf(work).run("x", { id: "1" })
 
-/** Runs a handler, and sends it a signal after so many milliseconds. */
+/** Runs a handler, and sends it the `Go` signal after `millis` milliseconds. */
 export const signalled = <E, R>(millis: number, work: Work<E, R>) =>
   Effect.gen(function* () {
     const handle = yield* trialOf(work).fork("x", { id: "1" })
@@ -31,7 +31,7 @@ export const signalled = <E, R>(millis: number, work: Work<E, R>) =>
     return yield* Fiber.join(handle.fiber)
   })
 
-/** Interrupts a run from outside after so many milliseconds, and ends as it does. */
+/** Interrupts a run from outside after `millis` milliseconds, and ends with the run's result. */
 export const interruptedAfter = <A, E, R>(millis: number, run: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
   Effect.gen(function* () {
     const fiber = yield* Effect.forkChild(run)
@@ -40,16 +40,16 @@ export const interruptedAfter = <A, E, R>(millis: number, run: Effect.Effect<A, 
     return yield* Fiber.join(fiber)
   })
 
-/** Fails so many times, each after 10 milliseconds, and then succeeds as soon. */
+/** Fails in the first `times` attempts and then succeeds. Each attempt takes 10 milliseconds. */
 export const failsTimes = <A>(times: number, attempt: number, value: A): Effect.Effect<A, Boom> =>
   Effect.flatMap(Effect.sleep(10), () =>
     attempt <= times ? Effect.fail(new Boom({ id: "bad" })) : Effect.succeed(value)
   )
 
-/** How every trial begins. */
+/** The first events of every trial run. */
 export const begins = ['0 Work RunStarted with "x"', '0 Work StateEntered with "x"']
 
-/** How every trial ends that has left its state. */
+/** The last events of a trial run that has left the state under test. */
 export const ends = (time: number, payload: string) => [
   `${time} Next StateEntered with ${payload}`,
   `${time} Next AttemptStarted 1`,
@@ -57,7 +57,7 @@ export const ends = (time: number, payload: string) => [
   `${time} Done RunFinished well after ${time}`
 ]
 
-/** A workflow to call: a step that can be undone, and one that fails. */
+/** A child workflow with one step that can be compensated and one that fails. */
 export class Sub extends Workflow.define("Sub")
   .failure(Schema.Unknown)
   .state("One", Schema.Finite, ["Two", "Good"])
@@ -65,7 +65,10 @@ export class Sub extends Workflow.define("Sub")
   .exit("Good", Schema.Finite)
   .start("One") {}
 
-/** The workflow to call, whose first step goes where it says, and takes 3 milliseconds to undo. */
+/**
+ * The child workflow's Layer. `one` chooses the first step's transition, and compensating that step takes 3
+ * milliseconds.
+ */
 export const sub = (
   one: (to: Workflow.Context<typeof Sub, "One">["to"]) => Effect.Effect<Transitions<typeof Sub, "One">>
 ) =>

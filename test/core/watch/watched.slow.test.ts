@@ -1,4 +1,4 @@
-/** A run that is watched does what it does when nobody watches. */
+/** Tests that observers and tracers do not change what a run does. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Clock, Effect, Exit, Fiber, Option } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -29,7 +29,7 @@ const endOf = <A, E, R>(run: Effect.Effect<A, E, R>) =>
     }
   })
 
-/** What a cause is made of, without its stack: that shows the spans. */
+/** Returns a cause's errors without their stack traces, which differ because they show the spans. */
 const reasonsOf = (cause: Cause.Cause<unknown>): ReadonlyArray<unknown> =>
   cause.reasons.map((reason) =>
     Cause.isFailReason(reason) ? plain(reason.error) : Cause.isDieReason(reason) ? plain(reason.defect) : "interrupted"
@@ -54,24 +54,23 @@ const failing = Trial.task("Work", ({ attempt, to }) => failsTimes(2, attempt, t
 const undos = { flight: () => Effect.sleep(3), hotel: () => failAfter(3, "hotel") }
 
 const runs: Readonly<Record<string, Effect.Effect<unknown, unknown>>> = {
-  "one that succeeds": trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y")))),
-  "one that never waits": trial(Trial.route("Work", ({ to }) => to.Next("y"))),
-  "one that fails": trial(joined),
-  "one that is retried": trial(joined.retry({ times: 1 })),
-  "one that fails in its last attempt": trial(failing.retry({ times: 1 })),
-  "one that dies": trial(Trial.task("Work", ({ to }) => Effect.as(dieAfter(10, "dead"), to.Next("y")))),
-  "one that gives what is no transition": trial(Trial.task("Work", () => ({ _tag: "Elsewhere" }) as never)),
-  "one that is timed out": trial(Trial.task("Work", ({ to }) => Effect.as(Effect.never, to.Next("y"))).timeout(10)),
-  "one whose time is up": trialOf(Trial.pause("Work", 50, ({ to }) => to.Next("y"))).run("x", { id: "1", timeout: 20 }),
-  "one that is interrupted": interruptedAfter(
-    10,
-    trial(Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) }))
+  "a run that succeeds": trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y")))),
+  "a synchronous run": trial(Trial.route("Work", ({ to }) => to.Next("y"))),
+  "a run that fails": trial(joined),
+  "a run that is retried": trial(joined.retry({ times: 1 })),
+  "a run that exhausts its retries": trial(failing.retry({ times: 1 })),
+  "a run that dies": trial(Trial.task("Work", ({ to }) => Effect.as(dieAfter(10, "dead"), to.Next("y")))),
+  "a run with an invalid transition": trial(Trial.task("Work", () => ({ _tag: "Elsewhere" }) as never)),
+  "a run whose state times out": trial(
+    Trial.task("Work", ({ to }) => Effect.as(Effect.never, to.Next("y"))).timeout(10)
   ),
-  "one whose branches are undone": trial(
+  "a run that times out": trialOf(Trial.pause("Work", 50, ({ to }) => to.Next("y"))).run("x", { id: "1", timeout: 20 }),
+  "an interrupted run": interruptedAfter(10, trial(Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) }))),
+  "a run that compensates branches": trial(
     branches.compensate({ a: () => Effect.sleep(3) }).join(Join.all, ({ results, to }) => to.Next(results))
   ),
-  "one that cannot be undone": trip(undos, () => failAfter(10, "car")).run("Rome", { id: "1" }),
-  "one that could not be undone and is interrupted while it releases": interruptedAfter(
+  "a run whose rollback fails": trip(undos, () => failAfter(10, "car")).run("Rome", { id: "1" }),
+  "a run interrupted after a failed rollback": interruptedAfter(
     17,
     trial(
       branches
@@ -85,44 +84,48 @@ const runs: Readonly<Record<string, Effect.Effect<unknown, unknown>>> = {
         )
     )
   ),
-  "one that rolls back at its exit": trip(written(new Ledger()), ({ to }) => succeedAfter(10, to.Cancelled("-"))).run(
+  "a run that rolls back at its exit": trip(written(new Ledger()), ({ to }) => succeedAfter(10, to.Cancelled("-"))).run(
     "Rome"
   ),
-  "one that calls another": Effect.provide(
+  "a run that calls a child": Effect.provide(
     trial(call),
     sub((to) => succeedAfter(10, to.Two(8)))
   )
 }
 
-describe("a run that is watched", () => {
+describe("observing or tracing a run", () => {
   const cases = Object.entries(runs).flatMap(([what, run]) => somebody.map((watcher) => ({ what, run, ...watcher })))
 
-  it.effect.each(cases)("ends as it does unwatched: $what, watched by $who", ({ context, run }) =>
-    Effect.gen(function* () {
-      const unwatched = yield* endOf(run)
-      expect(yield* endOf(Effect.provideContext(run, yield* context))).toEqual(unwatched)
-    })
+  it.effect.each(cases)(
+    "$what ends at the same time and with the same result when watched by $who",
+    ({ context, run }) =>
+      Effect.gen(function* () {
+        const unwatched = yield* endOf(run)
+        expect(yield* endOf(Effect.provideContext(run, yield* context))).toEqual(unwatched)
+      })
   )
 })
 
-describe("a loop that is watched", () => {
-  it.effect.each(somebody)("grows neither the stack nor the memory in use: by $who", ({ context }) =>
-    Effect.gen(function* () {
-      const last = 50_000
-      const held: Array<number> = []
-      const workflow = Loop.implement({
-        Again: ({ payload, to }) => {
-          if (payload === 1_000 || payload === last) held.push(heapInUse())
-          return payload < last ? to.Again(payload + 1) : to.Done(payload)
-        }
+describe("observing or tracing a long loop", () => {
+  it.effect.each(somebody)(
+    "50,000 transitions neither overflow the stack nor leak memory when watched by $who",
+    ({ context }) =>
+      Effect.gen(function* () {
+        const last = 50_000
+        const held: Array<number> = []
+        const workflow = Loop.implement({
+          Again: ({ payload, to }) => {
+            if (payload === 1_000 || payload === last) held.push(heapInUse())
+            return payload < last ? to.Again(payload + 1) : to.Done(payload)
+          }
+        })
+        expect(yield* Effect.provideContext(workflow.run(0), yield* context)).toEqual({ _tag: "Done", payload: last })
+        // Retaining anything for each of 50,000 transitions would add megabytes.
+        expect(held[1]! - held[0]!).toBeLessThan(1_000_000)
       })
-      expect(yield* Effect.provideContext(workflow.run(0), yield* context)).toEqual({ _tag: "Done", payload: last })
-      // 50,000 of anything that is kept would be megabytes.
-      expect(held[1]! - held[0]!).toBeLessThan(1_000_000)
-    })
   )
 
-  it.effect("keeps no more for its handle than the last events", () =>
+  it.effect("a forked run's handle uses bounded memory for its events over 50,000 transitions", () =>
     Effect.gen(function* () {
       const last = 50_000
       const held: Array<number> = []
@@ -138,27 +141,29 @@ describe("a loop that is watched", () => {
     })
   )
 
-  it.effect.each(somebody)("lets other fibers run, and can be interrupted: by $who", ({ context }) =>
-    Effect.gen(function* () {
-      // It does end, so that a loop that starves the others fails the test instead of hanging it.
-      const many = 2_000_000
-      let steps = 0
-      const workflow = Loop.implement({
-        Again: ({ payload, to }) => {
-          steps++
-          return payload < many ? to.Again(payload + 1) : to.Done(payload)
+  it.effect.each(somebody)(
+    "a busy loop lets other fibers run and can be interrupted when watched by $who",
+    ({ context }) =>
+      Effect.gen(function* () {
+        // The loop is finite, so that starving the other fibers fails the test instead of hanging it.
+        const many = 2_000_000
+        let steps = 0
+        const workflow = Loop.implement({
+          Again: ({ payload, to }) => {
+            steps++
+            return payload < many ? to.Again(payload + 1) : to.Done(payload)
+          }
+        })
+        const fiber = yield* Effect.forkChild(Effect.provideContext(workflow.run(0), yield* context))
+        const seen: Array<number> = []
+        for (let turn = 0; turn < 5; turn++) {
+          yield* Effect.yieldNow
+          seen.push(steps)
         }
+        expect(new Set(seen).size).toBeGreaterThan(2)
+        yield* Fiber.interrupt(fiber)
+        expect(steps).toBeLessThan(many)
+        expect(Exit.hasInterrupts(yield* Fiber.await(fiber))).toBe(true)
       })
-      const fiber = yield* Effect.forkChild(Effect.provideContext(workflow.run(0), yield* context))
-      const seen: Array<number> = []
-      for (let turn = 0; turn < 5; turn++) {
-        yield* Effect.yieldNow
-        seen.push(steps)
-      }
-      expect(new Set(seen).size).toBeGreaterThan(2)
-      yield* Fiber.interrupt(fiber)
-      expect(steps).toBeLessThan(many)
-      expect(Exit.hasInterrupts(yield* Fiber.await(fiber))).toBe(true)
-    })
   )
 })
