@@ -1,4 +1,4 @@
-/** `sluice/durable/cloudflare`: the services of an object's Layers, its `env`, and its class among the types of the platform. */
+/** Checks the Durable Object classes of `sluice/durable/cloudflare`: their services, their `env` and their bindings. */
 import { Context, Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -7,7 +7,7 @@ import * as Observer from "sluice/observer"
 import { open, type Runs } from "sluice/promise"
 import { expectAssignable, expectError, expectType } from "tsd"
 
-/** What `wrangler types` demands of the class in a binding, and a part of what it gives. */
+/** A stand-in for the type that `wrangler types` generates for a binding, with the same constraint on the class. */
 declare class DurableObjectNamespace<T extends { __DURABLE_OBJECT_BRAND: never } | undefined = undefined> {
   getByName(name: string, options?: { locationHint?: string }): { readonly name?: string } & Pick<T, keyof T>
 }
@@ -29,7 +29,8 @@ const plain = Durable.layer(Order.implement({ Charge: ({ to }) => to.Paid("a") }
 const banking = Durable.layer(Order.implement({ Charge: ({ to }) => Effect.map(Bank, (bank) => to.Paid(bank)) }))
 const bank = (env: Env) => Layer.succeed(Bank, env.BANK)
 
-// The object provides the journal. Each other service comes from the Layer itself, or from an earlier one of a list.
+// The object provides the journal. A Layer must get every other service from itself or from an earlier Layer in the
+// list.
 class Orders extends ObjectJournal.make((env: Env) => [bank(env), banking]) {}
 ObjectJournal.make(() => plain)
 ObjectJournal.make(() => [Observer.layer(async () => {}), plain])
@@ -38,7 +39,7 @@ expectError(ObjectJournal.make(() => banking))
 expectError(ObjectJournal.make((env: Env) => [banking, bank(env)]))
 expectError(ObjectJournal.make(plain))
 
-// The type of `env` is that of the parameter, also for the codec.
+// The type of `env` is inferred from the annotated parameter, and the codec receives the same type.
 expectType<Env>({} as ConstructorParameters<typeof Orders>[1])
 ObjectJournal.make((env: Env) => [bank(env), banking], {
   codec: (env) => {
@@ -47,12 +48,12 @@ ObjectJournal.make((env: Env) => [bank(env), banking], {
   }
 })
 
-// A class may use the bindings of `Env`, which names that class.
+// A class can use the bindings in `Env` even though `Env` refers back to that class.
 class Callers extends ObjectJournal.make((env: Env) =>
   Layer.provide(Durable.client(Order), ObjectJournal.layer(env.ORDERS, "acme"))
 ) {}
 
-// The Layers, the codec and a subclass know their object, also without the types of the platform.
+// The Layers, the codec and a subclass get a typed `ctx`, even without Cloudflare's type declarations.
 class Tenants extends ObjectJournal.make(
   (_: Env, ctx) => {
     expectType<string | undefined>(ctx.id.name)
@@ -67,7 +68,7 @@ class Tenants extends ObjectJournal.make(
 }
 expectType<Promise<void>>(({} as Tenants).erase())
 
-// A binding gives a journal.
+// `ObjectJournal.layer` makes a journal from a binding and an object name. It rejects anything that is not a binding.
 declare const env: Env
 expectAssignable<Layer.Layer<Durable.Journal>>(ObjectJournal.layer(env.CALLERS, "acme"))
 expectAssignable<Runs<typeof Order>>(await open.client(Order, { journal: ObjectJournal.layer(env.ORDERS, "acme") }))

@@ -1,4 +1,4 @@
-/** Contexts of the functions of handlers, the store, and the helper types: M1, M2, M4, M19. */
+/** Checks the context that each kind of handler receives, the store, and helper types such as `Workflow.Payload`. */
 import { Effect, type Option, Schema } from "effect"
 import { Join, type StoreKeyMissing, Workflow } from "sluice"
 import type { Awaitable, BranchContext, CatchContext, Transition } from "sluice/types"
@@ -8,7 +8,8 @@ import { Busy, type Order, Shop, type Stock } from "./shop.js"
 
 type Is<A, B> = IsEqual<A, B>
 
-// The context of a task: exactly the permitted targets, in the types of their payloads.
+// A task's context has exactly these properties. Its `to` has one function per target, which takes that target's
+// payload.
 type Pack = Workflow.Context<typeof Shop, "Pack">
 expectType<true>({} as Is<Pack["input"], Order>)
 expectType<true>({} as Is<Pack["payload"], Stock>)
@@ -23,6 +24,8 @@ expectType<true>({} as Is<Parameters<Pack["to"]["Check"]>, [payload: Order]>)
 expectType<true>({} as Is<Parameters<Pack["to"]["Rejected"]>, [payload: string]>)
 expectType<true>({} as Is<Parameters<Pack["to"]["Shipped"]>, []>)
 expectType<true>({} as Is<ReturnType<Pack["to"]["Check"]>, Transition<typeof Shop, "Check">>)
+
+// Rejects a target that the state does not declare, a property of another kind of context, and an assignment.
 declare const pack: Pack
 expectError(pack.to.Pack)
 expectError(pack.results)
@@ -31,7 +34,7 @@ expectError(() => {
   pack.attempt = 2
 })
 
-// A branch chooses no transition; a join has its results, a catch its error.
+// A branch has no `to`, because it cannot choose a transition. A join also receives `results`, and a catch `error`.
 type Branch = BranchContext<typeof Shop, "Check">
 expectType<true>(
   {} as Is<keyof Branch, "abortSignal" | "input" | "state" | "payload" | "store" | "attempt" | "emit" | "run">
@@ -51,7 +54,7 @@ Shop.task("Check", () => Effect.fail(new Busy())).catch((context) => {
   return context.to.Rejected("")
 })
 
-// The helper types.
+// The helper types extract the input, payloads and outcome from a definition. An exit has no context.
 expectType<true>({} as Is<Workflow.Input<typeof Shop>, Order>)
 expectType<true>({} as Is<Workflow.Payload<typeof Shop, "Pack">, Stock>)
 expectType<true>({} as Is<Workflow.Payload<typeof Shop, "Shipped">, void>)
@@ -63,19 +66,20 @@ expectType<true>(
 )
 expectError({} as Workflow.Context<typeof Shop, "Shipped">)
 
-// A transition of one definition is not one of another, whatever its shape.
+// A transition belongs to its definition. Neither a matching one from another definition nor an object literal can
+// replace it.
 class Twin extends Workflow.define("Twin")
   .state("Check", Schema.Void, ["Rejected"])
   .exit("Rejected", Schema.String)
   .start("Check") {}
-declare const mine: Transition<typeof Shop, "Rejected">
-declare const twins: Transition<typeof Twin, "Rejected">
-expectError<Transition<typeof Twin, "Rejected">>(mine)
-expectError<Transition<typeof Shop, "Rejected">>(twins)
+declare const shopTransition: Transition<typeof Shop, "Rejected">
+declare const twinTransition: Transition<typeof Twin, "Rejected">
+expectError<Transition<typeof Twin, "Rejected">>(shopTransition)
+expectError<Transition<typeof Shop, "Rejected">>(twinTransition)
 expectError<Transition<typeof Shop, "Rejected">>({ _tag: "Rejected", payload: "" })
 
-// Payloads of every sort are the input, the payload and the argument as they are declared.
-class Sorts extends Workflow.define("Sorts")
+// Unusual payload types, such as `any`, `never` or a function, reach the input, the payload and `to` unchanged.
+class UnusualPayloads extends Workflow.define("Sorts")
   .state("Any", Schema.Any, ["Unknown"])
   .state("Unknown", Schema.Unknown, ["Never", "Void"])
   .state("Void", Schema.Void, ["Optional", "Undefined", "Decoded", "Function"])
@@ -85,26 +89,26 @@ class Sorts extends Workflow.define("Sorts")
   .exit("Decoded", Schema.NumberFromString)
   .exit("Function", Workflow.type<(n: number) => string>())
   .start("Any") {}
-expectType<true>({} as Is<Workflow.Input<typeof Sorts>, any>)
-expectType<true>({} as Is<Workflow.Payload<typeof Sorts, "Unknown">, unknown>)
-expectType<true>({} as Is<Workflow.Payload<typeof Sorts, "Never">, never>)
-declare const unknown: Workflow.Context<typeof Sorts, "Unknown">["to"]
+expectType<true>({} as Is<Workflow.Input<typeof UnusualPayloads>, any>)
+expectType<true>({} as Is<Workflow.Payload<typeof UnusualPayloads, "Unknown">, unknown>)
+expectType<true>({} as Is<Workflow.Payload<typeof UnusualPayloads, "Never">, never>)
+declare const unknown: Workflow.Context<typeof UnusualPayloads, "Unknown">["to"]
 unknown.Void()
 expectError(unknown.Never())
 expectError(unknown.Never(undefined))
-declare const odd: Workflow.Context<typeof Sorts, "Void">["to"]
-odd.Optional({})
-odd.Optional({ note: "" })
-odd.Undefined(undefined)
-odd.Decoded(1)
-odd.Function((n) => n.toFixed())
-expectError(odd.Optional())
-expectError(odd.Optional({ note: undefined }))
-expectError(odd.Undefined(null))
-expectError(odd.Decoded("1"))
-expectError(odd.Function((s: string) => s))
+declare const toFromVoid: Workflow.Context<typeof UnusualPayloads, "Void">["to"]
+toFromVoid.Optional({})
+toFromVoid.Optional({ note: "" })
+toFromVoid.Undefined(undefined)
+toFromVoid.Decoded(1)
+toFromVoid.Function((n) => n.toFixed())
+expectError(toFromVoid.Optional())
+expectError(toFromVoid.Optional({ note: undefined }))
+expectError(toFromVoid.Undefined(null))
+expectError(toFromVoid.Decoded("1"))
+expectError(toFromVoid.Function((s: string) => s))
 
-// The store.
+// Store operations are typed by their key. Updating a key that has no initial value can fail with `StoreKeyMissing`.
 declare const store: Pack["store"]
 expectType<true>({} as Is<typeof store.keys, Awaitable<ReadonlyArray<"seen" | "notes">>>)
 expectType<Awaitable<Option.Option<number>>>(store.getOption("seen"))
@@ -116,6 +120,8 @@ expectType<Awaitable<void>>(store.set("notes", []))
 expectType<Awaitable<void>>(store.append("notes"))
 expectType<Awaitable<void>>(store.remove("notes"))
 expectType<Awaitable<void>>(store.clear)
+
+// Rejects an unknown key, a value of the wrong type, and `append` on a key that does not hold an array.
 expectError(store.getOption("typo"))
 expectError(store.set("notes", "one"))
 expectError(store.update("seen", (seen) => `${seen}`))

@@ -1,4 +1,7 @@
-/** Each deprecated type is identical to the type that replaces it, except for the few at the end. */
+/**
+ * Checks that each deprecated type is identical to its replacement. The few without a direct replacement are at the
+ * end.
+ */
 import type { Schema } from "effect"
 import { type Event, type Handler, Join, type Workflow } from "sluice"
 import type * as Diagram from "sluice/diagram"
@@ -16,7 +19,7 @@ import type * as Types from "sluice/types"
 import { expectType } from "tsd"
 import type { Busy, Declined, Order, Sale, Shelves } from "./shop.ts"
 
-/** The wrapper lets `expectType` compare types such as `never` and `void` too. */
+/** Produces a value for `expectType` to check. The tuple lets it compare types such as `never` and `void` too. */
 declare const typeOf: <T>() => [T]
 
 type D = typeof Sale
@@ -24,7 +27,7 @@ type Sized = { readonly size: number }
 type Jobs = { readonly sale: Types.Job<D> }
 type Nightly = Types.Scheduler<"Nightly", Jobs>
 
-// The namespaces that `sluice` exports for types alone.
+// The namespaces of `sluice` that contain only types.
 expectType<[Types.RunEvent]>(typeOf<Event.RunEvent>())
 expectType<[Types.AnyHandler]>(typeOf<Handler.AnyHandler>())
 

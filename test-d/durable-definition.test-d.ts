@@ -1,4 +1,6 @@
-/** The types that `Workflow.durable` and `.undo` infer. Their compiler errors are in `test/types/cases`. */
+/**
+ * Checks the types that `Workflow.durable` and `.undo` infer. Their compiler errors are tested in `test/types/cases`.
+ */
 import { Context, Effect, Schema } from "effect"
 import { type CompensationFailed, Join, type Rejected, type RunTimeout, Workflow } from "sluice"
 import * as Testing from "sluice/testing"
@@ -17,7 +19,7 @@ class Order extends Workflow.durable("Order", { timeout: "7 days" })
   .failure(Down)
   .start("Charge") {}
 
-// An undo adds its services and `CompensationFailed`, but not its own errors.
+// `.undo` adds the services of its function and `CompensationFailed`, but not the function's own errors.
 const order = Order.implement({
   Charge: Order.task("Charge", async ({ to }) => to.Paid()).undo(({ run }) =>
     Bank.use((bank) => bank.refund(run.workKey))
@@ -25,10 +27,10 @@ const order = Order.implement({
 })
 expectType<Workflow.Workflow<typeof Order, CompensationFailed | Rejected, Bank>>(order)
 
-// Callers receive two errors, whatever the definition declares.
+// `Order.run` fails only with `CompensationFailed` or `RunTimeout`, whichever failures the definition declares.
 expectType<Effect.Effect<Workflow.Outcome<typeof Order>, CompensationFailed | RunTimeout, Order>>(Order.run(1))
 
-// A test in memory also sees the handlers' errors.
+// `Testing.run` runs in memory, so its report can also contain the handlers' errors.
 expectType<Effect.Effect<Testing.Report<typeof Order, CompensationFailed | Rejected | RunTimeout>, never, Bank>>(
   Testing.run(order, 1)
 )
@@ -49,7 +51,7 @@ Order.task("Charge", async ({ store, to }) => {
   return to.Paid()
 })
 
-// `store.update` accepts a literal in its result, also with `define`.
+// A literal that `store.update` returns is not widened to `string`. This also holds with `Workflow.define`.
 class Chat extends Workflow.define("Chat")
   .store({ last: Message })
   .state("Talk", z.void(), ["Done"])

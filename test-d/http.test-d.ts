@@ -1,4 +1,4 @@
-/** The typed client has the endpoints and the data that its group exposes. */
+/** Checks that the typed HTTP client has exactly the endpoints and the data that its group exposes. */
 import { type Effect, Schema, type Stream } from "effect"
 import { HttpApi, type HttpApiClient } from "effect/http-api"
 import { Workflow } from "sluice"
@@ -21,6 +21,7 @@ const api = HttpApi.make("Market").add(
 type Client = HttpApiClient.ForApi<typeof api>
 declare const client: Client
 
+// The `endpoints` option selects the client's methods. `history` includes `visit`, and `signals` includes every signal.
 type Signals = "signalApproval" | "signalWithdrawal"
 type Fixed = "start" | "list" | "get" | "history" | "visit" | "events" | "cancel" | "retry"
 expectType<IsEqual<keyof Client["Payout"], Fixed | Signals>>(true)
@@ -31,6 +32,7 @@ expectType<IsEqual<keyof HttpApiClient.ForApi<typeof webhooks>["Payout"], Signal
 expectError(Http.group(Payout, { endpoints: ["signalRefusal"] }))
 expectError(Http.group(Payout, { endpoints: ["visit"] }))
 
+// With `showData: false`, no response type contains the run's data.
 type DataIn<Answer> = Extract<KeysOfUnion<Answer>, "input" | "payload" | "outcome" | "store" | "events">
 const params = { id: "p-1" }
 const shown = client.Some.get({ params })

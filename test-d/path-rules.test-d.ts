@@ -1,4 +1,7 @@
-/** Rules over whole paths, in a definition and as `Workflow.BrokenRule`. */
+/**
+ * Checks rules about the paths through a workflow, both in a definition (`.never`) and in a test
+ * (`Workflow.BrokenRule`).
+ */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { expectError, expectNever, expectType } from "tsd"
@@ -10,11 +13,14 @@ const draft = Workflow.define("Order")
   .exit("Shipped")
   .exit("Dropped")
 
+// `.start` compiles only if every rule holds. The second rule is broken, because `Express` skips `Approve`.
 class Order extends draft.never({ reach: "Dropped", without: "Approve" }).start("Check") {}
 expectError(draft.never({ reach: "Shipped", without: "Approve" }).start("Check"))
 
+// `BrokenRule` is `never` if the rule holds. Use this to test a rule without adding it to the definition.
 expectNever({} as Workflow.BrokenRule<typeof Order, { reach: "Express"; after: "Approve" }>)
 expectNever({} as Workflow.BrokenRule<typeof Order, { reach: "any exit"; without: ["Approve", "Express -> Shipped"] }>)
 
+// If the rule is broken, `BrokenRule` is a message with a path that breaks it.
 declare const broken: Workflow.BrokenRule<typeof Order, { reach: "Shipped"; without: "Approve" }>
 expectType<"rule broken: 'Shipped' can be reached without 'Approve': Check → Express → Shipped">(broken)

@@ -1,5 +1,18 @@
 /**
- * The machine that the type tests are about, and what its handlers use.
+ * The workflows, errors and services that the type tests share. If you are new to these tests, read this comment and
+ * then `definition.test-d.ts` and `handlers.test-d.ts`.
+ *
+ * The tests are compiled by `tsd` (`npm run test:types`) and never executed, so `declare const x: T` and `{} as T` are
+ * enough to get a value of any type. They use four techniques:
+ *
+ * `expectError(code)` passes only if the code does not compile. Any mistake satisfies it, so keep the code close to a
+ * version that does compile. The wording of the errors is tested separately, in `test/types/cases`.
+ *
+ * `expectType<T>(value)` passes only if the value has exactly the type `T`.
+ *
+ * `expectType<true>({} as IsEqual<A, B>)` compares two types when there is no value at hand.
+ *
+ * A statement without an assertion checks that correct code compiles.
  */
 import { Context, Data, type Effect, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
@@ -29,7 +42,7 @@ export class Other extends Workflow.define("Other")
 
 export class Declined extends Schema.TaggedError<Declined>()("Declined", { reason: Schema.String }) {}
 
-/** What `Sale` calls. */
+/** The child workflow that `Sale` calls. */
 export class Billing extends Workflow.define("Billing")
   .failure(Declined)
   .state("Bill", Schema.Struct({ sum: Schema.Finite }), ["Paid", "Refused"])
@@ -37,7 +50,7 @@ export class Billing extends Workflow.define("Billing")
   .exit("Refused", Schema.Void)
   .start("Bill") {}
 
-/** A machine with signals, whose steps are worth undoing. */
+/** A workflow with signals, and with an exit that rolls back its completed steps. */
 export class Sale extends Workflow.define("Sale")
   .store({ seen: Schema.Number }, { seen: 0 })
   .failure(Schema.Union([Declined, CompensationFailed]))
@@ -52,7 +65,7 @@ export class Sale extends Workflow.define("Sale")
   .exit("Gone", Schema.Void, { rollback: true })
   .start("Reserve") {}
 
-/** A machine whose states may all go to `Salvage` or `Broken` when they fail. */
+/** A workflow with fallback targets: its states may go to `Salvage` or `Broken` without listing them. */
 export class Import extends Workflow.define("Import")
   .failure(Declined)
   .fallback(["Salvage", "Broken"])

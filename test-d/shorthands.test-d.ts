@@ -1,6 +1,6 @@
 /**
- * The short forms of the surface: declarations without a payload, initial values of the store, `from`, signals with an id, `orDie`,
- * compensations of what may be unfinished, and calls in place of a function.
+ * Checks the API's shorthands: declarations without a payload, initial store values, `from`, signal ids, `orDie`,
+ * `unfinished: true` and `Workflow.call`.
  */
 import { Effect, Schema } from "effect"
 import { Join, type RunIdInUse, type RunNotFound, Workflow } from "sluice"
@@ -20,9 +20,10 @@ import {
   type Stock
 } from "./shop.js"
 
-declare const errorOf: <E>() => <Is extends AnyHandler>(handler: Is) => IsEqual<Is[HandlerTypes]["error"], E>
+/** Returns the type `true` only if the error type of a handler is exactly `E`. */
+declare const failsWith: <E>() => <H extends AnyHandler>(handler: H) => IsEqual<H[HandlerTypes]["error"], E>
 
-// Declarations without a payload.
+// A signal, event or exit that is declared without a schema has the payload `void`.
 class Ping extends Workflow.define("Ping")
   .signal("Stop")
   .signal("Ask", Schema.Void, { reply: Schema.String })
@@ -41,7 +42,7 @@ expectType<Effect.Effect<void, RunNotFound, Ping>>(Ping.signal("1", "Stop"))
 expectError(Workflow.define("A").exit("Undone", undefined, { rollback: true }))
 expectError(Workflow.define("A").tag("customer", Schema.String, { concurency: 2 }))
 
-// Initial values of the store.
+// Reading a store key cannot fail if it has an initial value. Initial values must match the declared keys and schemas.
 Ping.task("Wait", function* ({ emit, store, to }) {
   yield* emit.Beat()
   expectType<Awaitable<number>>(store.get("total"))
@@ -52,7 +53,7 @@ Ping.task("Wait", function* ({ emit, store, to }) {
 expectError(Workflow.define("A").store({ total: Schema.Int }, { total: "none" }))
 expectError(Workflow.define("A").store({ total: Schema.Int }, { total: 0, totl: 0 }))
 
-// Runs that start at another entry.
+// `from` starts a run at another entry. It must name exactly one entry, with that entry's payload.
 declare const order: Order
 declare const stock: Stock
 declare const shop: Workflow.Workflow<typeof Shop, OutOfStock, Shelves>
@@ -69,29 +70,32 @@ expectError(shop.run(order, { from: { Check: order, Pack: stock } }))
 expectError(shop.run(order, { from: {} }))
 expectError(Shop.fork(order, { from: { Typo: stock } }))
 
-// Signals with an idempotency key can fail with their journal.
-declare const errorsOf: <E>() => <A, Failure, R>(effect: Effect.Effect<A, Failure, R>) => IsEqual<E, Failure>
+// Sending a signal with an `id` adds `JournalUnavailable` to the errors.
+declare const effectFailsWith: <E>() => <A, Failure, R>(effect: Effect.Effect<A, Failure, R>) => IsEqual<E, Failure>
 type Sending = Effect.Error<ReturnType<typeof send>>
 const send = () => Sale.signal("1", "Approve", { by: "Ada" })
-expectType<true>(errorsOf<Sending | JournalUnavailable>()(Sale.signal("1", "Approve", { by: "Ada" }, { id: "a" })))
-expectType<true>(errorsOf<Sending>()(Sale.signal("1", "Approve", { by: "Ada" }, { id: undefined })))
-expectType<true>(errorsOf<Sending | JournalUnavailable>()(Sale.signal("1", "Withdraw", undefined, { id: "a" })))
+expectType<true>(
+  effectFailsWith<Sending | JournalUnavailable>()(Sale.signal("1", "Approve", { by: "Ada" }, { id: "a" }))
+)
+expectType<true>(effectFailsWith<Sending>()(Sale.signal("1", "Approve", { by: "Ada" }, { id: undefined })))
+expectType<true>(effectFailsWith<Sending | JournalUnavailable>()(Sale.signal("1", "Withdraw", undefined, { id: "a" })))
 expectError(Sale.signal("1", "Approve", { by: 1 }, { id: "a" }))
 expectError(Sale.signal("1", "Approve", { by: "Ada" }, { id: 1 }))
 
-// `orDie` leaves no failure.
+// `orDie` removes every error from a handler or a branch.
 const task = Shop.task("Check", ({ payload, to }) => (payload.total > 0 ? to.Rejected("") : Effect.fail(new Busy())))
-expectType<true>(errorOf<Busy>()(task))
-expectType<true>(errorOf<never>()(task.orDie()))
+expectType<true>(failsWith<Busy>()(task))
+expectType<true>(failsWith<never>()(task.orDie()))
 expectType<true>(
-  errorOf<never>()(
+  failsWith<never>()(
     Shop.split("Check", { a: () => Effect.fail(new Busy()) })
       .policy({ a: (branch) => branch.retry({ times: 1 }).orDie() })
       .join(Join.all, ({ to }) => to.Rejected(""))
   )
 )
 
-// What undoes a branch that may be unfinished may have no value.
+// With `unfinished: true`, a compensation also runs for a branch or item that did not finish, so `value` may be
+// `undefined`. A task does not accept `true`.
 Shop.split("Check", { stock: () => stock, sum: () => 1 })
   .compensate(
     {
@@ -124,13 +128,13 @@ Shop.forEach(
 )
 expectError(task.compensate({ Rejected: () => undefined }, { unfinished: true }))
 
-// A call in place of the function of a state, and in that of a task.
+// `Workflow.call` can replace the function of a state or a task, and adds the child's declared errors.
 const paying = Workflow.call(Billing, ({ payload }: Workflow.Context<typeof Sale, "Pay">) => ({ sum: payload }), {
   Paid: ({ result, to }) => to.Sold(result.receipt),
   Refused: ({ to }) => to.Cool()
 })
 const Pay = Sale.task("Pay", paying)
-expectType<true>(errorOf<Declined>()(Pay))
+expectType<true>(failsWith<Declined>()(Pay))
 Sale.handlers({
   Pay: Workflow.call(Billing, ({ payload }) => ({ sum: payload }), {
     Paid: ({ payload, result, to }) => {
@@ -153,6 +157,8 @@ Sale.task(
 )
   .retry({ times: 2 })
   .catchTag("Declined", ({ error, to }) => to.Sold(error.reason))
+
+// As a state's handler, it needs a handler for each of the child's exits. As a branch, it cannot have exit handlers.
 expectError(Sale.handlers({ Pay: Workflow.call(Billing, ({ payload }) => ({ sum: payload })) }))
 expectError(
   Sale.handlers({

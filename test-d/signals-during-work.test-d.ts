@@ -1,3 +1,6 @@
+/**
+ * Checks the types of signal and timer handlers that run concurrently with a state's work, and of signals as branches.
+ */
 import { Data, Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { expectType } from "tsd"
@@ -19,6 +22,7 @@ class Order extends Workflow.define("Order")
   .fallback(["Cancelled"])
   .start("Pack") {}
 
+// A signal handler receives both the state's payload and the signal's. It can stay in the state or leave it.
 const Pack = Order.task("Pack", ({ payload, to }) => Effect.map(pack(payload), to.Sent))
   .on({
     Move: ({ payload, signal, state, stay, store }) => {
@@ -32,6 +36,7 @@ const Pack = Order.task("Pack", ({ payload, to }) => Effect.map(pack(payload), t
   .after("1 day", ({ payload, stay }) => Effect.as(remind(payload), stay.after("1 day")))
   .after("3 days", ({ payload, to }) => to.Late(payload))
 
+// The shared policy can handle a signal for every state, and its catch also covers the timer handler's error.
 const order = Order.implement(
   { Pack },
   {
@@ -41,7 +46,7 @@ const order = Order.implement(
 )
 expectType<Workflow.Workflow<typeof Order, never, never>>(order)
 
-// What a function fails with is a failure of the state.
+// Without that catch, the timer handler's error becomes an error of the workflow.
 expectType<Workflow.Workflow<typeof Order, Busy, never>>(
   Order.implement(
     { Pack },
@@ -56,6 +61,7 @@ class Release extends Workflow.define("Release")
   .exit("Published", Schema.Struct({ tested: Schema.Int, signed: Schema.String }))
   .start("Wait") {}
 
+// `Workflow.signal` can be a branch or the work of an item. Its result is the signal's payload.
 Release.split("Wait", {
   tested: Workflow.signal("Tested", ({ payload, signal }) => payload.length === signal),
   signed: Workflow.signal("Signed")

@@ -1,4 +1,7 @@
-/** Programs with Zod and async functions need no copies and no filler. */
+/**
+ * Checks that code with Zod schemas and async functions compiles without copying arrays or passing placeholder
+ * payloads.
+ */
 import { Join, Rejected, Workflow } from "sluice"
 import type { Runs } from "sluice/promise"
 import type { AnyDefinition, SentSignal } from "sluice/types"
@@ -22,7 +25,7 @@ class Batch extends Workflow.define("Batch")
 declare const rows: () => AsyncIterable<string>
 const each = Batch.forEach("Price", rows, ({ item }) => item.length)
 
-// The results of a join are readonly, and fit the arrays of Zod.
+// The results of a join are readonly, but are accepted where a Zod schema describes a mutable array.
 each.join(Join.all, async ({ emit, results, store, to }) => {
   await store.set("prices", results)
   await store.set("last", results)
@@ -40,20 +43,20 @@ const settled = each.join(Join.allSettled, ({ results, to }) => {
   return to.Reported({ at: new Date(), paid: results.successes })
 })
 
-// The rejection of the source is a failure.
+// An `AsyncIterable` of items can throw, so the handler can fail with `Rejected`.
 settled.catchTag("Rejected", ({ error, to }) => {
   expectType<Rejected>(error)
   return to.Priced([])
 })
 
-// A signal has a payload only if it declares one.
+// Sending a signal requires a payload only if the signal declares one.
 declare const batches: Runs<typeof Batch>
 expectType<Promise<void>>(batches.signal("b-1", { signal: "Stop" }))
 batches.signal("b-1", { signal: "Stop", payload: undefined, id: "once" })
 expectError(batches.signal("b-1", { signal: "Stop", payload: "now" }))
 expectError(batches.signal("b-1", { signal: "Note" }))
 
-// A `SentSignal` always has one, so generic code can copy and store it.
+// A `SentSignal` always has a `payload` property, so generic code can copy and store it.
 const withId = <D extends AnyDefinition>(sent: SentSignal<D>): SentSignal<D> => ({ ...sent, id: "once" })
 const forward = <D extends AnyDefinition>(runs: Runs<D>, sent: SentSignal<D>) =>
   runs.signal("b-1", { ...sent, id: "once" })

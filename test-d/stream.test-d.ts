@@ -1,3 +1,4 @@
+/** Checks the entries and errors of `Durable.stream`. */
 import { Schema, type Stream } from "effect"
 import { type RunNotFound, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -13,7 +14,7 @@ class Chat extends Workflow.define("Chat")
 type Entries<E = never> = Stream.Stream<StreamEntry<typeof Chat>, Durable.JournalUnavailable | RunNotFound | E, Chat>
 declare const options: StreamOptions
 
-// Only `unlessBlocked` adds the error of a block.
+// The stream can fail with `RunNotReady` only if `unlessBlocked` may be true.
 expectType<Entries>(Durable.stream(Chat, "c"))
 expectType<Entries>(Durable.stream(Chat, "c", options))
 expectType<Entries>(Durable.stream<typeof Chat>(Chat, "c", { after: 3 }))

@@ -1,4 +1,7 @@
-/** Code of earlier releases that `Awaitable` and `abortSignal` refuse, each with the edit that docs/upgrading-from-0.1.md gives. */
+/**
+ * Checks code from earlier releases that stopped compiling when `Awaitable` and `abortSignal` were added. Each case
+ * also checks the fix that docs/upgrading-from-0.1.md recommends.
+ */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import type { Cells, Store } from "sluice/types"
@@ -14,7 +17,8 @@ type Context = Workflow.BranchContext<typeof Shop, "Sum">
 declare const context: Context
 const { payload: lines, store } = context
 
-// A list, a variable and a fold.
+// A plain Effect is not assignable to a store operation, so an array, variable or `reduce` that mixes them needs a type
+// annotation.
 const operation = store.set("total", 1)
 expectNotAssignable<typeof operation>(Effect.log("many lines"))
 const steps: Array<Effect.Effect<void>> = [store.set("total", 1)]
@@ -24,17 +28,18 @@ let total: Effect.Effect<number> = store.get("total")
 for (const line of lines) total = add(total, line)
 lines.reduce<Effect.Effect<number>>(add, store.get("total"))
 
-// A wrapped store.
+// A store that is wrapped with plain Effects no longer fits the context, so the context's `store` must be retyped as
+// `Store`.
 const logged: Store<Cells<typeof Shop>> = {
   ...store,
   set: (key, value) => Effect.tap(store.set(key, value), Effect.log(key))
 }
-type Edited = Omit<Context, "store"> & { store: Store<Cells<typeof Shop>> }
+type ContextWithPlainStore = Omit<Context, "store"> & { store: Store<Cells<typeof Shop>> }
 expectNotAssignable<Context>({ ...context, store: logged })
-expectAssignable<Edited>({ ...context, store: logged })
-expectAssignable<Edited>(context)
+expectAssignable<ContextWithPlainStore>({ ...context, store: logged })
+expectAssignable<ContextWithPlainStore>(context)
 
-// A context that is built by hand.
+// A context that is built by hand must include `abortSignal`.
 declare const byHand: Omit<Context, "abortSignal">
 expectNotAssignable<Context>(byHand)
 expectAssignable<Context>({ ...byHand, abortSignal: new AbortController().signal })
