@@ -1,6 +1,6 @@
 /**
- * Declaration files of modules that export workflows and their parts: they are emitted without an error, can be read, and
- * promise and refuse exactly what the sources do.
+ * Checks the declaration files of modules that export workflows and handlers. They must be emitted without errors, stay
+ * readable, and accept and reject the same code as their sources.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -11,11 +11,11 @@ import { compile, type Diagnostic, filesIn, here, installed, makeProject, newest
 
 const cases = filesIn("cases").map((name) => `cases/${name}`)
 
-/** What a declaration file says that an exported constant is. */
+/** Returns the declared type of an exported constant. */
 const typeOf = (declarations: string, name: string): string | undefined =>
   new RegExp(`export declare const ${name}: ([^;]*);`).exec(declarations)?.[1]
 
-/** The members of the unions a type is made of, without the paths they are imported from, in alphabetical order. */
+/** Returns the errors and the services of a workflow type as sorted lists, without their import paths. */
 const membersOf = (type: string | undefined): ReadonlyArray<ReadonlyArray<string>> | undefined =>
   /^Workflow\.Workflow<typeof Shop, (.*)>$/
     .exec(type ?? "")?.[1]
@@ -35,7 +35,7 @@ describe("with the packed library", () => {
   })
   afterAll(() => rmSync(project, { recursive: true }))
 
-  it("leads from the index to no types of HTTP or of an optional peer, which every program would have to load", () => {
+  it("importing the main entry point loads no types for HTTP or optional peer dependencies", () => {
     writeFileSync(join(project, "index.ts"), 'export { Workflow } from "sluice"\n')
     const tsc = installed("typescript/bin/tsc")
     const options = ["--ignoreConfig", "--module", "nodenext", "--types", "", "--listFilesOnly"]
@@ -64,11 +64,11 @@ describe("with the packed library", () => {
 
     const declarationsOf = (name: string) => readFileSync(join(consumer, "right", `${name}.d.ts`), "utf8")
 
-    it("emits every declaration", () => {
+    it("the correct programs emit their declarations without errors", () => {
       assert.deepStrictEqual(emitting, [])
     })
 
-    it("names types by entry points only, so that files written now need no older name", () => {
+    it("emitted declarations import Sluice's types only from public entry points", () => {
       const texts = filesIn("right").map((name) => declarationsOf(name.replace(".ts", "")))
       const names = [...texts.join("\n").matchAll(/import\("(?<name>sluice[^"]*)"\)/g)].map(
         ({ groups }) => groups!.name!
@@ -80,7 +80,7 @@ describe("with the packed library", () => {
       )
     })
 
-    it("declares a workflow by its definition, its errors and its services", () => {
+    it("an exported workflow is declared with only its definition, errors and services", () => {
       const declarations = declarationsOf("workflow")
       assert.deepStrictEqual(membersOf(typeOf(declarations, "shop")), [
         ["JoinTimeout", "OutOfStock"],
@@ -89,17 +89,17 @@ describe("with the packed library", () => {
       assert.deepStrictEqual(membersOf(typeOf(declarations, "plain")), [["OutOfStock"], ["Stock"]])
     })
 
-    it("declares the table once, where it is defined", () => {
+    it("a definition's states are spelled out only in the module that defines it", () => {
       const texts = filesIn("right").map((name) => declarationsOf(name.replace(".ts", "")))
       assert.strictEqual(texts.join("\n").match(/State<"Gather"/g)?.length, 1)
       assert.include(declarationsOf("shop"), 'State<"Gather"')
     })
 
-    it.each(cases)("gives a consumer of the declarations what %s expects", (file) => {
+    it.each(cases)("%s reports the same errors when it imports declaration files", (file) => {
       assert.deepStrictEqual(problemsOf(file, consuming), [])
     })
 
-    it("declares what it declared before", async () => {
+    it("the emitted declarations match the snapshot", async () => {
       const texts = filesIn("right").map((name) => `// ${name}\n${declarationsOf(name.replace(".ts", ""))}`)
       await expect(texts.join("\n")).toMatchFileSnapshot(`declarations.typescript-${compiler}.txt`)
     })

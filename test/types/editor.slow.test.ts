@@ -1,6 +1,6 @@
 /**
- * Completions, comments and errors in an editor, asked of the language server of TypeScript 5.9. Its reports are those of the compiler,
- * which is asked about all cases in the long tests.
+ * Checks completions, hovers and errors by asking the TypeScript 5.9 language server. It reports the same errors as the
+ * compiler, so only a few cases are repeated here. The long tests compile all of them.
  */
 import { type ChildProcess, spawn } from "node:child_process"
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
@@ -11,7 +11,7 @@ import { compilerOptions, filesIn, here, installed, makeProject, problemsOf, tra
 
 const right = filesIn("right").map((name) => `right/${name}`)
 
-/** Cases in which this compiler says something else than the newest one. */
+/** Cases in which this compiler words its errors differently from the newest one. */
 const wrong = [
   "m01-typo-in-catch",
   "m11-partial-timeout-without-limit",
@@ -21,7 +21,7 @@ const wrong = [
   "m33-guard"
 ].map((name) => `cases/${name}.ts`)
 
-/** A language server: one request at a time. */
+/** A client for `tsserver` that handles one request at a time. */
 class LanguageServer {
   private readonly process: ChildProcess
   private sequence = 0
@@ -136,11 +136,11 @@ describe("with the packed library", () => {
     return body.map(({ code, start, text }) => ({ file, line: start.line, code: `TS${code}`, text: text.split("\n") }))
   }
 
-  long.it.each(right)("reports nothing in %s", async (file) => {
+  long.it.each(right)("the editor reports no errors in the correct program %s", async (file) => {
     assert.deepStrictEqual(await diagnosticsOf(file), [])
   })
 
-  long.it.each(wrong)("reports what is marked in %s, in the words of the compiler", async (file) => {
+  long.it.each(wrong)("the editor reports the marked errors in %s with the compiler's wording", async (file) => {
     const diagnostics = await diagnosticsOf(file)
     assert.deepStrictEqual(problemsOf(file, diagnostics), [])
     assert.include(readFileSync(join(here, "messages.typescript-5.9.txt"), "utf8"), transcript([file], diagnostics))
@@ -155,14 +155,14 @@ describe("with the packed library", () => {
       ["a join", 'Shop.split("Check", { one: () => Effect.succeed(1) }).join(Join.all, ({ to }) => to.|)'],
       ["a catch", 'Shop.task("Check", () => Effect.fail("no")).catch(({ to }) => to.|)']
     ])
-  )("offers exactly the permitted targets in %s", async (_, source) => {
+  )("completing `to.` in %s offers exactly the state's targets", async (_, source) => {
     assert.deepStrictEqual(await completions(source), ["Gather", "Rejected"])
   })
 
   long.it.each(
     inFiles([
       ["a signal", 'Purchase.wait("Review", { Approval: ({ to }) => to.| })', ["Cancelled", "Track"]],
-      ["a limit", 'Purchase.wait("Review", {}).after("1 day", ({ to }) => to.|)', ["Cancelled", "Track"]],
+      ["a timer", 'Purchase.wait("Review", {}).after("1 day", ({ to }) => to.|)', ["Cancelled", "Track"]],
       ["a pause", 'Purchase.pause("Rest", "1 day", ({ to }) => to.|)', ["Done"]],
       ["a poll", 'Purchase.poll("Track", ({ to }) => to.|, { schedule })', ["Cancelled", "Pay", "Track"]],
       [
@@ -171,15 +171,15 @@ describe("with the packed library", () => {
         ["Cancelled", "Done", "Rest"]
       ]
     ])
-  )("offers exactly the permitted targets in %s", async (_, source, targets) => {
+  )("completing `to.` in %s offers exactly the state's targets", async (_, source, targets) => {
     assert.deepStrictEqual(await completions(source), targets)
   })
 
   const members = { definition: "Shop.|", workflow: "shop.|" }
   inFiles(Object.entries(members))
 
-  it("offers the useful members of a definition", async () => {
-    // A definition is a class, and every class is a function, whose `call` the definition's own one hides.
+  it("completing a member of a definition offers only its current public API", async () => {
+    // A definition is a class, and every class is a function, so ignore what it inherits. It overrides `call`.
     const inherited = [...Object.getOwnPropertyNames(Function.prototype), "prototype"].filter((name) => name !== "call")
     assert.deepStrictEqual(
       (await completions(members.definition)).filter((name) => !inherited.includes(name)),
@@ -204,7 +204,7 @@ describe("with the packed library", () => {
     )
   })
 
-  it("offers the members of a workflow", async () => {
+  it("completing a member of a workflow offers only its current public API", async () => {
     assert.deepStrictEqual(await completions(members.workflow), ["fork", "graph", "run", "signal", "step"])
   })
 
@@ -219,7 +219,7 @@ describe("with the packed library", () => {
         ["B", "C"]
       ],
       [
-        "an entry of a table",
+        "an entry of a definition",
         'Workflow.define("A").state("B", Schema.Void, ["C"]).state("C", Schema.Void, ["B", "D"]).exit("D", Schema.Void).start("B", "|")',
         ["B", "C"]
       ],
@@ -260,13 +260,13 @@ describe("with the packed library", () => {
         ["check", "except", "onFailure", "policy", "rollback"]
       ],
       [
-        "a tag of the policy of all",
+        "a tag of the shared policy",
         'Import.implement(handlers, { policy: (step) => step.catchTag("|") })',
         ["Offline", "Refused"]
       ],
       ["a tag", 'Shop.task("Check", () => Effect.fail("no")).timeout(1).catchTag("|")', ["StateTimeout"]]
     ])
-  )("offers the names for %s", async (_, source, names) => {
+  )("completion for %s offers exactly the valid names", async (_, source, names) => {
     assert.deepStrictEqual(await completions(source), names)
   })
 
@@ -287,7 +287,7 @@ describe("with the packed library", () => {
         ["concurrency", "name"]
       ]
     ])
-  )("offers the names for %s", async (_, source, names) => {
+  )("completion for %s offers exactly the valid names", async (_, source, names) => {
     assert.deepStrictEqual(await completions(source), names)
   })
 
@@ -307,7 +307,7 @@ describe("with the packed library", () => {
       ],
       ["the branches of a split", `${kit}Testing.branches(Gather, { | })`, ["charge", "stock", "weight"]]
     ])
-  )("offers the names for %s", async (_, source, names) => {
+  )("completion for %s offers exactly the valid names", async (_, source, names) => {
     assert.deepStrictEqual(await completions(source), names)
   })
 
@@ -331,7 +331,7 @@ describe("with the packed library", () => {
         "const outcome: Workflow.Outcome<typeof Shop>"
       ],
       [
-        "what a compensated task goes to, fails with and needs",
+        "the targets, errors and services of a compensated task",
         `const und|one = Purchase.task("Rest", ({ to }) => to.Done(""))
           .compensate({ Done: ({ payload }) => Effect.log(payload) })`,
         'const undone: Task<typeof Purchase, "Rest", "Done", never, never, CompensationFailed | OwnWork<never>>'
@@ -342,12 +342,12 @@ describe("with the packed library", () => {
         'const waiting: Wait<typeof Purchase, "Review", "Track", never, never>'
       ],
       [
-        "what a limit adds to a wait",
+        "the target that a timer adds to a wait",
         `const lim|ited = ${waiting}.after("1 day", ({ to }) => to.Cancelled(""))`,
         'const limited: Task<typeof Purchase, "Review", "Cancelled" | "Track", never, never, OwnWork<never>>'
       ],
       [
-        "a call by what the callee fails with and its Layer",
+        "a call with the child's errors and service",
         `const cal|ling = Purchase.call("Pay", Payment, ({ payload }) => ({ sum: payload }), {
           Paid: ({ result, to }) => to.Done(result.receipt),
           Declined: ({ to }) => to.Rest()
@@ -355,7 +355,7 @@ describe("with the packed library", () => {
         'const calling: Task<typeof Purchase, "Pay", "Done" | "Rest", Refused, Payment, OwnWork<Refused>>'
       ]
     ])
-  )("shows %s", async (_, source, text) => {
+  )("hovering shows %s", async (_, source, text) => {
     assert.strictEqual(await hover(source), text)
   })
 
@@ -375,7 +375,7 @@ describe("with the packed library", () => {
         '(payload: Order) => Transition<typeof Shop, "Gather">'
       ],
       [
-        "what a compensation undoes",
+        "the payload that a compensation receives",
         'Purchase.task("Rest", ({ to }) => to.Done("")).compensate({ Done: ({ pay|load }) => Effect.log(payload) })',
         "payload: string"
       ],
@@ -393,22 +393,22 @@ describe("with the packed library", () => {
         "result: {\n    readonly receipt: string;\n}"
       ],
       [
-        "a transition that takes effect later as a function of a limit and its payload",
+        "a delayed transition as a function of its delay and payload",
         'Purchase.task("Pay", ({ to }) => to.Done.aft|er("1 day", ""))',
         '(limit: Date | DateTime | Input, payload: string) => Transition<typeof Purchase, "Done">'
       ],
       [
-        "the error of a run with a limit of time",
+        "the error of a run with a timeout",
         'const lim|ited = Payment.run({ sum: 1 }, { timeout: "1 minute" })',
         "Effect.Effect<Workflow.Outcome<typeof Payment>, Refused | RunTimeout, Payment>"
       ],
       [
-        "what the policy of all catches",
+        "what the shared policy catches",
         "Import.implement(handlers, { policy: (step) => step.catch(({ err|or, to }) => to.Broken(error._tag)) })",
         "error: Offline | Refused"
       ]
     ])
-  )("shows %s", async (_, source, text) => {
+  )("hovering shows %s", async (_, source, text) => {
     assert.include(await hover(source), text)
   })
 })

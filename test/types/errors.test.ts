@@ -1,6 +1,10 @@
 /**
- * Messages of the compilers for programs that must not compile: an error at each marked line and nowhere else, which names what is wrong,
- * in at most five lines. And that right programs compile, with the library as users have it.
+ * Checks the compiler's messages against the packed library, as users install it. Each program in `cases` must have an
+ * error on every line that is marked `// expect:`, and nowhere else. The message must contain the quoted strings and be
+ * at most five lines long. The programs in `right` must compile.
+ *
+ * The prefix of a case's file name links it to a row of the table in docs/reference/compiler-errors.md. For example,
+ * the row that ends with `<!-- m03 -->` is tested by the files `cases/m03-*.ts`.
  */
 import { cpSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
@@ -10,7 +14,7 @@ import { compile, type Diagnostic, filesIn, here, makeProject, newest, problemsO
 const cases = filesIn("cases").map((name) => `cases/${name}`)
 const right = filesIn("right").map((name) => `right/${name}`)
 
-it("has a case for every row of the table of mistakes", () => {
+it("every mistake that compiler-errors.md lists has a case file", () => {
   const page = readFileSync(join(here, "../../docs/reference/compiler-errors.md"), "utf8")
   const [table = ""] = page.slice(page.indexOf("| mistake |")).split("\n\n")
   // A row ends with a comment that names its cases. A row without one is reported with its text.
@@ -40,15 +44,15 @@ describe("with the packed library", () => {
       diagnostics = await compile(compiler, project, ["cases", "right"])
     })
 
-    it.each(right)("compiles %s", (file) => {
+    it.each(right)("the correct program %s compiles without errors", (file) => {
       assert.deepStrictEqual(problemsOf(file, diagnostics), [])
     })
 
-    it.each(cases)("refuses what is marked in %s", (file) => {
+    it.each(cases)("compiling %s reports the expected errors on the marked lines only", (file) => {
       assert.deepStrictEqual(problemsOf(file, diagnostics), [])
     })
 
-    it("says what it said before", async () => {
+    it("the messages for all cases match the snapshot", async () => {
       await expect(transcript(cases, diagnostics)).toMatchFileSnapshot(`messages.typescript-${compiler}.txt`)
     })
   })

@@ -1,6 +1,6 @@
 /**
- * One mistake is one error, where it was made: in a program whose definition, handlers, workflow and users are files of
- * their own, whatever is wrong in one file is not reported in another.
+ * Checks that one mistake causes exactly one error, in the file where it was made. The program keeps its definition,
+ * handlers, workflow and callers in separate files, so that any follow-up error shows up in another file.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -9,10 +9,10 @@ import { compile, type Diagnostic, faultsOf, here, makeProject, newest } from ".
 
 interface Mistake {
   readonly file: "definition.ts" | "handlers.ts" | "workflow.ts"
-  /** What is written, and what is written in place of it. */
+  /** The mistake is made by replacing `from` with `to`. */
   readonly from: string
   readonly to: string
-  /** What the message contains. */
+  /** Strings that the message must contain. */
   readonly says: ReadonlyArray<string>
 }
 
@@ -33,10 +33,10 @@ const inWorkflow = (from: string, to: string, ...says: ReadonlyArray<string>): M
 const policy = '.retry({ times: 1 })\n        .catchTag("CardDeclined", ({ to }) => to.Failed("declined"))'
 
 const mistakes: Readonly<Record<string, Mistake>> = {
-  // What a handler gives.
+  // Mistakes in the result of a handler.
   "a misspelt target in a generator": inHandlers("to.Charge({ n })", "to.Chrge({ n })", "'Chrge'"),
   "a misspelt target in a join": inHandlers("to.Poll(results.local)", "to.Pol(results.local)", "'Pol'"),
-  "a misspelt target in a limit": inHandlers('to.Failed("slow")', 'to.Faild("slow")', "'Faild'"),
+  "a misspelt target in a timer": inHandlers('to.Failed("slow")', 'to.Faild("slow")', "'Faild'"),
   "a wrong payload": inHandlers("to.Review(r)", "to.Review(1)", "'number'"),
   "no transition on one path": inHandlers(
     "return n > 0 ? to.Charge({ n }) : to.SoldOut()",
@@ -45,26 +45,26 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     "every path"
   ),
   "no transition": inHandlers("to.Review(r)", "r", "'Charge'", "call a function of the 'to'"),
-  "a Promise of no transition": inHandlers(
+  "an async handler that returns no transition": inHandlers(
     'Checkout.pause("Wait", "1 second", ({ to }) =>',
     'Checkout.task("Wait", async ({ to }) => Math.random() < 1 ? undefined :',
     "'Wait'",
     "every path"
   ),
-  "no transition of a poll": inHandlers(
+  "no transition from a poll": inHandlers(
     "(attempt > 3 ? to.Pay(1) : pending)",
     "{ if (attempt > 3) return to.Pay(1) }",
     "'Poll'",
     "every path"
   ),
-  "no transition of a join": inHandlers(
+  "no transition from a join": inHandlers(
     "to.Ship(results.length)",
     "results.length",
     "'Pack'",
     "call a function of the 'to'"
   ),
 
-  // Names.
+  // Unknown names.
   "an unknown state of a task": inHandlers('task("Charge"', 'task("Chrge"', '"Chrge"', '"Charge"'),
   "an unknown state of a generator": inHandlers('task("Reserve"', 'task("Resrve"', '"Resrve"', '"Reserve"'),
   "an unknown state of a wait": inHandlers('wait("Review"', 'wait("Reviw"', '"Reviw"', '"Review"'),
@@ -103,7 +103,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     "'Sub'"
   ),
 
-  // What else a handler is made of.
+  // Mistakes in the contexts, arguments and options of a handler.
   "'to' in an undo": inHandlers("Charge: ({ payload }) =>", "Charge: ({ payload, to }) =>", "'to'"),
   "'to' in the undo of a branch": inHandlers("local: ({ value }) =>", "local: ({ value, to }) =>", "'to'"),
   "'to' in an async undo": inHandlers(
@@ -117,7 +117,11 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     "join(Join.quorum(3), ({ results, to }) => to.Poll(results.length))",
     "quorum(3)"
   ),
-  "items that are none": inHandlers("({ payload }) => payload,\n", "({ payload }) => payload.length,\n", "'number'"),
+  "items that are not iterable": inHandlers(
+    "({ payload }) => payload,\n",
+    "({ payload }) => payload.length,\n",
+    "'number'"
+  ),
   "a wrong input of a call": inHandlers(
     "Sub, ({ payload }) => payload",
     'Sub, ({ payload }) => "x"',
@@ -125,7 +129,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     "'number'"
   ),
   "a wrong duration": inHandlers('timeout("1 second")', 'timeout("1 secnd")', '"1 secnd"'),
-  "a wrong limit": inHandlers('"Wait", "1 second"', '"Wait", "1 secnd"', '"1 secnd"'),
+  "a wrong duration for a pause": inHandlers('"Wait", "1 second"', '"Wait", "1 secnd"', '"1 secnd"'),
   "a misspelt option of a retry": inHandlers("retry({ times: 2 })", "retry({ tims: 2 })", "'tims'"),
   "a number for a retry": inHandlers("retry({ times: 2 })", "retry(2)", "'number'", "RetryPolicy"),
   "a misspelt option of a poll": inHandlers("schedule: Sch", "schedul: Sch", "'schedul'"),
@@ -134,7 +138,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     '_.release(payload.n)) }, { timout: "1 second" }',
     "'timout'"
   ),
-  "a guard that gives no Effect": inHandlers(
+  "a guard that returns no Effect": inHandlers(
     '.timeout("1 second")',
     '.guard((effect) => 1).timeout("1 second")',
     "'number'"
@@ -145,14 +149,14 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     "Expected 2 arguments"
   ),
 
-  // The workflow.
+  // Mistakes in `implement`.
   "a missing handler": inWorkflow("{ Reserve, Charge, Review", "{ Charge, Review", "'Reserve'"),
-  "a handler of no state": inWorkflow(
+  "a handler for an unknown state": inWorkflow(
     "{ Reserve, Charge, Review",
     '{ Lost: ({ to }) => to.Done(""), Reserve, Charge, Review',
     "'Lost' is not a state"
   ),
-  "a handler of an exit": inWorkflow(
+  "a handler for an exit": inWorkflow(
     "{ Reserve, Charge, Review",
     '{ Done: ({ to }) => to.Done(""), Reserve, Charge, Review',
     "'Done' is an exit"
@@ -179,7 +183,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     "{ Reserve: (<A>(f: A) => f)(({ to }) => to.Chrge({ n: 1 })), Charge, Review",
     "'Chrge'"
   ),
-  "a handler of no state within a generic helper": inWorkflow(
+  "a handler for an unknown state within a generic helper": inWorkflow(
     "{ Reserve, Charge, Review",
     "{ Lost: (<A>(f: A) => f)(({ payload, to }) => to.Done(payload)), Reserve, Charge, Review",
     "'Lost' is not a state"
@@ -204,20 +208,20 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   ),
   "a misspelt target of the policy": inWorkflow('to.Failed("declined")', 'to.Faild("declined")', "'Faild'"),
 
-  // The definition.
-  "a failure that is no schema": {
+  // Mistakes in the definition.
+  "a failure that is not a schema": {
     file: "definition.ts",
     from: ".failure(CardDeclined)",
     to: ".failure(Bank)",
     says: ["'typeof Bank'"]
   },
-  "a payload that is no schema": {
+  "a payload that is not a schema": {
     file: "definition.ts",
     from: "Schema.Struct({ n: Schema.Number })",
     to: "{ n: Schema.Number }",
     says: ["'n'"]
   },
-  "a place that nothing reaches": {
+  "an unreachable exit": {
     file: "definition.ts",
     from: '.exit("SoldOut"',
     to: '.exit("Lost", Schema.Void).exit("SoldOut"',
@@ -254,11 +258,11 @@ describe("with the packed library", () => {
     const diagnosticsOf = (program: string | number) =>
       diagnostics.filter(({ file }) => file.startsWith(`programs/${program}/`))
 
-    it("compiles the program without a mistake", () => {
+    it("the program compiles when no mistake is inserted", () => {
       assert.deepStrictEqual(diagnosticsOf("right"), [])
     })
 
-    it.each(names)("reports %s once, where it is", (name) => {
+    it.each(names)("a program with %s gets exactly one error, in the file with the mistake", (name) => {
       const { file, says } = mistakes[name] as Mistake
       const found = diagnosticsOf(names.indexOf(name))
       assert.deepStrictEqual(

@@ -180,11 +180,11 @@ describe.each(seeds)("with seed %i", (seed) => {
           .flatMap(({ text: [first = ""] }) => first.match(/rule broken: [^"]*/g) ?? [first])
     }
 
-    it("rejects `.start` for exactly the broken rules, with a shortest path", async () => {
+    it("the compiler rejects `.start` for exactly the broken rules, with a shortest path", async () => {
       expect(disagreements(await check(cases.map(({ source }) => source)))).toEqual([])
     })
 
-    it("evaluates `BrokenRule` to a message for exactly the broken rules", async () => {
+    it("`BrokenRule` evaluates to a message for exactly the broken rules", async () => {
       const lines = cases.map(
         ({ definition, rule }) =>
           `{ const D = ${definition}; const holds: never = {} as Workflow.BrokenRule<typeof D, ${rule}> }`

@@ -1,6 +1,6 @@
 /**
- * Names that are keys of a record are found and renamed everywhere, from each of their places: asked of the language servers, with the
- * definition as a source and as a declaration file.
+ * Checks that the language servers find and rename every occurrence of a name that is declared as a record key,
+ * starting from any occurrence. The definition is tested both as a source file and as a declaration file.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -42,8 +42,8 @@ describe.each(newest)("TypeScript %s", (compiler) => {
     const read = (file: string) => readFileSync(join(project, file), "utf8")
 
     /**
-     * Places of a name as a key or a property; with quotes around it, as a text. Targets in a declaration file are not among them: nothing
-     * relates them to the states.
+     * Finds a name as a key or property, or as a string literal if `before` and `after` match quotes. Skips targets in a
+     * declaration file, because nothing links them to their states.
      */
     const placesOf = (name: string, before = '[^\\w"]', after = '(?=\\W)(?!")'): ReadonlyArray<Position> =>
       files.flatMap((file) =>
@@ -52,11 +52,11 @@ describe.each(newest)("TypeScript %s", (compiler) => {
           .map(({ index }) => ({ file, index }))
       )
 
-    it("compiles", async () => {
+    it("the project has no errors before any rename", async () => {
       for (const file of files) assert.deepStrictEqual(await editor.errors(file), [])
     })
 
-    it.each(names)("finds and renames %s", async (name) => {
+    it.each(names)("the editor finds and renames every occurrence of %s, starting from any of them", async (name) => {
       const declaration = `${definition}:${read(definition).indexOf(`${name}: {`)}`
       const places = placesOf(name)
       assert.isAtLeast(places.length, 2)
@@ -67,9 +67,9 @@ describe.each(newest)("TypeScript %s", (compiler) => {
       }
     })
 
-    // A declaration file is made anew from its source, and takes no part in this.
+    // A declaration file is regenerated from its source, so nobody renames inside it.
     if (form === "a declaration file") return
-    it("leaves texts for a second renaming, and compiles then", async () => {
+    it("the project compiles after one rename for a state's keys and a second for its string literals", async () => {
       const replace = (places: ReadonlyArray<Position>) => {
         for (const file of files) {
           const text = places

@@ -1,3 +1,4 @@
+/** Rejects a misspelt target, and lists the valid ones even if there are many. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

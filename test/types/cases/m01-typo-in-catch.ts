@@ -1,3 +1,4 @@
+/** Rejects a misspelt target in a catch. */
 import { Effect } from "effect"
 import { Shop, Stock } from "../right/shop.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects a misspelt target in a handler that returns an Effect. */
 import { Effect } from "effect"
 import { Shop, Stock } from "../right/shop.ts"
 

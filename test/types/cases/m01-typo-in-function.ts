@@ -1,3 +1,4 @@
+/** Rejects a misspelt target in a plain function. */
 import { Shop } from "../right/shop.ts"
 
 export const shop = Shop.implement({

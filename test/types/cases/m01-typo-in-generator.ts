@@ -1,3 +1,4 @@
+/** Rejects a misspelt target in a generator. */
 import { Shop, Stock } from "../right/shop.ts"
 
 export const shop = Shop.implement({

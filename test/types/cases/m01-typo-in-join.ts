@@ -1,3 +1,4 @@
+/** Rejects a misspelt target in a join. */
 import { Effect } from "effect"
 import { Join } from "sluice"
 import { Shop } from "../right/shop.ts"

@@ -1,3 +1,4 @@
+/** Rejects a misspelt target in a task or a route. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects a misspelt target in a handler that is wrapped in a helper. */
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Testing from "sluice/testing"
@@ -20,7 +21,7 @@ declare function overloaded<A>(f: A): A
 
 type Check = (context: Workflow.Context<typeof Order, "Check">) => unknown
 
-// A function within a generic helper has the context that it has without.
+// A handler that is passed through a generic helper still gets its typed context.
 export const layer = Order.layer({ Check: same(({ to }) => to.Typo()) }) // expect: "'Typo'"
 export const part = Order.handlers({ Check: same(({ to }) => to.Typo()) }) // expect: "'Typo'"
 export const whole = Order.implement(same({ Check: ({ to }) => to.Typo() })) // expect: "'Typo'"

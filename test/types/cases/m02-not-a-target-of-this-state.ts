@@ -1,3 +1,4 @@
+/** Rejects a transition to a state or exit that exists, but is not a target of this state. */
 import { Effect } from "effect"
 import { Join } from "sluice"
 import { Shop } from "../right/shop.ts"

@@ -1,4 +1,4 @@
-/** A definition that is generic in a payload is checked as any other. */
+/** Rejects an undeclared target even if the definition is generic in a payload. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { queueOf } from "../right/generic.ts"

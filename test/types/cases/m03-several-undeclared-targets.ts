@@ -1,3 +1,4 @@
+/** Rejects a definition with several undeclared targets. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

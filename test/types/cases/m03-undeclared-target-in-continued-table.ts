@@ -1,3 +1,4 @@
+/** Rejects an undeclared target in a definition that continues another builder. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

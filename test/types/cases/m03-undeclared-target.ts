@@ -1,3 +1,4 @@
+/** Rejects a target that is not declared as a state or an exit. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,3 +1,4 @@
+/** Rejects a payload for a target that takes none. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects wrong arguments for targets with unusual payload types. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 

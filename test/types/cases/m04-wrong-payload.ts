@@ -1,3 +1,4 @@
+/** Rejects a payload that does not match its target's schema. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import { Order, Shop } from "../right/shop.ts"

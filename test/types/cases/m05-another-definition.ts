@@ -1,3 +1,4 @@
+/** Rejects a transition that belongs to another definition. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import { Shop } from "../right/shop.ts"

@@ -1,3 +1,4 @@
+/** Rejects a transition that belongs to another state. */
 import type { Workflow } from "sluice"
 import { Shop } from "../right/shop.ts"
 

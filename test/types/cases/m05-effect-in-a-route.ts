@@ -1,3 +1,4 @@
+/** Rejects a route that returns an Effect. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

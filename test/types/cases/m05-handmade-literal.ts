@@ -1,3 +1,4 @@
+/** Rejects an object literal in place of a transition. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

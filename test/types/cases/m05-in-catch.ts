@@ -1,3 +1,4 @@
+/** Rejects a catch that does not return a transition. */
 import { Effect } from "effect"
 import { Shop, Stock } from "../right/shop.ts"
 

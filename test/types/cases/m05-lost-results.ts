@@ -1,3 +1,4 @@
+/** Rejects results that the engine would ignore or misread, such as items inside an Effect. */
 import { Effect } from "effect"
 import { Batch, release, Wide } from "../right/values.ts"
 

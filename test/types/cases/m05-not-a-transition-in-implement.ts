@@ -1,3 +1,4 @@
+/** Rejects a function in `implement` that does not return a transition. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects a function in `implement` that returns nothing on one path. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

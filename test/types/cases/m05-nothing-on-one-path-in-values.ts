@@ -1,3 +1,4 @@
+/** Rejects a handler that is built with `task`, `route` or a join, and returns nothing on one path. */
 import { Effect } from "effect"
 import { Join } from "sluice"
 import { Shop } from "../right/shop.ts"

@@ -1,3 +1,4 @@
+/** Rejects a branch that returns a Promise where nothing would await it. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { Shop } from "../right/shop.ts"

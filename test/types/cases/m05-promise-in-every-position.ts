@@ -1,3 +1,4 @@
+/** Rejects misused Promises, async functions and async generators in every kind of handler. */
 import { Effect, Schedule } from "effect"
 import { Join, Scheduler, Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -1,3 +1,4 @@
+/** Rejects a handler that misuses a Promise. */
 import { Shop } from "../right/shop.ts"
 
 declare const inStock: (id: string) => Promise<boolean>

@@ -1,3 +1,4 @@
+/** Rejects a handler that returns `to.X` without calling it. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects a name that is declared twice. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 
@@ -19,7 +20,7 @@ export class ExitAndState extends Workflow.define("ExitAndState")
   .state("Begin", Schema.String, ["End"])
   .start("Begin") {}
 
-// After a name that is refused, others are not.
+// One rejected name does not cause errors for the names after it.
 declare const anyName: string
 export const afterAnyName = Workflow.define("AfterAnyName")
   .signal(anyName, Schema.Void) // expect: 'a name has the type string'

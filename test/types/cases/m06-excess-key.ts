@@ -1,3 +1,4 @@
+/** Rejects an extra key in the record of handlers. */
 import { Shop } from "../right/shop.ts"
 
 export const shop = Shop.implement({

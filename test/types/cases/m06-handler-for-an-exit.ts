@@ -1,3 +1,4 @@
+/** Rejects a handler for an exit. */
 import { Shop } from "../right/shop.ts"
 
 export const shop = Shop.implement({

@@ -1,3 +1,4 @@
+/** Rejects a handler for a state that does not exist. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects a handler from another definition that has the same name. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { Check } from "../right/handlers.ts"

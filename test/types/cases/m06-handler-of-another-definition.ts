@@ -1,3 +1,4 @@
+/** Rejects a handler from another definition. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { Check, Gather, Pack, Ship } from "../right/handlers.ts"

@@ -1,3 +1,4 @@
+/** Rejects a handler under the key of another state. */
 import { Check, Gather, Pack, Ship } from "../right/handlers.ts"
 import { Shop } from "../right/shop.ts"
 

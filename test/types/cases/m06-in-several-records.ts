@@ -1,4 +1,4 @@
-/** Handlers of several files: each record is checked where it is written, and a state is in one of them. */
+/** Checks each record of handlers where it is written, and rejects a state that appears in two records. */
 import { Check, Gather, Pack, Ship } from "../right/handlers.ts"
 import { Shop } from "../right/shop.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects the Layer of another definition that has the same name. */
 import { Effect, type Layer, Schema } from "effect"
 import { Scheduler, Workflow } from "sluice"
 

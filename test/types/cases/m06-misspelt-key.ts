@@ -1,3 +1,4 @@
+/** Rejects a misspelt key in the record of handlers. */
 import { Check, Pack, Ship } from "../right/handlers.ts"
 import { Shop } from "../right/shop.ts"
 

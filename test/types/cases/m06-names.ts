@@ -1,3 +1,4 @@
+/** Rejects mistakes that involve unusual names, such as numbers or `constructor`. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { Inherited, split, wait } from "../right/names.ts"
@@ -14,7 +15,7 @@ export const star = Workflow.define("Star").state("*", Schema.Void, ["End"]).exi
 export const empty = table.state("", Schema.Void, ["End"]).start("A", "") // expect: "'' cannot be the name"
 export const proto = table.state("__proto__", Schema.Void, ["End"]).start("A", "__proto__") // expect: "'__proto__' cannot be the name"
 
-// A key that is a number is the name it is written as.
+// A numeric key counts as the name with the same digits.
 export const numbers = Inherited.implement({
   constructor: wait,
   toString: split,
@@ -37,7 +38,7 @@ export const numberOfAnotherType = Inherited.implement({
   1: () => 1 // expect: "'1'", 'must return a transition'
 })
 
-// Names that every object has.
+// Names that every object inherits, such as `valueOf`, are checked like any other.
 class Objects extends Workflow.define("Objects")
   .signal("hasOwnProperty", Schema.String)
   .state("valueOf", Schema.String, ["hasOwnProperty"])

@@ -1,3 +1,4 @@
+/** Rejects a value that is not a handler. */
 import { Effect } from "effect"
 import { Check, Gather, Pack, Ship } from "../right/handlers.ts"
 import { Shop } from "../right/shop.ts"

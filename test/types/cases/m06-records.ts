@@ -1,8 +1,9 @@
+/** Rejects mistakes in a definition that is written with records, such as `.places`. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { begun, Order2, Parcels } from "../right/places.ts"
 
-// A target that is not declared: in the record, in one that was made elsewhere, and of a fallback.
+// Rejects an undeclared target in an inline record, in a record from a variable, and in a fallback.
 export class Target extends Workflow.define("Target")
   .places({
     Check: { payload: Schema.String, to: { Chrge: true, Charge: true } }, // expect: "'Chrge' does not exist", "Did you mean to write 'Charge'?"
@@ -21,7 +22,7 @@ export const fallback = Workflow.define("Fallback")
   .fallback({ Piad: true })
   .start("Check") // expect: "the fallback has the target 'Piad', which is not declared"
 
-// A name that is declared twice.
+// Rejects a name that is declared twice.
 export const afterState = Workflow.define("AfterState")
   .state("Check", Schema.String, ["Paid"])
   .places({
@@ -58,7 +59,7 @@ export const extras = begun
   .events({ Go: {} }) // expect: "the event 'Go' is declared twice"
   .event("Go", Schema.Void) // expect: "the event 'Go' is declared twice"
 
-// What cannot be reached, or has no way out.
+// Rejects a state that cannot be reached, or has no path to an exit.
 export const shape = Workflow.define("Shape").places({
   Check: { to: { Paid: true, Stuck: true } },
   Charge: { to: { Paid: true } },
@@ -69,7 +70,7 @@ export const unreachable = shape.start("Check") // expect: "'Charge' cannot be r
 export const trap = shape.start("Charge", "Check") // expect: "no exit can be reached from state 'Stuck'"
 export const anExit = shape.start("Paid") // expect: '"Paid"'
 
-// What a place has.
+// Rejects invalid options in a record.
 export const options = Workflow.define("Options")
   .signals({ Go: { replly: Schema.Int } }) // expect: "Did you mean to write 'reply'?"
   .places({
@@ -83,7 +84,7 @@ export const rollback = Workflow.define("Rollback")
   .places({ Check: { rollback: true, to: { Paid: true } }, Paid: { rollback: true } }) // expect: "state 'Check' has 'rollback', which only an exit can have"
   .start("Check")
 
-// Names that are not known.
+// Rejects a record whose keys the compiler does not know.
 declare const any: Readonly<Record<string, { readonly payload: Schema.String }>>
 export const anyName = Workflow.define("AnyName")
   .signals(any) // expect: 'a name has the type string'
@@ -92,7 +93,7 @@ export const anyName = Workflow.define("AnyName")
   .start("Check")
 export const number = Workflow.define("Number").places({ Check: { to: { "1": true } }, 1: {} }) // expect: "the name '1' must be in quotes"
 
-// The workflow.
+// Handlers are checked in the same way as for a chained definition.
 const Pack = Parcels.task("Pack", ({ to }) => (Math.random() > 0.5 ? to.Posted("") : to.Lost()))
 export const missing = Order2.handlers({ Check: ({ to }) => to.Chrge({ sum: 1 }) }) // expect: "'Chrge'", "Did you mean 'Charge'?"
 export const noHandler = Parcels.implement({}) // expect: "'Pack'"

@@ -1,3 +1,4 @@
+/** Rejects an implementation that has no handler for a state. */
 import { Effect } from "effect"
 import { Check, Gather, Pack, Ship } from "../right/handlers.ts"
 import { Shop } from "../right/shop.ts"

@@ -1,3 +1,4 @@
+/** Rejects a state or exit that cannot be reached. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,3 +1,4 @@
+/** Rejects a state with no path to an exit. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

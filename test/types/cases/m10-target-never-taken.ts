@@ -1,3 +1,4 @@
+/** Rejects a declared target that the handler never chooses. */
 import { Effect } from "effect"
 import { Join } from "sluice"
 import { Check, Gather, Pack, Ship } from "../right/handlers.ts"

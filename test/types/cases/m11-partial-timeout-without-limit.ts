@@ -1,3 +1,4 @@
+/** Rejects `Join.partialTimeout` without a duration. */
 import { Effect } from "effect"
 import { Join } from "sluice"
 import { Shop } from "../right/shop.ts"

@@ -1,3 +1,4 @@
+/** Rejects an impossible count for a quorum. */
 import { Effect } from "effect"
 import { Join } from "sluice"
 import { Shop } from "../right/shop.ts"

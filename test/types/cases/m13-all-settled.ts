@@ -1,3 +1,4 @@
+/** Rejects invalid options for `Join.allSettled`. */
 import { Join } from "sluice"
 
 export const negative = Join.allSettled({ failures: -1 }) // expect: 'failures', 'at least 0', '-1'

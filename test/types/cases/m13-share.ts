@@ -1,3 +1,4 @@
+/** Rejects a fraction or a number of failures that is out of range. */
 import { Join } from "sluice"
 
 export const none = Join.percentage(0) // expect: 'percentage', 'above 0', '0'

@@ -1,3 +1,4 @@
+/** Rejects reading a result that the join rule does not provide. */
 import { Effect } from "effect"
 import { Join } from "sluice"
 import { OutOfStock, Shop } from "../right/shop.ts"

@@ -1,3 +1,4 @@
+/** Rejects a `concurrency` that is below 1 or not an integer. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

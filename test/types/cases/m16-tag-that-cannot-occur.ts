@@ -1,3 +1,4 @@
+/** Rejects catching a tag that cannot occur. */
 import { Effect } from "effect"
 import { Shop, Stock } from "../right/shop.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects an outcome that is not an exit, and a match that omits an exit. */
 import { Effect } from "effect"
 import type { Workflow } from "sluice"
 import { match } from "ts-pattern"

@@ -1,3 +1,4 @@
+/** Rejects running a workflow without one of its services. */
 import { Effect } from "effect"
 import { Order, Shop, Stock } from "../right/shop.ts"
 import { shop } from "../right/workflow.ts"

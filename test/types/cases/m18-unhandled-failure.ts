@@ -1,3 +1,4 @@
+/** Rejects treating a run that can fail as if it could not. */
 import type { Effect } from "effect"
 import type { Workflow } from "sluice"
 import { type Bank, Order, type Shop, type Stock } from "../right/shop.ts"

@@ -1,3 +1,4 @@
+/** Rejects initial values that do not match the store. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

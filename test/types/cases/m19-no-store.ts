@@ -1,3 +1,4 @@
+/** Rejects using a store key in a workflow that declares no store. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,3 +1,4 @@
+/** Rejects an unknown store key, and a value of the wrong type. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 

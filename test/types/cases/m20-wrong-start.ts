@@ -1,3 +1,4 @@
+/** Rejects a start state or an entry that is not declared, or that is an exit. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,3 +1,4 @@
+/** Rejects a payload that fits only some members of a union of names. */
 import { Schema } from "effect"
 import { Scheduler, Workflow } from "sluice"
 import * as Testing from "sluice/testing"
@@ -25,7 +26,7 @@ declare const signal: "Note" | "Mark"
 declare const maybeStop: "Note" | "Stop"
 declare const job: "forms" | "others"
 
-// The payload that is right for one of the names is not for the other.
+// If the state is a union, the payload must fit every member.
 export const step = forms.step(state, "a") // expect: 'these names have different payloads', '"Text"', '"Count"'
 export const runFrom = forms.runFrom(state, "a", "a") // expect: 'these names have different payloads', '"Text"', '"Count"'
 export const runFromLayer = Forms.runFrom(state, 1, "a") // expect: 'these names have different payloads', '"Text"', '"Count"'

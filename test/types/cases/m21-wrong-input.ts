@@ -1,3 +1,4 @@
+/** Rejects a wrong input or payload for a run or a step. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { Order, Shop } from "../right/shop.ts"

@@ -1,3 +1,4 @@
+/** Rejects an invalid `from` option. */
 import { type Hold, Purchase } from "../right/purchase.ts"
 import { Order } from "../right/shop.ts"
 import { shop } from "../right/workflow.ts"

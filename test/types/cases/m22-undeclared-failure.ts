@@ -1,3 +1,4 @@
+/** Rejects a Layer for a workflow that can fail with an undeclared error. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import { Check, Gather, Pack, Ship } from "../right/handlers.ts"
@@ -25,7 +26,7 @@ export const functions = Shop.layer({
   Pack
 })
 
-// A workflow that is made already.
+// `Workflow.layer` applies the same check to a workflow that is already implemented.
 export const made = Workflow.layer(Shop.implement({ Check, Gather, Ship, Pack })) // expect: "'JoinTimeout'"
 
 class NoFailure extends Workflow.define("NoFailure")

@@ -1,3 +1,4 @@
+/** Rejects a compensation for a target that the handler never chooses. */
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { Depot, Purchase } from "../right/purchase.ts"
@@ -16,7 +17,7 @@ export const typo = Reserve.compensate({
 export const notATarget = Reserve.compensate({
   Done: () => Effect.void // expect: "'Done'", '"Charge"'
 })
-// The state declares the target, but this handler never goes there.
+// The state declares the target, but this handler never chooses it.
 export const neverTaken = Reserve.compensate({
   SoldOut: () => Effect.void // expect: "'SoldOut'", '"Charge"'
 })
@@ -30,7 +31,7 @@ export const afterTheCatch = Reserve.catch(({ to }) => to.SoldOut()).compensate(
 export const noRecord = Reserve.compensate(() => Effect.void) // expect: 'Charge'
 export const noArgument = Reserve.compensate() // expect: 'but got 0'
 
-// The branches of a split, and nothing else.
+// A split's compensations must be named after its branches.
 export const notABranch = Purchase.split("Reserve", { hold: () => 1, weight: () => 2 }).compensate({
   hodl: () => Effect.void // expect: "'hodl'", 'hold'
 })
@@ -49,7 +50,7 @@ const each = Purchase.forEach(
 )
 export const byBranch = each.compensate({ hold: () => Effect.void }) // expect: 'hold'
 
-// A route does nothing that could be undone.
+// A route has no side effects, so it cannot be compensated.
 export const route = Purchase.route("Reserve", ({ to }) => to.SoldOut()).compensate({ SoldOut: () => Effect.void }) // expect: 'compensate'
 
 export const wrongOption = Reserve.compensate({ Charge: () => Effect.void }, { retries: 3 }) // expect: 'retries'
@@ -57,7 +58,7 @@ export const wrongRetry = Reserve.compensate({ Charge: () => Effect.void }, { re
 export const wrongTimeout = Reserve.compensate({ Charge: () => Effect.void }, { timeout: "5 sec" }) // expect: '"5 sec"'
 export const wrongItemTimeout = each.compensate(() => Effect.void, { timeout: "5 sec" }) // expect: '"5 sec"'
 
-// What any state goes to when it fails is not undone.
+// The shared policy cannot add a compensation for a state's target.
 class Loose extends Workflow.define("Loose")
   .state("Begin", Schema.Void, ["End"])
   .exit("End", Schema.Void)

@@ -1,3 +1,4 @@
+/** Rejects a compensation that misuses its context. */
 import { Effect } from "effect"
 import { Depot, Hold, Offline, Purchase, Teller } from "../right/purchase.ts"
 
@@ -5,7 +6,7 @@ const Charge = Purchase.task("Charge", ({ payload, to }) =>
   payload.parcels > 0 ? to.Review({ charge: payload.id }) : to.Cancelled("nothing to charge")
 )
 
-// It is given the payload of its own target.
+// A compensation receives the payload of its own target.
 export const ofTheState = Charge.compensate({ Review: ({ payload }) => Effect.log(payload.parcels) }) // expect: 'parcels', 'charge'
 export const ofAnotherTarget = Charge.compensate({
   Review: ({ payload }) => Effect.log(payload.charge),
@@ -28,7 +29,7 @@ export const cause = Charge.compensate({ Review: ({ cause }) => Effect.log(cause
 export const unknownCell = Charge.compensate({ Review: ({ store }) => store.get("chrages") }) // expect: '"chrages"', '"charges"'
 export const input = Charge.compensate({ Review: ({ input }) => Effect.log(input.parcels) }) // expect: 'parcels', 'Order'
 
-// A branch has what it produced.
+// A branch's compensation receives that branch's result.
 const split = Purchase.split("Reserve", {
   hold: ({ payload }) => Depot.use((depot) => depot.hold(payload.id)),
   weight: () => 3
@@ -47,14 +48,14 @@ export const wrongItem = forEach.compensate(({ item }) => Effect.log(item.parcel
 export const wrongItemValue = forEach.compensate(({ value }) => Effect.log(value.charge)) // expect: 'charge', 'parcels'
 export const branchOfAnItem = forEach.compensate(({ branch }) => Effect.log(branch)) // expect: "'branch'"
 
-// What has come to nothing has no more than its state.
+// `unfinished` receives the state's payload, but no target payload or result.
 export const ofTheTarget = Charge.compensate({}, { unfinished: ({ payload }) => Effect.log(payload.charge) }) // expect: 'charge', 'parcels'
 export const valueOfNothing = split.compensate({ hold: () => {} }, { unfinished: ({ value }) => Effect.log(value) }) // expect: "'value'"
 export const unfinishedItem = forEach.compensate(() => {}, { unfinished: ({ item }) => Effect.log(item.parcels) }) // expect: 'parcels', 'string'
 export const unfinishedPromise = Charge.compensate({}, { unfinished: ({ workKey }) => [Promise.resolve(workKey)] }) // expect: 'Promise.all'
 export const misspeltOption = Charge.compensate({}, { unfinishd: () => Effect.void }) // expect: "'unfinishd'"
 
-// Nothing waits for a Promise within the result.
+// Rejects a Promise inside the result, because nothing would await it.
 export const effectOfAPromise = Charge.compensate({
   // expect: 'Promise', 'Effect.tryPromise'
   Review: ({ payload }) => Effect.sync(() => Promise.resolve(payload.charge))

@@ -1,3 +1,4 @@
+/** Rejects catching `CompensationFailed` in a handler, and ignoring it outside the run. */
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { purchase } from "../right/buying.ts"
@@ -5,19 +6,19 @@ import type { Depot, Payment, Purchase, Teller } from "../right/purchase.ts"
 import { Charge, Reserve } from "../right/rollback.ts"
 import { Order } from "../right/shop.ts"
 
-// What ends the run is not caught by the handler itself.
+// A handler cannot catch `CompensationFailed`, because it ends the run.
 export const byTag = Reserve.catchTag("CompensationFailed", ({ to }) => to.SoldOut()) // expect: '"CompensationFailed"'
 export const byTags = Reserve.catchTags({
   CompensationFailed: ({ to }) => to.SoldOut() // expect: "'CompensationFailed'", 'Offline'
 })
 export const seen = Charge.timeout("1 second").catch(({ error, to }) => to.Cancelled(error.failures)) // expect: 'failures', 'StateTimeout'
 
-// Nor does the caller forget it.
+// The code that runs the workflow cannot ignore it.
 const order = new Order({ id: "a", total: 1 })
 type Outcome = Workflow.Outcome<typeof Purchase>
 export const total: Effect.Effect<Outcome, never, Depot | Teller | Payment> = purchase.run(order) // expect: 'CompensationFailed'
 
-// Nor does the Layer: `.failure` must declare it, whatever a policy of all catches.
+// A Layer requires `.failure` to declare it, whatever the shared policy catches.
 class Undeclared extends Workflow.define("Undeclared")
   .state("Begin", Schema.Void, ["End"])
   .exit("End", Schema.Void)

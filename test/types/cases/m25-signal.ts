@@ -1,3 +1,4 @@
+/** Rejects sending an unknown signal or a wrong payload. */
 import { Effect, Schema } from "effect"
 import { type RunNotFound, Workflow } from "sluice"
 import { purchase } from "../right/buying.ts"

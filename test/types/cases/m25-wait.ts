@@ -1,3 +1,4 @@
+/** Rejects mistakes in the signal handlers of a wait. */
 import { Effect } from "effect"
 import { Purchase } from "../right/purchase.ts"
 import { Charge, Reserve } from "../right/rollback.ts"
@@ -29,7 +30,7 @@ export const limitWithTo = waiting.after(
   ({ to }) => to.Cancelled("")
 )
 
-// A signal is refused by the function for it.
+// To stay in the state, a signal handler must call `stay`.
 export const stayItself = Purchase.wait("Review", {
   Approval: ({ stay }) => stay // expect: "'Review'", "the result of 'stay'", 'call it'
 })
@@ -42,7 +43,7 @@ export const pauseNotATarget = Purchase.pause("Rest", "10 minutes", ({ to }) => 
 export const pauseNoFunction = Purchase.pause("Rest", "10 minutes") // expect: 'but got 2'
 export const pauseAtAnExit = Purchase.pause("Done", "10 minutes", () => Effect.void) // expect: '"Done"', '"Rest"'
 
-// A wait without a limit goes only where its signals lead.
+// A wait without a timer has only the targets that its signal handlers choose.
 export const withoutLimit = Purchase.implement({
   Reserve,
   Charge,

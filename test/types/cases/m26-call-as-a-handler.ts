@@ -1,4 +1,4 @@
-/** `Workflow.call` in place of the function of a state, in the wrong way. */
+/** Rejects mistakes in a `Workflow.call` that is used as a state's handler. */
 import { Workflow } from "sluice"
 import { Payment, Purchase } from "../right/purchase.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects a call with wrong exit handlers or a wrong input. */
 import { Effect, Layer } from "effect"
 import { purchaseLayer } from "../right/buying.ts"
 import { Payment, Purchase } from "../right/purchase.ts"
@@ -73,7 +74,7 @@ export const aName = Purchase.call("Pay", "Payment", ({ payload }) => ({ sum: pa
 export const noCases = Purchase.call("Pay", Payment, ({ payload }) => ({ sum: payload })) // expect: 'but got 3'
 export const atAnExit = Purchase.call("Done", Payment, () => ({ sum: 1 }), {}) // expect: '"Done"', '"Pay"'
 
-// The failure of the callee is that of the state, and its Layer is needed.
+// The state fails with the child's errors, and requires the child's Layer.
 const Calling = Purchase.call("Pay", Shop, ({ input }) => input, {
   Shipped: ({ result, to }) => (result.parcels > 0 ? to.Done("") : to.Rest()),
   Rejected: ({ result, to }) => to.Cancelled(result),

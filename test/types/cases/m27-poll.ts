@@ -1,3 +1,4 @@
+/** Rejects a poll with a wrong result or wrong options. */
 import { Effect, Schedule } from "effect"
 import { Payment, Purchase, Teller } from "../right/purchase.ts"
 import { Charge, Reserve } from "../right/rollback.ts"
@@ -44,7 +45,7 @@ export const notATarget = Purchase.poll("Track", ({ to }) => to.Done(""), { sche
 export const wrongPayload = Purchase.poll("Track", ({ to }) => to.Pay("1"), { schedule }) // expect: 'string', 'number'
 export const atAnExit = Purchase.poll("Done", ({ pending }) => pending, { schedule }) // expect: '"Done"', '"Track"'
 
-// There is nothing pending elsewhere.
+// `pending` is available only in the poll's own function.
 export const inATask = Purchase.task("Track", ({ pending }) => pending) // expect: "'pending'"
 export const inACatch = Purchase.poll("Track", ({ pending }) => pending, { schedule }).catch(({ pending }) => pending) // expect: "'pending'"
 export const takenAlong = Purchase.poll(
@@ -66,7 +67,7 @@ export const noOptions = Purchase.poll("Track", ({ pending }) => pending) // exp
 export const wrongSchedule = Purchase.poll("Track", ({ pending }) => pending, { schedule: "often" }) // expect: 'often', 'Schedule'
 export const wrongOption = Purchase.poll("Track", ({ pending }) => pending, { schedule, failure: 3 }) // expect: "'failure'"
 
-// It ends with `PollExhausted`, which is a failure like any other.
+// A poll can fail with `PollExhausted`, which must be handled like any other error.
 const Asking = Purchase.poll(
   "Track",
   ({ attempt, payload, pending, to }) =>

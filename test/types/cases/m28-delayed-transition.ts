@@ -1,3 +1,4 @@
+/** Rejects `to.X.after` with a wrong payload or duration. */
 import { Purchase } from "../right/purchase.ts"
 
 export const wrongPayload = Purchase.task("Track", ({ to }) => to.Pay.after("10 seconds", "1")) // expect: 'string', 'number'

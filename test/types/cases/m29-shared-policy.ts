@@ -1,3 +1,4 @@
+/** Rejects mistakes in the shared policy and its fallback targets. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import { Import, Purchase } from "../right/purchase.ts"
@@ -10,7 +11,7 @@ const either = ({ error, to }: Workflow.CatchContext<typeof Import, "*", { reado
   error._tag === "Offline" ? to.Broken("") : to.Salvage({ state: "", reason: "" })
 const purchasing = { Reserve, Charge, Review, Track, Pay, Rest }
 
-// What is declared must be gone to.
+// Rejects a fallback target that is never chosen.
 export const noPolicy = Import.implement(handlers) // expect: "no policy goes to the fallback 'Salvage'", "'Broken'"
 export const noPolicyOfLayer = Import.layer(handlers) // expect: "no policy goes to the fallback 'Salvage'", "'Broken'"
 export const emptyOptions = Import.implement(handlers, {}) // expect: 'policy'
@@ -20,7 +21,7 @@ export const noCatch = Import.implement(handlers, { policy: (step) => step.retry
 // expect: "'Salvage'", 'no policy'
 export const oneOfTwo = Import.implement(handlers, { policy: (step) => step.catch(({ to }) => to.Broken("")) })
 
-// Nothing else may be gone to.
+// The policy can go only to fallback targets.
 export const elsewhere = Import.implement(handlers, {
   policy: (step) => step.catch(({ to }) => (Math.random() > 0.5 ? to.Parse("") : to.Broken(""))) // expect: "'Parse'", '"Salvage"', '"Broken"'
 })
@@ -38,10 +39,10 @@ export const noFunction = Import.implement(handlers, { policy: "retry" }) // exp
 export const wrongOption = Import.implement(handlers, { polices: () => true }) // expect: "'polices'"
 export const wrongRollback = Purchase.implement(purchasing, { rollback: (cause) => cause.reasons }) // expect: 'boolean'
 export const unknownException = Import.implement(handlers, { except: ["Prse"], policy: (step) => step.catch(either) }) // expect: '"Prse"', '"Parse"'
-// The handler of a state is no policy of all.
+// Rejects a state's handler in place of the policy.
 export const ofAState = Import.implement(handlers, { policy: () => Fetch }) // expect: '"Fetch"', '"*"'
 
-// Only what some handler may fail with is caught.
+// The policy can catch only errors that some handler can raise.
 export const cannotOccur = Import.implement(handlers, {
   policy: (step) => step.catchTag("StateTimeout", ({ to }) => to.Broken("")).catch(either) // expect: '"StateTimeout"', '"Refused"', '"Offline"'
 })
@@ -70,7 +71,7 @@ export const undone = Import.implement(handlers, {
   policy: (step) => step.catch(either).compensate({ Imported: () => Effect.void }) // expect: "'Imported'"
 })
 
-// Every handler may go there, but for those of the fallback itself.
+// Every handler can go to a fallback target, except the handlers of the fallback states themselves.
 export const wrongPayloadOfAHandler = Import.task("Fetch", ({ to }) => to.Broken(1)) // expect: 'number', 'string'
 export const withinTheFallback = Import.task("Salvage", ({ to }) => to.Broken("")) // expect: "'Broken'", '"Imported"'
 export const onlyThere = Import.implement(
@@ -79,7 +80,7 @@ export const onlyThere = Import.implement(
 )
 export const handlerOfAll = Import.task("*", ({ to }) => to.Broken("")) // expect: '"*"', '"Fetch"'
 
-// A fallback is a place of the table.
+// A fallback target must be a declared state or exit.
 export class NoPlace extends Workflow.define("NoPlace")
   .fallback(["Lost"])
   .state("Begin", Schema.Void, ["End"])
@@ -91,7 +92,7 @@ export class Trap extends Workflow.define("Trap")
   .state("Lost", Schema.Void, ["Lost"])
   .exit("End", Schema.Void)
   .start("Begin") {} // expect: "'Lost'", 'no exit'
-// A way out is not one for the state that is fallen back to.
+// A fallback state needs its own path to an exit, because it cannot use the other fallback targets.
 export class TrapOfTwo extends Workflow.define("TrapOfTwo")
   .fallback(["Lost", "End"])
   .state("Begin", Schema.Void, ["End"])
@@ -104,7 +105,7 @@ const declared = {
   Reserve: Reserve.catch(({ to }) => to.SoldOut()),
   Pay: Pay.catchTag("StateTimeout", ({ to }) => to.Cancelled("too slow"))
 }
-// A policy that leaves or adds what the Layer does not declare.
+// Rejects a Layer if the policy leaves or adds an undeclared error.
 // expect: "'StateTimeout'"
 export const added = Import.layer(handlers, { policy: (step) => step.catch(either).timeout("1 second") })
 // expect: "'Offline'"
@@ -114,5 +115,5 @@ export const untagged = Purchase.layer(declared, {
   policy: (step) => step.catch(() => Effect.fail("closed" as const))
 })
 
-// What else holds for all handlers.
+// The other options of `implement` are checked too.
 export const wrongCheck = Purchase.implement(purchasing, { check: "yes" }) // expect: 'string', 'boolean'

@@ -1,3 +1,4 @@
+/** Rejects invalid run options, and ignoring the errors that options add. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import { Payment, Purchase, type Refused } from "../right/purchase.ts"
@@ -6,7 +7,7 @@ import { Half, halfWorkflow, shop } from "../right/workflow.ts"
 
 const order = new Order({ id: "a", total: 1 })
 
-// A limit adds a failure; without one there is none.
+// Only a run with a `timeout` can fail with `RunTimeout`.
 export const none: Effect.Effect<unknown> = halfWorkflow.run(undefined, { compensationTimeout: "1 minute" })
 export const timeout: Effect.Effect<unknown> = halfWorkflow.run(undefined, { timeout: "1 minute" }) // expect: 'RunTimeout'
 export const runFrom: Effect.Effect<unknown> = halfWorkflow.runFrom("A", undefined, undefined, { timeout: 1000 }) // expect: 'RunTimeout'
@@ -18,7 +19,7 @@ export const ofLayer: Effect.Effect<unknown, Refused, Payment> = Payment.run({ s
 export const ofFork = halfWorkflow.fork(undefined, { timeout: "1 minute" }).pipe(
   Effect.flatMap((handle): Effect.Effect<unknown> => Effect.flatten(Effect.sync(() => handle.fiber.pollUnsafe()!))) // expect: 'RunTimeout'
 )
-// So does an id, which may be in use.
+// Only a run with an `id` can fail with `RunIdInUse`.
 export const ownId: Effect.Effect<unknown> = halfWorkflow.run(undefined, { id: "a" }) // expect: 'RunIdInUse'
 export const ownIdOfLayer: Effect.Effect<unknown, Refused, Payment> = Payment.run({ sum: 1 }, { id: "a" }) // expect: 'RunIdInUse'
 declare const options: Workflow.RunOptions

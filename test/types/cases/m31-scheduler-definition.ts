@@ -1,4 +1,4 @@
-/** Jobs of a scheduler, and calls, that are given something else than a definition. */
+/** Rejects a job or a call whose workflow argument is not a definition. */
 import { Scheduler } from "sluice"
 import { purchase } from "../right/buying.ts"
 import { Purchase } from "../right/purchase.ts"

@@ -1,3 +1,4 @@
+/** Rejects an id that is not one of the scheduler's jobs. */
 import { Effect, Schema } from "effect"
 import { Scheduler, Workflow } from "sluice"
 import { Order, Shop } from "../right/shop.ts"

@@ -1,4 +1,4 @@
-/** The options of a job: its time, its input and its guards. */
+/** Rejects invalid options for a job's schedule, input and limits. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Scheduler from "sluice/scheduler"

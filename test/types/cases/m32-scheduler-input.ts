@@ -1,3 +1,4 @@
+/** Rejects a wrong input or an invalid cron expression for a job. */
 import { Schedule, Schema } from "effect"
 import { Scheduler, Workflow } from "sluice"
 import { Order, Shop } from "../right/shop.ts"

@@ -1,3 +1,4 @@
+/** Rejects an invalid guard, and ignoring a guard's errors or services. */
 import { Effect, Semaphore } from "effect"
 import { Guard, type Workflow } from "sluice"
 import { Payment, Purchase } from "../right/purchase.ts"
@@ -9,7 +10,7 @@ const Ask = Payment.task("Ask", ({ payload, to }) =>
 const breaker = Guard.circuitBreaker({ key: "bank" })
 const limiter = Guard.rateLimiter({ key: "bank", limit: 10, window: "1 second" })
 
-// What a guard fails with and needs is the handler's.
+// A guard's errors and services are added to the handler's.
 export const rejected = Payment.layer({ Ask: Ask.guard(breaker) }) // expect: "'Ask'", "'CircuitBreakerError'"
 export const limited = Payment.layer({ Ask: Ask.guard(limiter) }) // expect: "'Ask'", "'RateLimiterError'"
 export const own = Payment.layer({ Ask: Ask.guard((effect) => Effect.andThen(Effect.fail("closed" as const), effect)) }) // expect: "'Ask'", '"closed"'
@@ -22,7 +23,7 @@ export const noService = Effect.runPromise(open.run({ sum: 1 })) // expect: 'Cir
 export const tooEarly = Ask.catchTag("CircuitBreakerError", ({ to }) => to.Declined("")).guard(breaker) // expect: '"CircuitBreakerError"', 'never'
 export const misspelt = Ask.guard(breaker).catchTag("CircuitBrakerError", ({ to }) => to.Declined("")) // expect: '"CircuitBrakerError"', '"CircuitBreakerError"'
 
-// A guard is a function from Effect to Effect.
+// A guard must be a function from an Effect to an Effect.
 export const aSemaphore = Ask.guard(Semaphore.makeUnsafe(1)) // expect: 'Semaphore', 'Guard'
 export const aNumber = Ask.guard(1) // expect: 'number'
 export const aConstructor = Ask.guard(Guard.circuitBreaker) // expect: 'key'
@@ -31,7 +32,7 @@ export const anotherValue = Ask.guard((effect) => Effect.as(effect, 1)) // expec
 export const aPromise = Ask.guard((effect) => Promise.resolve(effect)) // expect: 'Promise', 'Effect'
 export const noGuard = Ask.guard() // expect: 'but got 0'
 
-// It sees what a branch sees of the handler.
+// A guard receives the same context as a branch.
 export const unknownKey = Ask.guard((effect, { results }) => Effect.annotateLogs(effect, { results })) // expect: "'results'"
 export const choosing = Ask.guard((effect, { to }) => Effect.map(effect, () => to.Declined(""))) // expect: "'to'"
 export const wrongKey = Ask.guard(

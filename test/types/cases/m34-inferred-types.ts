@@ -1,4 +1,7 @@
-// Nothing here is wrong: these are the types that a consumer infers of rollback, waiting, calling and sharing, exactly.
+/**
+ * Checks the exact types that a consumer infers for rollbacks, waits, calls and shared policies. Everything here
+ * compiles.
+ */
 import type { Effect, Layer, Types } from "effect"
 import type { CircuitBreaker, RateLimiter } from "effect/persistence"
 import {
@@ -99,7 +102,7 @@ export const handle: Is<
 > = true
 export const notFound: Is<Effect.Error<typeof signalled>, RunNotFound> = true
 
-// What was exported takes policies, compensations, limits and joins as before.
+// Exported handlers still accept policies, compensations, timers and joins.
 const bounded = Reserve.timeout("1 second").compensate({ SoldOut: ({ payload }) => payload })
 export const boundedTypes: Is<
   Of<typeof bounded>,

@@ -1,4 +1,4 @@
-// Stubs: for a state, its branches or its items, typed by the workflow or by the handler.
+/** Rejects stubs that do not fit their state, branch, item or workflow. */
 import { Data, Effect } from "effect"
 import * as Testing from "sluice/testing"
 import { purchase } from "../right/buying.ts"
@@ -12,13 +12,13 @@ import { shop } from "../right/workflow.ts"
 class Busy extends Data.TaggedError("Busy") {}
 const order = new Order({ id: "a", total: 1 })
 
-// The key is no state.
+// Rejects a key that is not a state.
 Testing.run(shop, order, { stubs: { Chek: Effect.never } }) // expect: "'Chek'", "'Check'"
 Testing.run(shop, order, { stubs: { Shipped: Effect.never } }) // expect: "'Shipped'"
 const misspelt = { Ship: Effect.never, Chek: Effect.never }
 Testing.run(shop, order, { stubs: misspelt }) // expect: "'Chek' is not a state"
 
-// The value is not a stub for the state.
+// Rejects a value that is not a stub for that state.
 Testing.run(shop, order, { stubs: { Check: 1 } }) // expect: "'number'"
 Testing.run(shop, order, { stubs: { Check: ({ to }) => to.Ship() } }) // expect: 'Ship', 'Gather', 'Rejected'
 Testing.run(shop, order, { stubs: { Check: ({ to }) => to.Rejected(1) } }) // expect: "'number'", "'string'"
@@ -34,14 +34,14 @@ Testing.run(shop, order, { stubs: { Ship } }) // expect: "the stub for state 'Sh
 Testing.run(shop, order, { stubs: { Ship: Testing.items(Pack, Effect.never) } }) // expect: "'Pack'", "'Ship'"
 Testing.run(shop, order, { stubs: { Check: Testing.stub(Reserve, Effect.never) } }) // expect: "'Check'", 'another definition'
 
-// It fails with what the workflow cannot fail with.
+// Rejects a stub that fails with an error that the workflow cannot raise.
 Testing.run(shop, order, { stubs: { Ship: () => Effect.fail(new Busy()) } }) // expect: "'Ship' fails with 'Busy'", 'Testing.stub'
 Testing.run(shop, order, { stubs: { Ship: Effect.fail(new Busy()) } }) // expect: "'Ship' fails with 'Busy'"
 Testing.run(shop, order, { stubs: { Ship: Effect.fail("busy") } }) // expect: "'Ship' fails with", 'string'
 // expect: "'Gather' fails with 'Unpaid'"
 Testing.run(shop, order, { stubs: { Gather: () => Effect.fail(new Unpaid({ due: 1 })) } })
 
-// A handler's work.
+// `Testing.stub` must match the handler's work.
 Testing.stub(Ship, ({ to }) => to.Packed()) // expect: "'Packed'", '"Pack"'
 Testing.stub(Ship, Effect.succeed(1)) // expect: "the Effect for state 'Ship' succeeds"
 Testing.stub(Ship, () => 1) // expect: "state 'Ship' must return a transition"
@@ -54,7 +54,7 @@ Testing.stub(Pack, Effect.never) // expect: "'Pack' is a forEach", 'Testing.item
 Testing.stub(1, Effect.never) // expect: 'number'
 Testing.stub(Purchase, Effect.never) // expect: 'typeof Purchase'
 
-// Branches.
+// `Testing.branches` must match the split's branches.
 Testing.branches(Gather, { stok: Effect.never }) // expect: "'stok'", "'stock'"
 Testing.branches(Ship, { stock: Effect.never }) // expect: "'Ship'", "'stock'"
 Testing.branches(Gather, { stock: Effect.succeed("1") }) // expect: "'string'", "'number'"
@@ -65,14 +65,14 @@ Testing.branches(Gather, { stock: Effect.fail(new Unpaid({ due: 1 })) }) // expe
 Testing.branches(Gather, { stock: () => Effect.fail(new Unpaid({ due: 1 })) }) // expect: "branch 'stock' fails with 'Unpaid'"
 Testing.branches(joined, { weight: Effect.fail(new Offline()) }) // expect: "branch 'weight' fails with 'Offline'"
 
-// Items.
+// `Testing.items` must match the items of the `forEach`.
 Testing.items(Pack, () => "a") // expect: "'string'", 'number'
 Testing.items(Pack, ({ item }) => item.size) // expect: "'size'"
 Testing.items(Pack, Effect.fail(new Busy())) // expect: "the items of state 'Pack' fails with 'Busy'"
 Testing.items(joinedItems, () => Effect.fail(new OutOfStock({ id: "" }))) // expect: "'Reserve'", "'OutOfStock'"
 Testing.items(Ship, () => "a") // expect: "'Ship' is not a forEach"
 
-// A whole workflow.
+// `Testing.layer` must match the workflow's exits and errors.
 Testing.layer(Payment, ({ to }) => to.Payed({ receipt: "" })) // expect: "'Payed'", '"Paid"'
 Testing.layer(Payment, ({ to }) => to.Paid({ receipt: 1 })) // expect: "'number'", "'string'"
 Testing.layer(Payment, () => 1) // expect: "workflow 'Payment'", "'to'"
@@ -81,6 +81,6 @@ Testing.layer(Payment, ({ input, to }) => to.Declined(input.total)) // expect: "
 Testing.layer(Payment, Effect.fail(new Offline())) // expect: "workflow 'Payment' fails with 'Offline'", '.failure'
 Testing.layer(purchase, Effect.never) // expect: 'Workflow<typeof Purchase'
 
-// Nothing here is wrong.
+// These stubs are correct, and must compile.
 Testing.layer(Payment, Effect.fail(new Refused({ reason: "" })))
 Testing.stub(Reserve, () => Effect.fail(new Offline()))

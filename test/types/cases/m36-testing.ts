@@ -1,4 +1,4 @@
-// A run under test: its options, and what is expected of its report.
+/** Rejects wrong options for a test run, and expectations that its report could never meet. */
 import { Data, Effect, Exit } from "effect"
 import * as Testing from "sluice/testing"
 import { purchase } from "../right/buying.ts"
@@ -10,7 +10,7 @@ class Busy extends Data.TaggedError("Busy") {}
 const order = new Order({ id: "a", total: 1 })
 declare const report: Testing.Report<typeof Purchase, OutOfStock>
 
-// Signals.
+// Rejects an unknown signal, or a wrong payload.
 Testing.run(purchase, order, { signals: [{ at: "1 hour", signal: "Approvel", payload: { by: "" } }] }) // expect: '"Approvel"', '"Approval"'
 Testing.run(purchase, order, { signals: [{ at: "1 hour", signal: "Approval", payload: { by: 1 } }] }) // expect: "'number'", "'string'"
 Testing.run(purchase, order, { signals: [{ at: "1 hour", signal: "Approval" }] }) // expect: "'payload'", '"Approval"'
@@ -19,7 +19,7 @@ Testing.run(purchase, order, { signals: [{ signal: "Withdrawal" }] }) // expect:
 Testing.run(purchase, order, { signals: [{ at: "1 hr", signal: "Withdrawal" }] }) // expect: '"1 hr"'
 Testing.run(shop, order, { signals: [{ at: "1 hour", signal: "Approval" }] }) // expect: "'Shop' declares no signal"
 
-// Options, and what is run.
+// Rejects invalid options and arguments.
 Testing.run(shop, order, { interruptAt: "1 hr" }) // expect: '"1 hr"'
 Testing.run(shop, order, { stub: {} }) // expect: "'stub'", "'stubs'"
 Testing.run(shop, order, { limit: "for ever" }) // expect: '"for ever"'
@@ -29,7 +29,7 @@ Testing.runFrom(shop, "Gather", order, order) // expect: '"Gather"', '"Check" | 
 Testing.runFrom(shop, "Ship", { id: "a" }, order) // expect: "'parcels'"
 const needs: Effect.Effect<unknown> = Testing.run(shop, order, { stubs: { Check: Effect.never } }) // expect: 'Stock'
 
-// What is expected of a report.
+// Rejects expectations that name something the workflow does not have.
 Testing.assertReport(report, { path: ["Reserve", "Chargd"] }) // expect: '"Chargd"', '"Charge"'
 Testing.assertReport(report, { path: "Reserve" }) // expect: 'string'
 Testing.assertReport(report, { outcome: "Dne" }) // expect: '"Dne"'
@@ -49,7 +49,7 @@ const path: ReadonlyArray<"Check"> = report.path // expect: '"Reserve"'
 const outcome: string = report.outcome?.payload // expect: 'undefined'
 report.path.includes("Shipped") // expect: '"Shipped"'
 
-// Coverage, and what may be missing.
+// Rejects coverage options that name something the workflow does not have.
 const coverage = Testing.coverage(purchase)
 Testing.assertCovered(coverage, { except: ["Chargd"] }) // expect: '"Chargd"', '"Charge"'
 Testing.assertCovered(coverage, { except: ["Charge > Done"] }) // expect: '"Charge > Done"', 'typeof Purchase'

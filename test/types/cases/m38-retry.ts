@@ -1,4 +1,4 @@
-/** Arguments that `.retry` does not take. */
+/** Rejects invalid arguments to `.retry`. */
 import { Effect, Schedule } from "effect"
 import { Charge } from "../right/rollback.ts"
 
@@ -17,10 +17,10 @@ export const wrongError = again.retry({ while: (error: Date) => error.getTime() 
 export const wrongBuilder = again.retry(() => 3) // expect: "'number'", 'Schedule'
 export const none = again.retry() // expect: 'Expected 1 arguments, but got 0'
 
-// What has been refused changes nothing of what is known.
+// A rejected argument causes no further errors later in the chain.
 export const caught = again.retry(3).catchTag("StateTimeout", ({ to }) => to.Cancelled("late")) // expect: "'number'"
 
-// Nor does the retry of an undo, or what else stands beside it.
+// The options of a compensation, including its retry, are checked too.
 const undone = { Review: () => Effect.void }
 const undoing = Charge.catch(({ to }) => to.Cancelled("late"))
 export const misspeltOption = undoing.compensate(undone, { timeout: "1 second", retyr: { times: 1 } }) // expect: "'retyr' is not an option"

@@ -1,4 +1,4 @@
-/** Without `.start`, a table is not a definition. After `.start`, it accepts no more declarations. */
+/** Rejects using a builder as a definition before `.start`, and adding declarations after `.start`. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

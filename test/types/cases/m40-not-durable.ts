@@ -1,3 +1,4 @@
+/** Rejects `Durable.layer` for a workflow that a journal could not store. */
 import { Context, type Effect, Schema } from "effect"
 import { type CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -1,3 +1,4 @@
+/** Rejects a migration that misses a change, or names a wrong state or payload. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -1,3 +1,4 @@
+/** Rejects a list of migrations that does not lead to the current version. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -1,17 +1,18 @@
+/** Rejects wrong arguments for durable runs, and ignoring their errors. */
 import { Effect } from "effect"
 import type { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { fromV1, Parcel, parcel } from "../right/parcels.ts"
 import { Shop } from "../right/shop.ts"
 
-// The Layer.
+// `Durable.layer` requires every tag, with its declared type.
 export const noTags = Durable.layer(parcel) // expect: 'Expected 2 arguments'
 export const oneTag = Durable.layer(parcel, { tags: ({ input }) => ({ customer: input.customer }) }) // expect: "'urgent'"
 export const wrongTag = Durable.layer(parcel, { tags: () => ({ customer: 1, urgent: true }) }) // expect: 'number', 'string'
 export const ofTheInput = Durable.layer(parcel, { tags: ({ input }) => ({ customer: input.name, urgent: true }) }) // expect: "'name'"
 export const option = Durable.layer(parcel, { migration: [fromV1], tags: () => ({ customer: "", urgent: true }) }) // expect: "'migration'"
 
-// Runs.
+// Rejects wrong arguments for starting and managing runs.
 export const input = Durable.start(Parcel, { customer: 1 }) // expect: 'number', 'string'
 export const priority = Durable.start(Parcel, { customer: "c-7" }, { priority: 6 }) // expect: '6'
 export const aWorkflow = Durable.get(parcel, "p-1") // expect: 'this is a workflow: pass its definition'
@@ -28,6 +29,6 @@ export const fromAnExit = Durable.retry(Parcel, "p-1", { from: { Sent: { by: 1 }
 export const until = Durable.wait(Parcel, "p-1", { until: "Qoute" }) // expect: '"Qoute"', '"Quote"'
 export const untilAnExit = Durable.wait(Parcel, "p-1", { until: "Sent" }) // expect: '"Sent"', '"Quote"'
 
-// What they fail with, and need.
+// The errors and services of these operations cannot be ignored.
 export const outcome: Effect.Effect<Workflow.Outcome<typeof Parcel>, never, Parcel> = Durable.wait(Parcel, "p-1") // expect: 'RunNotFound'
 export const noLayer: Effect.Effect<void, unknown> = Effect.asVoid(Durable.get(Parcel, "p-1")) // expect: 'Parcel'

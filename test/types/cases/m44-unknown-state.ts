@@ -1,3 +1,4 @@
+/** Rejects reading a durable run's payload without checking its state. */
 import type { Workflow } from "sluice"
 import type * as Durable from "sluice/durable"
 import { match } from "ts-pattern"

@@ -1,4 +1,4 @@
-/** Codecs of a journal that lack a function. */
+/** Rejects a journal codec that lacks one of its functions. */
 import type { PostgresOptions, SqliteOptions } from "sluice/types"
 
 const same = (text: string) => text

@@ -1,3 +1,4 @@
+/** Rejects `.journal` with an unknown branch or a schema that does not match. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { Shop } from "../right/shop.ts"

@@ -1,4 +1,4 @@
-/** The Layer of a client in place of the options of a journal. */
+/** Rejects a client's Layer in place of a journal's options. */
 import { Layer } from "effect"
 import type { SqlClient, SqlError } from "effect/sql"
 import * as PostgresJournal from "sluice/durable/postgres"

@@ -1,4 +1,4 @@
-/** A wrong option beside `url`. The error is about that option. */
+/** Reports a wrong option next to `url` as an error in that option. */
 import * as PostgresJournal from "sluice/durable/postgres"
 
 export const journal = PostgresJournal.layer({

@@ -1,3 +1,4 @@
+/** Rejects an invalid version or tag. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

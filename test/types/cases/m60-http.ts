@@ -1,3 +1,4 @@
+/** Rejects HTTP endpoints for a workflow that cannot be stored, and an API that lacks them. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Http from "sluice/http"

@@ -1,3 +1,4 @@
+/** Rejects wrong arguments for the typed HTTP client. */
 import { Effect } from "effect"
 import { HttpApiClient } from "effect/http-api"
 import { Api } from "../right/http.ts"

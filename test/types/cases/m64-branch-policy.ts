@@ -1,4 +1,4 @@
-/** Arguments that the policy of a branch does not take, and a `BranchTimeout` that is forgotten. */
+/** Rejects invalid arguments in a branch's policy, and an unhandled `BranchTimeout`. */
 import { Effect } from "effect"
 import { Join } from "sluice"
 import { Bank, Shop, Stock } from "../right/shop.ts"

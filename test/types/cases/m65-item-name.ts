@@ -1,4 +1,4 @@
-/** Options that name no item. */
+/** Rejects a `name` option that does not produce a name for each item. */
 import { Shop } from "../right/shop.ts"
 
 const itemsOf = ({ payload }: { readonly payload: ReadonlyArray<string> }) => payload

@@ -1,4 +1,4 @@
-/** Branches and items that call another workflow in the wrong way. */
+/** Rejects mistakes in branches and items that call a child workflow. */
 import { Effect, type Layer } from "effect"
 import { Join, Workflow } from "sluice"
 import type { purchaseLayer } from "../right/buying.ts"
@@ -37,7 +37,7 @@ export const wrongItem = Purchase.forEach(
 export const noItem = Purchase.split("Pay", { one: Workflow.call(Payment, ({ item }) => ({ sum: item })) }) // expect: "'item'"
 export const aWorkflow = Purchase.split("Pay", { one: Workflow.call(shop, ({ input }) => input) }) // expect: 'AnyDefinition'
 
-// What it gives is the outcome of the callee, one of its exits.
+// The result is the child's outcome, so its tag must be one of the child's exits.
 export const wrongExit = paying.join(
   Join.all,
   ({ results, to }) => to.Done(results[0]!._tag === "Payed" ? "yes" : "no") // expect: '"Payed"', '"Paid"'
@@ -47,12 +47,12 @@ export const wrongPayload = both.join(
   ({ results: { one }, to }) => to.Done(one._tag === "Paid" ? one.payload.reciept : one.payload) // expect: 'reciept', 'receipt'
 )
 
-// Its Layer is needed.
+// The child's Layer is required.
 declare const others: Layer.Layer<Exclude<Layer.Services<typeof purchaseLayer>, Payment>>
 const alone = Workflow.call(Payment, (sum: number) => ({ sum }))(1)
 export const noLayer = Effect.runPromise(Effect.provide(alone, others)) // expect: 'Payment'
 
-// Options belong to the split or the forEach, and only a state has functions for exits.
+// Options belong to the split or the `forEach`, and only a state can have exit handlers.
 export const misplacedOptions = Purchase.forEach(
   "Pay",
   twice,

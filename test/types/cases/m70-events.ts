@@ -1,3 +1,4 @@
+/** Rejects an undeclared event, and a wrong event payload. */
 import { Effect, Schema } from "effect"
 import { Observer, Workflow } from "sluice"
 import type * as Durable from "sluice/durable"

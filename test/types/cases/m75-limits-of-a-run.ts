@@ -1,3 +1,4 @@
+/** Rejects a function that computes an invalid limit, or misuses its context. */
 import { Effect } from "effect"
 import { Join, type Workflow } from "sluice"
 import { Shop } from "../right/shop.ts"
@@ -40,5 +41,5 @@ export const later = Pack.join(Join.settled, cancel).timeout(({ to }) => to.Canc
 export const date = Pack.join(Join.settled, cancel).timeout(() => new Date())
 export const all = Shop.split("Pack", branches, { concurrency: () => "all" }) // expect: '"all"', 'Concurrency'
 
-// A strategy that stands for itself does not know its state.
+// A join rule that is created outside `.join` cannot infer its state's payload.
 export const apart = Join.quorum(({ payload }) => payload.length) // expect: 'context: unknown'

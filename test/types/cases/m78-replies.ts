@@ -1,3 +1,4 @@
+/** Rejects a reply that is missing, unexpected or of the wrong type. */
 import { Effect, Schema } from "effect"
 import { type RunNotFound, Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -1,3 +1,4 @@
+/** Rejects an invalid `start` option on a signal. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -1,3 +1,4 @@
+/** Rejects mistakes in signal and timer handlers that run concurrently with a state's work. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,3 +1,4 @@
+/** Rejects an exit with both `final` and `rollback`. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,3 +1,4 @@
+/** Rejects an invalid `onFailure`, and `onFailure: "block"` together with `rollback`. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,3 +1,4 @@
+/** Rejects an abbreviated duration such as "300ms", and suggests the right spelling. */
 import { type Duration, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 

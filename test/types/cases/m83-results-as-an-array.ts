@@ -1,3 +1,4 @@
+/** Rejects using `results` as an array when the join rule provides an object. */
 import { Schema } from "effect"
 import { Join, Workflow } from "sluice"
 

@@ -1,4 +1,4 @@
-/** The messages for common slips name the fix. */
+/** Checks that the messages for common mistakes name the fix. */
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { Unpaid } from "../right/shop.ts"

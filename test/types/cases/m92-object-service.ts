@@ -1,3 +1,4 @@
+/** Rejects a Durable Object whose Layer requires a service that no earlier Layer provides. */
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import { bank, type Env, pay } from "../right/object.ts"
 

@@ -1,3 +1,4 @@
+/** Rejects streaming a workflow that keeps no events, and a wrong event name. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"

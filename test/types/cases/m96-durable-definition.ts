@@ -1,3 +1,4 @@
+/** Rejects options and values that `Workflow.durable` does not support. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -1,3 +1,4 @@
+/** Rejects unsafe patterns in the handlers of a `Workflow.durable` definition. */
 import { Effect } from "effect"
 import { Join, Workflow } from "sluice"
 import { z } from "zod"

@@ -1,3 +1,4 @@
+/** Rejects `.undo` in a wrong position, or with a wrong function or options. */
 import { Effect } from "effect"
 import { Join, Workflow } from "sluice"
 import { z } from "zod"
