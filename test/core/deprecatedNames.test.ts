@@ -28,9 +28,9 @@ const sum = Sum.implement(handlers)
 const done = (payload: number) => ({ _tag: "Done", payload })
 const rootExports = { ...Sluice }
 
-describe("a deprecated import", () => {
+describe("deprecated import paths", () => {
   it.each(["Diagram", "Guard", "Metrics", "Observer", "Scheduler", "Timeline"] as const)(
-    "of %s has the same exports as the current entry point",
+    "the deprecated imports of %s have the same exports as its current entry point",
     async (name) => {
       const current = { ...(await import(`sluice/${name.toLowerCase()}`)) }
       expect({ ...rootExports[name] }).toEqual(current)
@@ -38,18 +38,21 @@ describe("a deprecated import", () => {
     }
   )
 
-  it.each(["Join", "Workflow"] as const)("of sluice/%s has the same exports as that namespace", async (name) => {
-    expect({ ...(await import(`sluice/${name}`)) }).toEqual({ ...rootExports[name] })
-  })
+  it.each(["Join", "Workflow"] as const)(
+    "`sluice/%s` has the same exports as the namespace of that name in `sluice`",
+    async (name) => {
+      expect({ ...(await import(`sluice/${name}`)) }).toEqual({ ...rootExports[name] })
+    }
+  )
 
-  it("of sluice/Errors has the same classes as sluice", async () => {
+  it("`sluice/Errors` exports the same error classes as `sluice`", async () => {
     const errors = await import("sluice/Errors")
     expect(errors.RunTimeout).toBe(Sluice.RunTimeout)
     expect(errors.NoBranchCompleted).toBe(Sluice.NoBranchCompleted)
   })
 })
 
-describe("a deprecated metric", () => {
+describe("deprecated metric exports", () => {
   it.each([
     ["activeRuns", "Gauge", "workflow.active_runs"],
     ["attempts", "Counter", "workflow.attempts"],
@@ -61,19 +64,19 @@ describe("a deprecated metric", () => {
     ["retries", "Counter", "workflow.retries"],
     ["runs", "Counter", "workflow.runs"],
     ["stateDuration", "Histogram", "workflow.state.duration"]
-  ] as const)("Metrics.%s is the %s named %s", (name, type, id) => {
+  ] as const)("`Metrics.%s` is still the %s named %s", (name, type, id) => {
     expect({ ...Metrics }[name]).toMatchObject({ type, id })
   })
 })
 
-describe("a deprecated method", () => {
-  it.effect("layer provides the handlers as the definition's service", () =>
+describe("deprecated methods", () => {
+  it.effect("a definition's `layer` method still provides the handlers as that definition's service", () =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(Sum.run(3), Sum.layer(handlers))).toEqual(done(7))
     })
   )
 
-  it.effect("call runs a child workflow and makes the transition for its exit", () =>
+  it.effect("a definition's `call` method still runs a child workflow and maps its exit to a transition", () =>
     Effect.gen(function* () {
       class Parent extends Workflow.define("Parent")
         .state("Ask", Schema.Int, ["Done"])
@@ -86,7 +89,7 @@ describe("a deprecated method", () => {
     })
   )
 
-  it.effect("runFrom begins at the entry, on a workflow, on a definition and in Testing", () =>
+  it.effect("`runFrom` on a workflow, a definition or `Testing` starts the run at the given entry state", () =>
     Effect.gen(function* () {
       expect(yield* sum.runFrom("Increment", 10, 3)).toEqual(done(11))
       expect(yield* Sum.runFrom("Increment", 10, 3)).toEqual(done(11))
@@ -94,7 +97,7 @@ describe("a deprecated method", () => {
     }).pipe(Effect.provide(Workflow.layer(sum)))
   )
 
-  it.effect("forkFrom begins at the entry, on a workflow and on a definition", () =>
+  it.effect("`forkFrom` on a workflow or a definition starts the run at the given entry state", () =>
     Effect.gen(function* () {
       for (const handle of [yield* sum.forkFrom("Increment", 10, 3), yield* Sum.forkFrom("Increment", 10, 3)])
         expect(yield* Fiber.join(handle.fiber)).toEqual(done(11))
@@ -102,8 +105,8 @@ describe("a deprecated method", () => {
   )
 })
 
-describe("a deprecated name for the store or the context", () => {
-  it.effect("Workflow.cell gives a store key its initial value", () =>
+describe("deprecated store and context APIs", () => {
+  it.effect("`Workflow.cell` gives a store key its initial value", () =>
     Effect.gen(function* () {
       class Read extends Workflow.define("Read")
         .store({ total: Workflow.cell(Schema.Int, { initial: 5 }) })
@@ -115,7 +118,7 @@ describe("a deprecated name for the store or the context", () => {
     })
   )
 
-  it.effect("mirrored applies a change to both stores and reads from the first", () =>
+  it.effect("`mirrored` applies an update to both stores and reads from the first", () =>
     Effect.gen(function* () {
       class Lend extends Workflow.define("Lend")
         .store({ total: Schema.Int }, { total: 0 })
@@ -134,7 +137,7 @@ describe("a deprecated name for the store or the context", () => {
     })
   )
 
-  it.effect("run.key has the value of run.idempotencyKey", () =>
+  it.effect("`run.key` has the same value as `run.idempotencyKey`", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       yield* Sum.implement({
@@ -149,7 +152,7 @@ describe("a deprecated name for the store or the context", () => {
   )
 })
 
-describe("a deprecated name for durable runs", () => {
+describe("deprecated APIs for durable runs", () => {
   class Order extends Workflow.define("Order")
     .failure(Schema.Unknown)
     .state("Pay", Schema.Int, ["Ship"])
@@ -174,7 +177,7 @@ describe("a deprecated name for durable runs", () => {
   const passTime = Effect.forEach([1, 2, 3, 4, 5], () => TestClock.adjust("1 second"))
   const startOrder = Effect.andThen(Durable.start(Order, 1, { id: "o" }), passTime)
 
-  it.effect("terminate ends a run without undoing its steps", () => {
+  it.effect("`Durable.terminate` cancels a run without undoing its steps", () => {
     const log: Array<string> = []
     return Effect.gen(function* () {
       yield* startOrder
@@ -185,7 +188,7 @@ describe("a deprecated name for durable runs", () => {
     }).pipe(Effect.provide(orders(log, Effect.never)))
   })
 
-  it.effect("rewind repeats a failed run from the given step", () => {
+  it.effect("`Durable.rewind` repeats a failed run from the given step", () => {
     const log: Array<string> = []
     return Effect.gen(function* () {
       yield* startOrder
@@ -195,17 +198,20 @@ describe("a deprecated name for durable runs", () => {
     }).pipe(Effect.provide(orders(log, Effect.fail("down"))))
   })
 
-  it.effect("retry with state and payload continues a failed run in that state", () => {
-    const log: Array<string> = []
-    return Effect.gen(function* () {
-      yield* startOrder
-      yield* Durable.retry(Order, "o", { state: "Ship", payload: 2 })
-      yield* passTime
-      expect(log).toEqual(["pay 1", "ship 1", "ship 2"])
-    }).pipe(Effect.provide(orders(log, Effect.fail("down"))))
-  })
+  it.effect(
+    "`Durable.retry` with `state` and `payload` resumes a failed run in that state with the new payload",
+    () => {
+      const log: Array<string> = []
+      return Effect.gen(function* () {
+        yield* startOrder
+        yield* Durable.retry(Order, "o", { state: "Ship", payload: 2 })
+        yield* passTime
+        expect(log).toEqual(["pay 1", "ship 1", "ship 2"])
+      }).pipe(Effect.provide(orders(log, Effect.fail("down"))))
+    }
+  )
 
-  it.effect("stopWithin limits how long a shutdown waits for a handler", () =>
+  it.effect("the `stopWithin` option limits how long a shutdown waits for a running handler", () =>
     Effect.gen(function* () {
       const layer = orders([], Effect.never, { stopWithin: "3 seconds" })
       const worker = yield* Effect.forkChild(

@@ -1,4 +1,4 @@
-/** A poll behind a circuit breaker: which of its ends count as failures. */
+/** A poll behind a circuit breaker: which outcomes of the poll count as failures. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import { TestClock } from "effect/testing"
@@ -6,7 +6,10 @@ import { breaker, Carriers, parcel, type Shipment, Unavailable, type Whereabouts
 
 type Answer = Effect.Effect<Whereabouts, Unavailable>
 
-/** Returns carriers that give these answers in turn and repeat the last one, and the parcels that they were asked for. */
+/**
+ * A fake `Carriers` service that gives these answers in order and then repeats the last one. It records each tracking
+ * number in `asked`.
+ */
 const openCarriers = (first: Answer, ...others: ReadonlyArray<Answer>) => {
   const answers = [first, ...others]
   const asked: Array<string> = []
@@ -27,24 +30,27 @@ const down = Effect.fail(new Unavailable({ carrier: "Heron" }))
 const shipment: Shipment = { number: "H-1", carrier: "Heron", daysLeft: 2 }
 
 describe("a circuit breaker around a poll", () => {
-  it.effect("counts each failed poll, and refuses later polls with that key only", () => {
-    const { asked, services } = openCarriers(down, down, down, down, delivered)
-    const ofGull = { ...shipment, carrier: "Gull" }
-    return Effect.gen(function* () {
-      yield* Effect.forkChild(parcel.run({ ...ofGull, number: "G-1" }))
-      yield* Effect.forkChild(parcel.run({ ...ofGull, number: "G-2" }))
-      yield* TestClock.adjust("1 hour")
-      yield* Effect.forkChild(parcel.run({ ...ofGull, number: "G-3" }))
-      yield* TestClock.adjust("20 minutes")
-      expect(asked).toEqual(["G-1", "G-2", "G-1", "G-2"])
-      expect(yield* parcel.run(shipment)).toMatchObject({ _tag: "Delivered" })
-      yield* TestClock.adjust("3 days")
-      // The first to come on the next day asks for all; the others follow when its answer closes the circuit.
-      expect(asked.slice(4)).toEqual(["H-1", "G-1", "G-2", "G-3"])
-    }).pipe(Effect.provide(services))
-  })
+  it.effect(
+    "failed polls open the circuit for their key, which rejects later polls without affecting other keys",
+    () => {
+      const { asked, services } = openCarriers(down, down, down, down, delivered)
+      const gullShipment = { ...shipment, carrier: "Gull" }
+      return Effect.gen(function* () {
+        yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-1" }))
+        yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-2" }))
+        yield* TestClock.adjust("1 hour")
+        yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-3" }))
+        yield* TestClock.adjust("20 minutes")
+        expect(asked).toEqual(["G-1", "G-2", "G-1", "G-2"])
+        expect(yield* parcel.run(shipment)).toMatchObject({ _tag: "Delivered" })
+        yield* TestClock.adjust("3 days")
+        // The next day, the first poll is the trial call. The others follow once its success has closed the circuit.
+        expect(asked.slice(4)).toEqual(["H-1", "G-1", "G-2", "G-3"])
+      }).pipe(Effect.provide(services))
+    }
+  )
 
-  it.effect("does not count a `PollExhausted` that is caught before it", () => {
+  it.effect("a `PollExhausted` error that is caught inside the circuit breaker does not count as a failure", () => {
     const { asked, services } = openCarriers(onItsWay)
     return Effect.gen(function* () {
       yield* Effect.forkChild(parcel.run(shipment))

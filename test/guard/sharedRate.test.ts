@@ -12,32 +12,35 @@ import { passing } from "../support/processes.ts"
 import { peakOf } from "../support/rates.ts"
 
 const calls = { limit: 40, window: "1 second" } as const
-const atOnce = { concurrency: "unbounded" } as const
+const concurrently = { concurrency: "unbounded" } as const
 
-/** Makes calls at once, and returns the times at which they begin. */
+/** Makes `count` concurrent calls, and returns their start times. */
 const flood = (count: number, options: SharedRateOptions = { limits: { calls } }) =>
-  Effect.replicateEffect(Guard.sharedRate("model", () => options)(Clock.currentTimeMillis), count, atOnce)
+  Effect.replicateEffect(Guard.sharedRate("model", () => options)(Clock.currentTimeMillis), count, concurrently)
 
 const play = <A>(name: string, scenario: () => Effect.fn.Return<A, unknown>) =>
   it.live(name, () => passing(Effect.gen(scenario)).pipe(Random.withSeed(1), Effect.provide(Logger.layer([]))))
 
 describe("Guard.sharedRate", () => {
   for (const limit of [1, 7, 40])
-    play(`without a journal keeps a limit of ${limit}, and uses 95% of it`, function* () {
-      const times = yield* flood(5 * limit, { limits: { calls: { ...calls, limit } } })
-      expect(peakOf(times)).toBe(limit)
-      expect(Math.max(...times)).toBeLessThan(5000 / 0.95)
-    })
+    play(
+      `without a journal, calls never exceed a limit of ${limit} per second, and reach at least 95% of that rate`,
+      function* () {
+        const times = yield* flood(5 * limit, { limits: { calls: { ...calls, limit } } })
+        expect(peakOf(times)).toBe(limit)
+        expect(Math.max(...times)).toBeLessThan(5000 / 0.95)
+      }
+    )
 
-  play("with calls and tokens keeps the tighter limit", function* () {
+  play("when both calls and tokens are limited, the tighter limit applies", function* () {
     expect(peakOf(yield* flood(30, { limits: { calls, tokens: { ...calls, limit: 1000, tokens: 100 } } }))).toBe(10)
   })
 
-  play("counts fractions of a token", function* () {
+  play("a call can consume a fraction of a token", function* () {
     expect(peakOf(yield* flood(30, { limits: { tokens: { ...calls, limit: 2, tokens: 0.25 } } }))).toBe(8)
   })
 
-  it.effect("starts every call whose turn falls within a single adjustment of a TestClock", () =>
+  it.effect("one large `TestClock.adjust` starts every waiting call that becomes due, each at its scheduled time", () =>
     Effect.gen(function* () {
       const calling = yield* Effect.forkChild(flood(5, { limits: { calls: { limit: 1, window: "1 minute" } } }))
       yield* TestClock.adjust("10 minutes")
@@ -45,21 +48,21 @@ describe("Guard.sharedRate", () => {
     })
   )
 
-  play("with a plan for each tenant leaves the rest of the common limit to others", function* () {
+  play("a tenant with a low `perTenant` limit leaves the rest of the shared limit to other tenants", function* () {
     const withPlan = (limit: number) =>
       flood(4 * limit, { tenant: `${limit}`, limits: { calls, plan: { ...calls, limit, perTenant: true } } })
-    const [small, large] = yield* Effect.all([withPlan(2), withPlan(50)], atOnce)
+    const [small, large] = yield* Effect.all([withPlan(2), withPlan(50)], concurrently)
     expect([peakOf(small), peakOf([...small, ...large])]).toEqual([2, 40])
     expect(Math.max(...small, ...large)).toBeLessThan(5600)
   })
 
-  play("serves a new tenant before the backlog of another", function* () {
+  play("a new tenant's calls do not wait behind another tenant's backlog", function* () {
     yield* Effect.forkChild(flood(500))
     yield* Effect.sleep(1000)
     expect(Math.max(...(yield* flood(3, { tenant: "small", limits: { calls } })))).toBeLessThan(1400)
   })
 
-  play("gives the turns of interrupted calls to later ones", function* () {
+  play("capacity reserved by interrupted calls becomes available to later calls", function* () {
     yield* Effect.timeoutOption(flood(500), 1000)
     expect(Math.max(...(yield* flood(1)))).toBeLessThan(1200)
   })
@@ -71,7 +74,7 @@ describe("Guard.sharedRate", () => {
     [{ tokens: -0.5 }, "`calls.tokens` must be a finite number of at least 0"],
     [{ tokens: 41 }, "a call takes 41 tokens of 'calls', whose limit is 40"]
   ] as const)
-    play(`with an invalid limit fails only that call: ${words}`, function* () {
+    play(`an invalid limit fails only the call that specifies it, with an error that mentions ${words}`, function* () {
       const others = yield* Effect.forkChild(flood(10), { startImmediately: true })
       const cause = yield* Effect.flip(Effect.sandbox(flood(1, { limits: { calls: { ...calls, ...wrong } } })))
       expect(Cause.pretty(cause)).toContain(words)
@@ -80,7 +83,7 @@ describe("Guard.sharedRate", () => {
 })
 
 describe("Guard.sharedRate with a journal", () => {
-  /** Floods from three processes. `before` precedes each statement. */
+  /** Makes many calls from each of three processes. `before` runs before each journal read or write. */
   const fromThree = (before: Effect.Effect<unknown, JournalUnavailable>, memory = new MemoryDatabase()) =>
     Effect.forEach(
       [make(memory), make(memory), make(memory)],
@@ -90,18 +93,18 @@ describe("Guard.sharedRate with a journal", () => {
           note: (name) => Effect.flatMap(before, () => journal.note(name)),
           replaceNote: (...given) => Effect.flatMap(before, () => journal.replaceNote(...given))
         }),
-      atOnce
+      concurrently
     )
 
   for (const latency of [1, 50])
-    play(`divides the limit among three processes that are ${latency} ms from it`, function* () {
+    play(`three processes share the limit fairly when the journal has ${latency} ms of latency`, function* () {
       const times = yield* fromThree(Effect.sleep(latency))
       expect(peakOf(times.flat())).toBeLessThanOrEqual(latency === 1 ? 41 : 43)
       expect(Math.max(...times.flat())).toBeLessThan(6000 / 0.9)
       for (const own of times) expect(own.filter((at) => at < 3000).length).toBeGreaterThan(25)
     })
 
-  play("waits during an outage, and makes up no calls after it", function* () {
+  play("calls wait while the journal is down, and do not burst past the limit when it recovers", function* () {
     const outage = Effect.flatMap(Clock.currentTimeMillis, (now) =>
       now > 1000 && now < 9000 ? Effect.fail(new JournalUnavailable({ reason: "down" })) : Effect.void
     )
@@ -110,7 +113,7 @@ describe("Guard.sharedRate with a journal", () => {
     expect(peakOf(times)).toBeLessThanOrEqual(41)
   })
 
-  play("stores no name of a tenant, and drops the counts that have passed", function* () {
+  play("the journal stores no tenant names, and expired counters are removed", function* () {
     const journal = make(new MemoryDatabase())
     for (const tenant of ["north", "south"]) {
       yield* Effect.sleep(1000)

@@ -1,4 +1,7 @@
-/** `Guard.sharedRate` when the world changes under a backlog: the service asks for a break, a limit changes, or a clock is wrong. */
+/**
+ * `Guard.sharedRate` when conditions change while calls are waiting: the service asks clients to back off, a limit
+ * changes, or a clock is wrong.
+ */
 import { AsyncLocalStorage } from "node:async_hooks"
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, type Duration, Effect, Fiber, Logger, Random } from "effect"
@@ -34,28 +37,31 @@ const play = <A>(name: string, scenario: (warnings: Array<string>) => Effect.fn.
 
 const inNewProcess = (memory: MemoryDatabase) => Effect.provideService(Journal, make(memory))
 
-describe("retryAfter", () => {
+describe("the `retryAfter` option of a shared rate limit", () => {
   const retryAfter = (error: unknown) => (typeof error === "number" ? error : undefined)
   const calls = { ...perSecond(40), retryAfter }
   const reject = (error: unknown, options: SharedRateOptions = { limits: { calls } }) =>
     Effect.flip(Guard.sharedRate("model", () => options)(Effect.fail(error)))
 
-  play("stops the backlog of every process, apart from one reservation of each other process", function* () {
-    const memory = new MemoryDatabase()
-    const [own, other] = [inNewProcess(memory), inNewProcess(memory)]
-    const backlogs = [own, other].map((inProcess) => inProcess(flood(100, () => ({ limits: { calls } }))))
-    const both = yield* Effect.forkChild(Effect.all(backlogs, together))
-    yield* Effect.sleep(1000)
-    expect(yield* own(reject(5000, { tenant: "unlucky", limits: { calls } }))).toBe(5000)
-    const closedAt = yield* Clock.currentTimeMillis
-    const [ownTimes, otherTimes] = yield* Fiber.join(both)
-    expect(countBetween(ownTimes!, closedAt + 1, closedAt + 5000)).toBe(0)
-    expect(countBetween(otherTimes!, closedAt + 1, closedAt + 5000)).toBeLessThanOrEqual(5)
-    expect(countBetween([...ownTimes!, ...otherTimes!], closedAt + 5000, closedAt + 6200)).toBeGreaterThan(38)
-    expect(peakOf([...ownTimes!, ...otherTimes!])).toBeLessThanOrEqual(41)
-  })
+  play(
+    "a `retryAfter` delay pauses waiting calls in every process, except for calls that another process had already reserved",
+    function* () {
+      const memory = new MemoryDatabase()
+      const [own, other] = [inNewProcess(memory), inNewProcess(memory)]
+      const backlogs = [own, other].map((inProcess) => inProcess(flood(100, () => ({ limits: { calls } }))))
+      const both = yield* Effect.forkChild(Effect.all(backlogs, together))
+      yield* Effect.sleep(1000)
+      expect(yield* own(reject(5000, { tenant: "unlucky", limits: { calls } }))).toBe(5000)
+      const closedAt = yield* Clock.currentTimeMillis
+      const [ownTimes, otherTimes] = yield* Fiber.join(both)
+      expect(countBetween(ownTimes!, closedAt + 1, closedAt + 5000)).toBe(0)
+      expect(countBetween(otherTimes!, closedAt + 1, closedAt + 5000)).toBeLessThanOrEqual(5)
+      expect(countBetween([...ownTimes!, ...otherTimes!], closedAt + 5000, closedAt + 6200)).toBeGreaterThan(38)
+      expect(peakOf([...ownTimes!, ...otherTimes!])).toBeLessThanOrEqual(41)
+    }
+  )
 
-  play("closes a `perTenant` limit only for the tenant that was rejected", function* () {
+  play("on a `perTenant` limit, the delay pauses only the tenant whose call was rejected", function* () {
     const of = (tenant: string) => ({ tenant, limits: { all: perSecond(40), plan: { ...calls, perTenant: true } } })
     yield* reject(5000, of("north"))
     const [north, south] = yield* Effect.all([flood(1, () => of("north")), flood(1, () => of("south"))], together)
@@ -71,12 +77,15 @@ describe("retryAfter", () => {
     [1e12, 3_600_000, 3_600_200],
     [Number.POSITIVE_INFINITY, 3_600_000, 3_600_200]
   ] as const)
-    play(`given ${error}, lets the next call start after ${from} ms`, function* () {
-      yield* reject(error)
-      expect(countBetween(yield* flood(1, () => ({ limits: { calls } })), from, to)).toBe(1)
-    })
+    play(
+      `after a call fails with ${error} as its requested delay, the next call starts after ${from} ms`,
+      function* () {
+        yield* reject(error)
+        expect(countBetween(yield* flood(1, () => ({ limits: { calls } })), from, to)).toBe(1)
+      }
+    )
 
-  play("does not let a short delay reopen a limit that a longer one has closed", function* () {
+  play("a later, shorter delay does not cut short a longer delay", function* () {
     const slowly = Guard.sharedRate("model", () => ({ limits: { calls } }))(Effect.delay(Effect.fail(1000), 500))
     yield* Effect.all([Effect.flip(slowly), reject(60_000)], together)
     expect((yield* flood(1, () => ({ limits: { calls } })))[0]).toBeGreaterThan(60_000)
@@ -86,12 +95,15 @@ describe("retryAfter", () => {
     throws: () => JSON.parse("{"),
     "returns no duration": () => "soon" as Duration.Input
   }))
-    play(`that ${mistake} causes a warning, and the call keeps its own error`, function* (warnings) {
-      expect(yield* reject("429", { limits: { calls: { ...calls, retryAfter } } })).toBe("429")
-      expect(warnings).toEqual([expect.stringContaining("`retryAfter` of the shared rate 'model'")])
-    })
+    play(
+      `a \`retryAfter\` function that ${mistake} logs a warning, and the call fails with its original error`,
+      function* (warnings) {
+        expect(yield* reject("429", { limits: { calls: { ...calls, retryAfter } } })).toBe("429")
+        expect(warnings).toEqual([expect.stringContaining("`retryAfter` of the shared rate 'model'")])
+      }
+    )
 
-  play("holds in its own process even if an outage prevents the write", function* () {
+  play("the delay still applies in the local process if the journal is down and cannot store it", function* () {
     const journal = make(new MemoryDatabase())
     let isDown = false
     const down = Effect.fail(new JournalUnavailable({ reason: "down" }))
@@ -124,7 +136,7 @@ describe("a limit that changes while calls wait", () => {
     ["a lower limit", () => ({ limits: { calls: perSecond(2) } }), 4],
     ["a longer window", () => ({ limits: { calls: { limit: 10, window: 5000 } } }), 4]
   ] as const)
-    play(`applies ${what} to the backlog`, function* () {
+    play(`calls that are already waiting adapt to ${what}`, function* () {
       expect(Math.abs((yield* callsAfter(change)) - expected)).toBeLessThanOrEqual(2)
     })
 
@@ -133,31 +145,33 @@ describe("a limit that changes while calls wait", () => {
     "names another tenant": () => ({ tenant: "other", limits: { calls: perSecond(40) } }),
     "returns an invalid limit": () => ({ limits: { calls: perSecond(0) } }),
     "omits the limit": () => ({ limits: {} }),
-    "returns other tokens": () => ({ limits: { calls: { ...perSecond(10), tokens: 5 } } })
+    "changes the token count": () => ({ limits: { calls: { ...perSecond(10), tokens: 5 } } })
   }))
-    play(`keeps the previous pace if the function ${what}`, function* () {
+    play(`waiting calls keep their previous rate if the options function later ${what}`, function* () {
       expect(yield* callsAfter(change)).toBe(19)
     })
 
-  it.effect("reads each tenant's plan in the async context of that tenant's call", () =>
-    Effect.gen(function* () {
-      const plan = new AsyncLocalStorage<number>()
-      const run = Effect.runForkWith(yield* Effect.context())
-      const [small, large] = [1, 20].map((limit) => {
-        const optionsOf = () => ({
-          tenant: `${limit}`,
-          limits: { plan: { ...perSecond(plan.getStore()!), perTenant: true } }
+  it.effect(
+    "each tenant's options function is evaluated in the `AsyncLocalStorage` context of that tenant's call",
+    () =>
+      Effect.gen(function* () {
+        const plan = new AsyncLocalStorage<number>()
+        const run = Effect.runForkWith(yield* Effect.context())
+        const [small, large] = [1, 20].map((limit) => {
+          const optionsOf = () => ({
+            tenant: `${limit}`,
+            limits: { plan: { ...perSecond(plan.getStore()!), perTenant: true } }
+          })
+          return plan.run(limit, () => run(flood(5 * limit, optionsOf)))
         })
-        return plan.run(limit, () => run(flood(5 * limit, optionsOf)))
-      })
-      yield* TestClock.adjust("10 seconds")
-      expect([peakOf(yield* Fiber.join(small!)), peakOf(yield* Fiber.join(large!))]).toEqual([1, 20])
-      expect(Math.max(...(yield* Fiber.join(large!)))).toBeLessThan(5300)
-    }).pipe(Effect.provide(patientClock))
+        yield* TestClock.adjust("10 seconds")
+        expect([peakOf(yield* Fiber.join(small!)), peakOf(yield* Fiber.join(large!))]).toEqual([1, 20])
+        expect(Math.max(...(yield* Fiber.join(large!)))).toBeLessThan(5300)
+      }).pipe(Effect.provide(patientClock))
   )
 })
 
-describe("a wrong clock", () => {
+describe("clock skew between processes that share a rate limit", () => {
   const options = { limits: { calls: perSecond(20) } }
   /** Makes calls from a process whose clock is ahead, and returns their true start times. */
   const floodAhead = (memory: MemoryDatabase, count: number, skew: () => number) =>
@@ -172,38 +186,44 @@ describe("a wrong clock", () => {
     })
 
   for (const skew of [3000, 3_600_000])
-    play(`that is ${skew} ms ahead leaves another process its share, and the limit holds`, function* () {
-      const memory = new MemoryDatabase()
-      const times = yield* Effect.all(
-        [
-          floodAhead(memory, 200, () => skew),
-          Effect.delay(
-            floodAhead(memory, 200, () => 0),
-            500
-          )
-        ],
-        together
-      )
-      for (const own of times) expect(countBetween(own, 1000, 9000)).toBeGreaterThan(60)
-      expect(peakOf(times.flat())).toBeLessThanOrEqual(22)
-    })
+    play(
+      `a process whose clock is ${skew} ms ahead neither starves another process nor breaks the limit`,
+      function* () {
+        const memory = new MemoryDatabase()
+        const times = yield* Effect.all(
+          [
+            floodAhead(memory, 200, () => skew),
+            Effect.delay(
+              floodAhead(memory, 200, () => 0),
+              500
+            )
+          ],
+          together
+        )
+        for (const own of times) expect(countBetween(own, 1000, 9000)).toBeGreaterThan(60)
+        expect(peakOf(times.flat())).toBeLessThanOrEqual(22)
+      }
+    )
 
-  play("that has made one call does not delay the calls of a later process", function* () {
+  play("one call from a process whose clock is an hour ahead does not delay a later process", function* () {
     const memory = new MemoryDatabase()
     yield* floodAhead(memory, 1, () => 3_600_000)
     expect(Math.max(...(yield* floodAhead(memory, 5, () => 0)))).toBeLessThan(500)
   })
 
   for (const correctedAt of [500, 530, 560, 590])
-    play(`that is corrected after ${correctedAt} ms does not stall its own backlog`, function* () {
-      let skew = 3_600_000
-      const backlog = yield* Effect.forkChild(floodAhead(new MemoryDatabase(), 40, () => skew))
-      yield* Effect.sleep(correctedAt)
-      skew = 0
-      expect(Math.max(...(yield* Fiber.join(backlog)))).toBeLessThan(2500)
-    })
+    play(
+      `a process whose fast clock is corrected after ${correctedAt} ms does not stall its waiting calls`,
+      function* () {
+        let skew = 3_600_000
+        const backlog = yield* Effect.forkChild(floodAhead(new MemoryDatabase(), 40, () => skew))
+        yield* Effect.sleep(correctedAt)
+        skew = 0
+        expect(Math.max(...(yield* Fiber.join(backlog)))).toBeLessThan(2500)
+      }
+    )
 
-  play("is recorded in a note that version 0.3 can read, and a note of that version still counts", function* () {
+  play("the rate state in the journal can be read by version 0.3, and state written by 0.3 is respected", function* () {
     const memory = new MemoryDatabase()
     const journal = make(memory)
     yield* floodAhead(memory, 1, () => 0)

@@ -1,6 +1,6 @@
 /**
- * Checks a property on random cases: `SLUICE_CASES` says on how many, for each seed. A failure prints the smallest case found, what
- * differs, and the seed.
+ * Checks a property on random cases. `SLUICE_CASES` sets the number of cases per seed. A failure prints the smallest
+ * failing case, the differences, and the seed.
  */
 import * as fc from "fast-check"
 import { expect } from "vitest"
@@ -8,10 +8,10 @@ import { numberOf } from "../../support/seeds.ts"
 
 interface Property<A> {
   readonly seed: number
-  /** On how many cases unless it is said. */
+  /** The number of cases if `SLUICE_CASES` is not set. */
   readonly usual: number
   readonly cases: fc.Arbitrary<A>
-  /** In what a case differs from what is predicted; nothing when the property holds. */
+  /** Returns the differences from the prediction, which are empty if the property holds. */
   readonly compare: (given: A) => Promise<ReadonlyArray<string>>
   readonly describe: (given: A) => string
 }

@@ -1,4 +1,6 @@
-/** In what a run differs from its prediction. An ambiguous scenario fails a precondition. */
+/**
+ * Compares a real run with the reference interpreter's prediction. Scenarios whose outcome is ambiguous are skipped.
+ */
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { everywhere, patientClock } from "../../support/processes.ts"
@@ -11,14 +13,14 @@ import { predict } from "./reference.ts"
 export const compare = async (scenario: Scenario): Promise<ReadonlyArray<string>> => {
   const predicted = predict(scenario)
   fc.pre(!predicted.ambiguous)
-  // Of a run that tells more than its handle keeps, only an observer knows all.
+  // A run's handle buffers a limited number of events, so longer runs need an observer to capture them all.
   const watched = predicted.told > keptEvents ? { ...scenario, observed: true } : scenario
   const observed = await Effect.runPromise(Effect.provide(observe(watched), patientClock))
-  // A workflow that a branch calls says itself where it has failed.
+  // A failure in a child workflow reports a location in the child, which the interpreter does not predict.
   return differences(predicted, scenario.calls ? { ...observed, failedIn: predicted.failedIn } : observed)
 }
 
-/** A run, and at which of the boundaries its processes die: a pattern that repeats itself. */
+/** A scenario, and a repeating pattern that says at which crash points its process dies. */
 export interface Case {
   readonly scenario: Scenario
   readonly deaths: ReadonlyArray<boolean>
@@ -31,14 +33,14 @@ export const compareStored = async ({ deaths, scenario }: Case): Promise<Readonl
   const observed = await Effect.runPromise(Effect.provide(survive(scenario, everywhere(deaths)), patientClock))
   const entered = events.flatMap((event) => event.match(/StateEntered.*/) ?? [])
   return differences(
-    // Who has asked a run in a journal looks now and then what has become of it.
+    // Replies are not compared, because the sender of a request to a durable run polls for the reply.
     stored({ ...predicted, failedIn: "", events: entered, answers: [] }),
-    // The last place is an exit, or one that the run had no time to begin.
+    // The journal has one extra entry at the end: the exit, or a state that the run had no time to start.
     stored({ ...observed, events: observed.events.slice(0, entered.length) })
   )
 }
 
-/** What is left of errors when they are stored. */
+/** Removes the error details that do not survive being stored in a journal. */
 const stored = ({ outcome, trace, ...rest }: Observation): Observation => ({
   ...rest,
   outcome: asStored(outcome),
@@ -47,10 +49,10 @@ const stored = ({ outcome, trace, ...rest }: Observation): Observation => ({
 
 const asStored = (line: string): string =>
   line.includes("CompensationFailed")
-    ? // Its causes are told apart by their identity, which they lose.
+    ? // Its causes are distinguished by object identity, which is lost in storage.
       "could not be undone"
     : line
-        // A duration is an object there.
+        // A stored duration is an object rather than a number.
         .replaceAll(/\{\\*"_id\\*":\\*"Duration\\*",\\*"_tag\\*":\\*"Millis\\*",\\*"millis\\*":(\d+)\}/g, "$1")
-        // A poll that has waited in the journal does not know its last failure.
+        // A poll that was parked does not remember its last failure.
         .replace(/,\\*"failure\\*":\{\\*"_tag\\*":\\*"(Red|Blue)\\*",\\*"site\\*":\\*"[^"]*"\}/, "")

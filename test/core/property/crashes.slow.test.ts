@@ -1,6 +1,7 @@
 /**
- * Random workflows over a journal against the reference interpreter, which knows of none: their runs do what it predicts, also when
- * their processes die. They end as they should and when they should, go the same way, and do again only what was not written.
+ * Runs random durable workflows and compares them with the reference interpreter, which knows nothing about journals.
+ * Even if their processes crash, runs must take the predicted path, end with the predicted outcome at the predicted
+ * time, and repeat only the work that was not yet stored.
  */
 import * as fc from "fast-check"
 import { it } from "vitest"
@@ -13,7 +14,9 @@ import { patient, storable, timeless } from "./storable.ts"
 
 const often = fc.array(fc.boolean(), { minLength: 1, maxLength: 4 })
 
-/** One death every so many boundaries: most runs get on for a while, and the next process has to deal with what is written by then. */
+/**
+ * One crash every few crash points, so that most runs make progress and the next process has stored state to recover.
+ */
 const seldom = fc
   .tuple(fc.integer({ min: 4, max: 16 }), fc.nat({ max: 15 }))
   .map(([every, at]) => Array.from({ length: every }, (_, boundary) => boundary === at % every))
@@ -31,13 +34,14 @@ const immortals = fc.record({
 const describeCase = ({ deaths, scenario }: Case) =>
   `${describe(scenario)}\ndies at boundaries by ${JSON.stringify(deaths)}`
 
-/** One seed of several: a case takes several times as long as one in memory. */
+/** Only one seed, because a durable case takes several times as long as an in-memory case. */
 const oneSeed = seeds.slice(0, 1)
 
-it.each(oneSeed)("runs in a journal do what the reference interpreter predicts, seed %i", (seed) =>
+it.each(oneSeed)("random durable workflows behave as the reference interpreter predicts (seed %i)", (seed) =>
   check({ seed, usual: 75, cases: immortals, compare: compareStored, describe: describeCase })
 )
 
-it.each(oneSeed)("runs survive the death of their processes, seed %i", (seed) =>
-  check({ seed, usual: 200, cases: survivors, compare: compareStored, describe: describeCase })
+it.each(oneSeed)(
+  "random durable workflows behave as the reference interpreter predicts, despite repeated process crashes (seed %i)",
+  (seed) => check({ seed, usual: 200, cases: survivors, compare: compareStored, describe: describeCase })
 )

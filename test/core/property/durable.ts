@@ -1,6 +1,4 @@
-/**
- * Runs a random workflow over a journal, in processes that die, and records what happens.
- */
+/** Runs a random workflow durably, in processes that crash, and records what happens. */
 import { Effect, Fiber, Layer, Logger } from "effect"
 import { TestClock } from "effect/testing"
 import * as Durable from "sluice/durable"
@@ -11,7 +9,7 @@ import { endOfTime, runId, type Scenario } from "./model.ts"
 import { type Observation, showEvent } from "./observation.ts"
 import { describeExit, Recorder } from "./recorder.ts"
 
-/** The functions of the module, for a workflow that has no types. */
+/** The functions of `Durable`, loosely typed because a generated workflow has no static types. */
 interface Untyped {
   layer(workflow: unknown, options: object): Layer.Layer<never, never, Durable.Journal>
   client(definition: unknown): Layer.Layer<never, never, Durable.Journal>
@@ -22,16 +20,17 @@ interface Untyped {
 
 const { cancel, client, layer, start, wait } = Durable as unknown as Untyped
 
-/** Nothing is deleted, and nobody looks whether it should be. */
+/** Infinite retention, so that no run is deleted and no cleanup is scheduled. */
 const keep = { done: "Infinity", undone: "Infinity", cancelled: "Infinity" }
 
 /**
- * Up to three processes die for each write, and a visit may need four that complete no step: its items, its deadline, the start of its
- * rollback, and its end. A run that repeats a write after each restart is still blocked.
+ * Up to three processes crash per write, and a state may need four writes that complete no step: its items, its
+ * deadline, the start of its rollback, and its end. A run that repeats a write after every restart still exceeds this
+ * limit and is blocked.
  */
 const maxRecoveries = 3 * 4
 
-/** Runs a scenario, and says what it did: its events are the states that were written. It needs a test clock of its own. */
+/** Runs a scenario and returns what it did, with the stored states as its events. Needs its own test clock. */
 export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Observation> =>
   TestClock.testClockWith((clock) =>
     Effect.gen(function* () {
@@ -46,7 +45,8 @@ export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Obser
         yield* start(definition, input, { id: runId, timeout, compensationTimeout })
         yield* Effect.forkScoped(Effect.delay(Effect.ignore(cancel(definition, runId)), interruptAt))
         for (const { at, name } of signals) {
-          // Who asks a run looks for the answer again and again; the run does not know whether somebody still does.
+          // The sender polls for the reply, so it needs a timeout. The run cannot tell whether the sender is still
+          // waiting.
           const asking = Effect.timeoutOption(definition.signal(runId, name, at), "1 minute")
           yield* Effect.forkScoped(Effect.delay(Effect.ignore(asking), at))
         }

@@ -1,4 +1,7 @@
-/** Rare scenarios that random seeds have found. */
+/**
+ * Regression tests for rare scenarios that the property tests found. Each compares the engine with the reference
+ * interpreter.
+ */
 import { expect, it } from "vitest"
 import { compare, compareStored } from "./comparisons.ts"
 import {
@@ -66,7 +69,7 @@ const scenarioOf = (state: Pick<State, "work"> & Partial<State>, rest: Partial<S
 })
 
 it.each(["split", "forEach"] as const)(
-  "a shared catch of an empty %s fails, and is interrupted in its finalizer",
+  "the engine matches the reference interpreter when a workflow-wide catch handler of an empty %s fails and is interrupted in its finalizer",
   async (_tag) => {
     const policies = [{ _tag: "catch", tags: [], step: step(work("Blue", 0, ensuring(3))) }] as const
     const scenario = scenarioOf(
@@ -77,7 +80,7 @@ it.each(["split", "forEach"] as const)(
   }
 )
 
-it("the steps of a handler and of the work beside it are undone in reverse order of completion", async () => {
+it("a timer handler's step and the branches running concurrently with it are undone in reverse order of completion", async () => {
   const scenario = scenarioOf(
     {
       work: split(
@@ -94,7 +97,7 @@ it("the steps of a handler and of the work beside it are undone in reverse order
 })
 
 it.each(["Red", "die", "succeed"] as const)(
-  "a handler ends with %s after a failed compensation, and the run is interrupted",
+  "the engine matches the reference interpreter when a compensation fails, a timer handler ends (%s), and the run is then interrupted",
   async (end) => {
     const scenario = scenarioOf(
       {
@@ -113,20 +116,23 @@ it.each(["Red", "die", "succeed"] as const)(
 it.each([
   ["before", empty],
   ["after", split({ _tag: "all" }, { ...branch(work("Blue", 2), work("succeed")), undo: undefined })]
-])("a retry that is parked %s the call of a handler does not start during its catch", async (_, fan) => {
-  const policies = [
-    { _tag: "retry", times: 1, spacing: 5000 },
-    { _tag: "catch", tags: [], step: step(work("succeed", 0, ensuring(5010))) }
-  ] as const
-  const scenario = scenarioOf(
-    { work: fan, policies: [after(1, work("Red"))] },
-    { shared: { policies, fallback: ["Done"] }, stored: true }
-  )
-  expect(await compareStored({ scenario, deaths: [false] })).toEqual([])
-})
+])(
+  "a retry that was parked %s a timer handler failed does not start while the catch handler is running",
+  async (_, fan) => {
+    const policies = [
+      { _tag: "retry", times: 1, spacing: 5000 },
+      { _tag: "catch", tags: [], step: step(work("succeed", 0, ensuring(5010))) }
+    ] as const
+    const scenario = scenarioOf(
+      { work: fan, policies: [after(1, work("Red"))] },
+      { shared: { policies, fallback: ["Done"] }, stored: true }
+    )
+    expect(await compareStored({ scenario, deaths: [false] })).toEqual([])
+  }
+)
 
 it.each(["Red", "die"] as const)(
-  "a handler ends with %s after a failed compensation, and the rest of the rollback is interrupted",
+  "the engine matches the reference interpreter when a compensation fails, a timer handler ends (%s), and the remaining rollback is interrupted",
   async (end) => {
     const late = branch(work("succeed", 8, scope(2)), work("Blue", 4))
     const scenario = scenarioOf(
@@ -140,7 +146,7 @@ it.each(["Red", "die"] as const)(
   }
 )
 
-it("a poll that waits in a journal does not ask during the catch of a handler", async () => {
+it("a parked poll does not poll again while a catch handler is handling the failure of a timer handler", async () => {
   const scenario = scenarioOf(
     {
       work: { _tag: "poll", ask: step(work("succeed")), answersEvery: 2, spacing: 5000, times: 1, failures: 0 },
@@ -155,7 +161,7 @@ it.each([
   ["catch", { _tag: "catch", tags: [], step: step(work("succeed", 30)) }],
   ["pause before its retry", { _tag: "retry", times: 1, spacing: 30 }]
 ] as const)(
-  "the deadline of a parked wait that has timed out holds back no signal during the %s",
+  "after a parked wait times out, its obsolete deadline does not delay a signal that arrives during the %s",
   async (_, policy) => {
     const ears = { _tag: "on", cases: [{ signal: "Ask", step: step(work("succeed")) }], refuses: false } as const
     const scenario = scenarioOf(
@@ -169,7 +175,7 @@ it.each([
   }
 )
 
-it("work that waits in a journal for its date does not start during the catch of a handler", async () => {
+it("a parked state with a delayed start does not begin while a catch handler is handling a signal handler's failure", async () => {
   const ears = { _tag: "on", cases: [{ signal: "Skip", step: step(work("Blue")) }], refuses: false } as const
   const later = scenarioOf(
     {

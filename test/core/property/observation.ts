@@ -1,29 +1,29 @@
-/** Observation of a run as text, so that a difference can be read. */
+/** Describes what a run did as strings, so that differences from the prediction are easy to read. */
 
 /** What a run did, predicted or observed. */
 export interface Observation {
   /** The exit and its payload, the typed failure, the defects, or that it was interrupted. */
   readonly outcome: string
   readonly endedAt: number
-  /** Where it failed; nothing unless it failed or died. */
+  /** Where the run failed or died. Empty otherwise. */
   readonly failedIn: string
-  /** What is told of a run that somebody watches, in order: everything but its branches and signals. */
+  /** The run's events in order, except for branch and signal events. Empty if nothing observes the run. */
   readonly events: ReadonlyArray<string>
-  /** The calls of the user's functions, the beginnings and ends of finalizers, and what is told of branches and signals. */
+  /** Calls of user functions, starts and ends of finalizers, and branch and signal events. */
   readonly trace: ReadonlyArray<string>
-  /** What whoever has sent a signal that has a reply is told, and when. */
+  /** The replies that the senders of requests received, with their times. */
   readonly answers: ReadonlyArray<string>
-  /** What should not be there when the run is over, and what is wrong with the events, whatever was predicted. */
+  /** Leaked fibers, sleeps and spans, and inconsistencies in the events. Always expected to be empty. */
   readonly leftBehind: ReadonlyArray<string>
 }
 
-/** Plain data as text, whatever the order of its keys. */
+/** Serializes plain data as JSON with sorted keys. */
 export const show = (value: unknown): string => JSON.stringify(value, (_, inner) => sortKeys(inner))
 
-/** An event as text, without its run and its time. */
+/** Formats an event without its run id and time. */
 export const showEvent = (tag: string, state: string, fields: object): string => `${tag} ${state} ${show(fields)}`
 
-/** Whether an event may come at another place within its instant: branches and signals do not wait for each other. */
+/** Whether an event's order within one instant is unspecified, because branches and signals run concurrently. */
 export const isUnordered = (tag: string): boolean => tag.startsWith("Branch") || tag === "Signalled"
 
 const sortKeys = (value: unknown): unknown =>
@@ -31,7 +31,7 @@ const sortKeys = (value: unknown): unknown =>
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
     : value
 
-/** Collects lines with their times. What happens at one instant is compared without its order. */
+/** Collects timestamped lines. Lines with the same time are compared regardless of their order. */
 export class Trace {
   private readonly lines: Array<{ readonly time: number; readonly text: string }> = []
 
@@ -65,14 +65,14 @@ export const differences = (predicted: Observation, observed: Observation): Read
     return [`${part}, in another order:`, ...marked("-", was.slice(from)), ...marked("+", is.slice(from))]
   })
 
-/** A run may have thousands of events, and an error hundreds of causes: the first of them are enough to see what is wrong. */
+/** Truncates the output, because a run may have thousands of events and an error hundreds of causes. */
 const marked = (mark: string, lines: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const [most, longest] = [10, 500]
-  const others = lines.length - most
+  const [maxLines, maxLineLength] = [10, 500]
+  const others = lines.length - maxLines
   return [
     ...lines
-      .slice(0, most)
-      .map((line) => `  ${mark} ${line.length > longest ? `${line.slice(0, longest)} ...` : line}`),
+      .slice(0, maxLines)
+      .map((line) => `  ${mark} ${line.length > maxLineLength ? `${line.slice(0, maxLineLength)} ...` : line}`),
     ...(others > 0 ? [`  ${mark} ... and ${others} more`] : [])
   ]
 }

@@ -1,8 +1,8 @@
 /**
- * A branch with policies of its own, as the reference interpreter sees it.
+ * The reference interpreter's model of a branch with its own policies.
  *
- * What it does depends on when it is stopped, which is not known when it begins. So it is worked out twice: to know when it
- * settles by itself, on a timeline that nobody reads; and to its end, once that is known.
+ * What the branch does depends on when it is stopped, which is unknown when it starts. So it is simulated twice: first
+ * on a throwaway timeline, to learn when it would settle by itself, and then for real, once its stop time is known.
  */
 import { type BranchPolicy, recovered, type Script, workAt } from "./model.ts"
 import { describeCause, type Ended, failed, pastHandler, type Result } from "./result.ts"
@@ -11,9 +11,9 @@ import { type Acquired, type Run, Timeline } from "./timeline.ts"
 export interface Policed {
   readonly state: string
   readonly name: string
-  /** As events have it. */
+  /** The fields that identify the branch in events. */
   readonly told: { readonly branch: string | number; readonly index?: number }
-  /** Of the state. */
+  /** The state's attempt number. */
   readonly attempt: number
   readonly script: Script
   readonly policies: ReadonlyArray<BranchPolicy>
@@ -21,16 +21,16 @@ export interface Policed {
   readonly value: number
 }
 
-/** How a branch ends, and when it has done what can be undone, if it ever does. */
+/** How a branch ends, and when it completed and so became undoable (infinity if it never did). */
 export interface PolicedEnd extends Ended {
   readonly completes: number
 }
 
-/** Works out how a branch ends that is not stopped. */
+/** Predicts how a branch ends if nothing stops it. */
 export const foresee = (branch: Policed, start: number): PolicedEnd =>
   play(new Timeline(false), branch, start, Number.POSITIVE_INFINITY)
 
-/** Does a branch that begins at a time, and is stopped at a limit. */
+/** Simulates a branch that starts at `start` and is interrupted at `limit`. */
 export const play = (timeline: Timeline, branch: Policed, start: number, limit: number): PolicedEnd => {
   const { attempt, given, name, policies, script, state, told, value } = branch
   const acquired: Array<Acquired> = []

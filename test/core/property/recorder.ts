@@ -1,6 +1,4 @@
-/**
- * Records what a run on the real engine does, in the words of the reference interpreter.
- */
+/** Records what a run does on the real engine, in the same format as the reference interpreter's predictions. */
 import { Cause, Duration, Effect, Exit, Struct } from "effect"
 import { CompensationFailed } from "sluice"
 import type { RunEvent } from "sluice/types"
@@ -14,7 +12,7 @@ export class Recorder {
   private readonly events: Array<string> = []
   private readonly calls = new Map<string, number>()
   private endedAt = Number.NaN
-  /** As far as it is written in a journal. */
+  /** How much of the recording had happened at the last journal write. */
   private kept = { lines: 0, calls: new Map<string, number>() }
 
   constructor(now: () => number) {
@@ -29,14 +27,14 @@ export class Recorder {
     this.add(`${who} begins with ${show(plain(given))}`)
   }
 
-  /** How often a function has been called now, from 1. */
+  /** Counts a call of a function, and returns its number, starting at 1. */
   nextCall(who: string): number {
     const nth = (this.calls.get(who) ?? 0) + 1
     this.calls.set(who, nth)
     return nth
   }
 
-  /** Notes what comes of a signal that has a reply, unless the run has ended. */
+  /** Records the reply to a request, unless the run had already ended. */
   answer(sent: Effect.Effect<unknown, unknown>, name: string, at: number): Effect.Effect<void> {
     return Effect.map(Effect.exit(sent), (exit) => {
       const answer = Exit.isSuccess(exit) ? Number(exit.value) : kindOf(exit.cause)
@@ -45,12 +43,12 @@ export class Recorder {
     })
   }
 
-  /** Notes that all of it is written in a journal. */
+  /** Marks everything recorded so far as stored in the journal. */
   written(): void {
     this.kept = { lines: this.trace.length, calls: new Map(this.calls) }
   }
 
-  /** Forgets what was not written when the process died, for it is done again. */
+  /** Discards what was recorded since the last journal write, because that work is repeated after a crash. */
   forget(): void {
     this.trace.length = this.kept.lines
     this.calls.clear()
@@ -61,7 +59,7 @@ export class Recorder {
     this.endedAt = this.now()
   }
 
-  /** Notes an event of a run that began at a time of the clock. */
+  /** Records an event, with its time relative to the run's start at `begin`. */
   event(event: RunEvent, begin: number): void {
     const { _tag, state, time } = event
     const fields = Struct.omit(event, ["_tag", "runId", "state", "time", "workflow"])
@@ -76,14 +74,14 @@ export class Recorder {
   }
 }
 
-/** What an event tells, as plain data. */
+/** An event's fields as plain data. */
 const toldFields = (fields: object, begin: number): object =>
   Object.fromEntries(
-    // Which function has chosen a transition, its payload says.
+    // `by` is omitted, because the payload already shows which function chose the transition.
     Object.entries(Struct.omit(fields as { readonly by?: string }, ["by"])).map(([key, value]: [string, unknown]) => {
       if (key === "until") return [key, Number(value) - begin]
       if (Exit.isExit(value)) return [key, describeExit(value)]
-      // What could not be undone may grow still, so that its tag has to do.
+      // Only the tag of a `CompensationFailed` is compared, because its list of failures may still grow.
       return [key, Cause.isCause(value) ? describeCause(value, tagOf) : plain(value)]
     })
   )
@@ -96,18 +94,18 @@ export const plain = (value: unknown): unknown => {
   if (Duration.isDuration(value)) return Duration.toMillis(value)
   if (Array.isArray(value)) return value.map(plain)
   if (typeof value !== "object" || value === null) return value
-  // A branch that calls another workflow gives its outcome.
+  // Unwrap the outcome of a branch that called a child workflow.
   if ("_tag" in value && value._tag === "Given" && "payload" in value) return plain(value.payload)
-  // The cause of an error is none of its enumerable fields.
+  // An error's `cause` is not enumerable, so it is copied explicitly.
   const own = value instanceof CompensationFailed ? { ...value, cause: value.cause } : value
-  // An error that was stored has its name among its own.
+  // An error that was read from a journal has `name` as an own property.
   const fields = Object.entries(own).flatMap(([key, inner]) =>
     key === "name" && value instanceof Error ? [] : [[key, plain(inner)]]
   )
   return Object.fromEntries("_tag" in value ? [["_tag", value._tag], ...fields] : fields)
 }
 
-/** How a run has ended. One that was interrupted has no typed failure beside that. */
+/** Describes how a run ended. A typed failure takes precedence over an interruption. */
 export const describeExit = (exit: Exit.Exit<unknown, unknown>): string => {
   if (Exit.isSuccess(exit)) return `ended in ${show(exit.value)}`
   const { cause } = exit
@@ -115,7 +113,7 @@ export const describeExit = (exit: Exit.Exit<unknown, unknown>): string => {
   return failure === undefined || Cause.hasDies(cause) ? describeCause(cause) : describeError(failure.error)
 }
 
-/** Why something is undone, or could not be. */
+/** Describes the cause of a rollback or of a failed compensation. */
 const describeCause = (cause: Cause.Cause<unknown>, describe = describeDefect): string => {
   const defects = cause.reasons.filter(Cause.isDieReason).map(({ defect }) => defect)
   const held = defects.filter((defect) => defect instanceof CompensationFailed).flatMap(valuesOf)
@@ -126,7 +124,10 @@ const describeCause = (cause: Cause.Cause<unknown>, describe = describeDefect): 
   return failure === undefined ? "nothing" : describeError(failure.error)
 }
 
-/** What a run has failed with that could not be rolled back: in an interrupted run it may stand beside that. */
+/**
+ * The original errors inside a `CompensationFailed`. An interrupted run may report them a second time, as separate
+ * defects.
+ */
 const valuesOf = ({ cause }: CompensationFailed): ReadonlyArray<unknown> =>
   cause.reasons.map((reason) =>
     Cause.isFailReason(reason) ? reason.error : Cause.isDieReason(reason) ? reason.defect : undefined
@@ -137,7 +138,7 @@ const describeError = (error: unknown): string => `failed with ${show(plain(erro
 const describeDefect = (defect: unknown): string =>
   defect instanceof CompensationFailed ? show(plain(defect)) : String(defect)
 
-/** What a rollback goes by. */
+/** Classifies a cause for the scenario's `rollback` predicate. */
 export const kindOf = (cause: Cause.Cause<unknown>): string => {
   if (Cause.hasDies(cause)) return "died"
   if (Cause.hasInterrupts(cause)) return "interrupted"

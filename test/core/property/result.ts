@@ -1,4 +1,4 @@
-/** End of a part of a run, as the reference interpreter sees it. */
+/** The ways in which a handler, branch or run can end in the reference interpreter. */
 import { show } from "./observation.ts"
 
 export interface Failure {
@@ -7,11 +7,11 @@ export interface Failure {
 
 export type Result =
   | { readonly _tag: "done"; readonly value: unknown }
-  /** `late` when it was interrupted before its finalizers had run, or what it had completed was undone. */
+  /** `late` is set if the work was interrupted before its finalizers or compensations had finished. */
   | { readonly _tag: "failed"; readonly error: Failure; readonly late?: true }
   /**
-   * `late` when it was interrupted before its finalizers had run: it has died all the same. `interrupted` when one of its
-   * branches has interrupted itself besides.
+   * `late` is set if the work died and was then interrupted during its finalizers. `interrupted` is set if one of its
+   * branches also interrupted itself.
    */
   | {
       readonly _tag: "died"
@@ -19,16 +19,16 @@ export type Result =
       readonly late?: true
       readonly interrupted?: boolean
     }
-  /** It interrupted itself, or was interrupted at its limit. */
+  /** The work interrupted itself, or was interrupted at its time limit. */
   | { readonly _tag: "interrupted"; readonly by: "itself" | "limit" }
-  /** What was completed for something that has failed could not be undone: nothing retries or catches that. */
+  /** A compensation of failed work has failed. No retry or catch handles this result. */
   | {
       readonly _tag: "notUndone"
       readonly late?: true
-      /** What a handler has failed with besides. An interrupted run dies of that, too. */
+      /** The errors of a signal or timer handler that failed as well. An interrupted run reports them as defects. */
       readonly beside?: ReadonlyArray<string>
     }
-  /** What was completed could not be undone at an exit: it has not failed otherwise. */
+  /** Neither a value nor a failure, such as the cause of a rollback at a rollback exit. */
   | { readonly _tag: "nothing" }
 
 export interface Ended {
@@ -42,28 +42,34 @@ export const failed = (error: Failure & Record<string, unknown>): Result => ({ _
 
 export const died = (who: string): Result => ({ _tag: "died", defects: [`defect of ${who}`] })
 
-/** What something has failed with, as defects. */
+/** A result's errors, formatted as defects. */
 export const defectsOf = (result: Result): ReadonlyArray<string> => {
   if (result._tag === "failed") return [result.error._tag]
   return result._tag === "died" ? result.defects : []
 }
 
-/** What ends after its limit has been interrupted there. A failure stays one, and so does what could not be undone. */
+/**
+ * Treats work that ends after `limit` as interrupted. Failures, defects and failed compensations are kept, and marked
+ * `late`.
+ */
 export const within = (limit: number, { at, result }: Ended): Ended => {
   if (at <= limit) return { at, result }
   const stays = result._tag === "failed" || result._tag === "died" || result._tag === "notUndone"
   return { at, result: stays ? { ...result, late: true } : interrupted }
 }
 
-/** What passes a handler of failures: what has failed and was interrupted is no failure to it, and none any more behind it. */
+/**
+ * Retries and catches do not handle a failure that was also interrupted. Once past them, it counts as a plain
+ * interruption.
+ */
 export const pastHandler = ({ at, result }: Ended): Ended =>
   result._tag === "failed" && result.late ? { at, result: interrupted } : { at, result }
 
-/** Whether something was interrupted at its limit. */
+/** Whether the work was interrupted at its time limit. */
 export const isCutOff = (result: Result): boolean =>
   result._tag === "interrupted" ? result.by === "limit" : "late" in result && result.late === true
 
-/** What a rollback goes by. */
+/** Classifies a result for the scenario's `rollback` predicate. */
 export const kindOf = (result: Result): string => {
   if (result._tag !== "failed") return result._tag
   return result.late ? "interrupted" : result.error._tag
@@ -82,7 +88,10 @@ export const describeResult = (result: Result): string => {
   }
 }
 
-/** As `describeResult`, for who is told why: what could not be undone may grow still. */
+/**
+ * Like `describeResult`, but for the cause in an event. It omits the list of failed compensations, which may still
+ * grow.
+ */
 export const describeCause = (result: Result): string => {
   if (result._tag === "notUndone") return "died of CompensationFailed"
   return result._tag === "failed" && result.late ? "interrupted" : describeResult(result)

@@ -1,26 +1,26 @@
-/** Completed steps of a run and their rollback, as the reference interpreter sees them. */
+/** The reference interpreter's model of a run's completed steps and their rollback. */
 import { runId, type Undo, workAt, workflowName } from "./model.ts"
 import { describeCause, describeResult, type Ended, interrupted, isCutOff, kindOf, type Result } from "./result.ts"
 import type { Timeline } from "./timeline.ts"
 
-/** Why something is undone: what has failed and was interrupted, because it was interrupted. */
+/** Describes the cause of a rollback. A failure that was also interrupted counts as an interruption. */
 const describeWhy = (why: Result): string =>
   why._tag === "failed" && why.late ? describeResult(interrupted) : describeResult(why)
 
 /** A step that was completed. */
 export interface Completed {
   readonly who: string
-  /** When it was completed; of unfinished work, when it began. */
+  /** When the step completed, or when it started if it is unfinished. */
   readonly at: number
   readonly state: string
   readonly target?: string
   readonly branch?: string | number
-  /** Work that has begun, and not finished. */
+  /** Set if the step has started but has no result. */
   readonly unfinished?: true
-  /** What it produced; of unfinished work, what it had. */
+  /** The step's result, or its input payload if it is unfinished. */
   readonly payload: unknown
   readonly undo: Undo
-  /** What its compensation is told, besides the cause. */
+  /** The arguments that the compensation receives, apart from the cause. */
   readonly given: ReadonlyArray<unknown>
 }
 
@@ -32,7 +32,7 @@ export class Rollback {
   private readonly limit: number | undefined
   private readonly kinds: ReadonlyArray<string> | undefined
   private spared: { readonly kept: number; readonly why: Result; readonly at: number } | undefined
-  /** Why what could not be undone first was to be undone. */
+  /** The cause of the first rollback in which a compensation failed. */
   reason: Result | undefined
 
   constructor(timeline: Timeline, limit: number | undefined, kinds: ReadonlyArray<string> | undefined) {
@@ -53,46 +53,49 @@ export class Rollback {
     this.steps.push(step)
   }
 
-  /** Takes out the steps after the first so many: they are not undone with those before them. */
+  /** Removes and returns the steps after the first `kept`, so that they are not undone with the earlier steps. */
   takeSince(kept: number): ReadonlyArray<Completed> {
     return this.steps.splice(kept)
   }
 
-  /** Puts such steps back among the others, in the order of completion. */
+  /** Reinserts the steps that `takeSince` removed, in order of completion. */
   putBack(taken: ReadonlyArray<Completed>): void {
     for (const step of taken) this.steps.splice(this.steps.findLastIndex(({ at }) => at <= step.at) + 1, 0, step)
   }
 
-  /** Forgets work that has finished. */
+  /** Removes a step from the list of steps to undo. */
   forget(step: Completed): void {
     this.steps.splice(this.steps.indexOf(step), 1)
   }
 
-  /** Undoes the steps after the first `kept` because of a failure, unless it is one that is not rolled back. */
+  /** Undoes the steps after the first `kept`, unless the `rollback` predicate spares them for this failure. */
   undo(kept: number, why: Result, start: number): number {
     if (this.isUndoneFor(why)) return this.unwind(kept, why, start)
     if (this.size > kept) this.spared = { kept, why, at: start }
     return start
   }
 
-  /** Whether a failure has let steps stay by a time. The work of a state is played to its end before the functions beside it. */
+  /**
+   * Whether any steps were spared by `time`. The time matters because a state's work is simulated to its end before its
+   * concurrent handlers.
+   */
   hasSparedAt(time: number): boolean {
     return this.spared !== undefined && this.spared.at <= time
   }
 
-  /** Undoes the steps that the last failure has let stay, because the run continues. */
+  /** Undoes the steps that were spared after the last failure, because the run is continuing. */
   undoSpared(start: number): number {
     const { spared } = this
     this.spared = undefined
     return spared === undefined || !this.isClean ? start : this.unwind(spared.kept, spared.why, start)
   }
 
-  /** Lets those steps stay as completed ones, because a catch has left their state. */
+  /** Keeps the spared steps as ordinary completed steps, because the run has moved on to another state. */
   keepSpared(): void {
     this.spared = undefined
   }
 
-  /** Undoes one step before its turn. If its join fails, the step may stay. */
+  /** Undoes a single step out of order. If the join failed, the `rollback` predicate may spare the step. */
   undoAlone(step: Completed, why: Result, start: number, proceeds: boolean): number {
     if (!proceeds && !this.isUndoneFor(why)) return start
     this.forget(step)
@@ -104,7 +107,7 @@ export class Rollback {
     return this.kinds === undefined || this.kinds.includes(kindOf(why))
   }
 
-  /** Undoes the steps after the first `kept`, the last one first, within the time there is; gives when that ends. */
+  /** Undoes the steps after the first `kept` in reverse order, within `compensationTimeout`. Returns the end time. */
   unwind(kept: number, why: Result, start: number): number {
     if (this.steps.length <= kept) return start
     const { limit, timeline } = this
@@ -159,7 +162,10 @@ export class Rollback {
     return ended
   }
 
-  /** What could not be undone, as the failure of the run at a place: an exit, where nothing had failed before. */
+  /**
+   * The run's `CompensationFailed` error. It names `place` as the exit if a rollback exit, not a failure, triggered the
+   * rollback.
+   */
   failed(place: string): { readonly _tag: "CompensationFailed" } & Record<string, unknown> {
     const { failures, reason, untried } = this
     const [workflow, cause] = [workflowName, describeWhy(reason!)]

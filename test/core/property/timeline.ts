@@ -1,34 +1,32 @@
-/**
- * The virtual time of the reference interpreter: what is due when, and the calls of the user's functions.
- */
+/** The reference interpreter's virtual time: what is due when, and the calls of user functions. */
 import type { Undo, Work } from "./model.ts"
 import { isUnordered, show, showEvent, Trace } from "./observation.ts"
 import { died, type Ended, failed, interrupted, isCutOff, pastHandler, type Result, within } from "./result.ts"
 
-/** What was acquired in a scope: by whom, and how long its release takes. */
+/** A resource in a scope: who acquired it, and how long its release takes. */
 export interface Acquired {
   readonly who: string
   readonly delay: number
 }
 
-/** A call of one of the user's functions. */
+/** A call of a user function. */
 export interface Call {
-  /** With the number of the attempt or the call. */
+  /** The function's name, with its attempt or call number. */
   readonly who: string
   readonly work: Work
   readonly given: unknown
-  /** The scope it acquires in. */
+  /** The scope that holds the function's resources. */
   readonly acquired: Array<Acquired>
   readonly succeed: () => Result
 }
 
-/** Begins at a time, and must stop at a limit. */
+/** Simulates work that begins at `start` and is interrupted at `limit`. */
 export type Run = (start: number, limit: number) => Ended
 
 export class Timeline {
   readonly trace = new Trace()
   readonly events: Array<string> = []
-  /** How many events are told, those in the trace included. */
+  /** How many events have been emitted, including those in `trace`. */
   told = 0
   /** Whether something depends on the order of unrelated events at one instant. */
   ambiguous = false
@@ -40,7 +38,7 @@ export class Timeline {
     this.isWatched = isWatched
   }
 
-  /** Tells who watches the run of an event. */
+  /** Emits an event, if anything observes the run. */
   tell(time: number, tag: string, state: string, fields: object): void {
     if (!this.isWatched) return
     this.told++
@@ -49,7 +47,7 @@ export class Timeline {
     else this.events.push(`${time} ${text}`)
   }
 
-  /** Notes when something is due to happen: two such times must not be the same. */
+  /** Records that something is due at `time`. Two things due at the same time make the scenario ambiguous. */
   due(now: number, time: number): number {
     if (time > now && time < Number.POSITIVE_INFINITY) {
       if (this.dueTimes.has(time)) this.ambiguous = true
@@ -58,12 +56,12 @@ export class Timeline {
     return time
   }
 
-  /** What was due at a time will not happen after all. */
+  /** Removes a time that was recorded with `due`. */
   cancel(time: number): void {
     this.dueTimes.delete(time)
   }
 
-  /** How often a function has been called now, from 1. */
+  /** Counts a call of a function, and returns its number, starting at 1. */
   nextCall(who: string): number {
     const nth = (this.calls.get(who) ?? 0) + 1
     this.calls.set(who, nth)
@@ -76,11 +74,11 @@ export class Timeline {
 
   /** Runs one finalizer. */
   release(who: string, start: number, delay: number): number {
-    return this.due(start, this.noteRelease(who, start, delay))
+    return this.due(start, this.recordRelease(who, start, delay))
   }
 
-  /** As `release`, of which it is known when it is due. */
-  noteRelease(who: string, start: number, delay: number): number {
+  /** Like `release`, for a finalizer whose end time is already recorded with `due`. */
+  recordRelease(who: string, start: number, delay: number): number {
     const end = start + delay
     this.trace.add(start, `${who} is being released`)
     this.trace.add(end, `${who} is released`)
@@ -105,19 +103,19 @@ export class Timeline {
     return within(limit, { at: release?.how === "ensuring" ? this.release(who, at, release.delay) : at, result })
   }
 
-  /** Bounds what is run. When its time is up it is interrupted, and ends as `timedOut` says. */
+  /** Interrupts `run` after `duration`, and then continues with `timedOut`. */
   timeout(duration: number, run: Run, timedOut: Run): Run {
     return (start, limit) => {
       const up = this.due(start, start + duration)
       const { at, result } = run(start, Math.min(up, limit))
       if (at < up) this.cancel(up)
       if (!isCutOff(result)) return { at, result }
-      // What is raced against the time is not asked for its defects any more when it is interrupted.
+      // Work that a timeout interrupts no longer reports its defects.
       return up < limit && at <= limit ? timedOut(at, limit) : { at, result: interrupted }
     }
   }
 
-  /** Runs again while it fails, each time after a wait; `again` is told of it. */
+  /** Retries `run` after each failure, waiting `spacing` first. Calls `again` before each retry. */
   retry(
     times: number,
     spacing: number,
@@ -139,7 +137,7 @@ export class Timeline {
     }
   }
 
-  /** Undoes a step, with its retries, each within its time. */
+  /** Simulates a compensation with its retries, applying its timeout to each attempt. */
   undo({ retries, timeout }: Undo, state: string, once: (acquired: Array<Acquired>) => Run): Run {
     return (start, limit) => {
       const acquired: Array<Acquired> = []
@@ -156,11 +154,11 @@ export class Timeline {
   }
 }
 
-/** When a piece of work ends that begins now, without its finalizers. */
+/** When an attempt that starts at `now` ends, not counting its finalizers. */
 export const endOf = ({ delay, end }: Work, now: number): number =>
   end === "hang" ? Number.POSITIVE_INFINITY : now + (delay === "yield" ? 0 : delay)
 
-/** What a piece of work ends in unless it is interrupted. */
+/** The result of an attempt that is not interrupted from outside. */
 export const resultOf = ({ end }: Work, who: string, succeed: () => Result): Result => {
   switch (end) {
     case "succeed":

@@ -1,4 +1,6 @@
-/** Completed steps of an attempt whose result is thrown away: they are undone, whatever the reason. */
+/**
+ * When the result of an attempt is discarded, for whatever reason, the steps that the attempt completed must be undone.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Schedule, Schema, type Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -25,7 +27,7 @@ class Job extends Workflow.define("Job")
   .exit("Aside", Schema.Unknown)
   .start("Work") {}
 
-/** A job that ends as given after its work. */
+/** A job that runs the handler `Work`, and then executes `end` in its last state. */
 const job = <E, R>(
   Work: Handler<typeof Job, "Work", "Next" | "Aside", E, R>,
   end: Effect.Effect<void, Boom> = Effect.void
@@ -33,7 +35,7 @@ const job = <E, R>(
 
 const later = new Boom({ id: "later" })
 
-/** Branches, one of which does something and is undone, and one that takes longer in the first attempt. */
+/** A split with a quick branch that has a compensation, and a slow branch that takes longer in the first attempt. */
 const twice = (log: Array<string>) =>
   Job.split("Work", {
     quick: ({ attempt }) => Effect.sync(() => void log.push(`do ${attempt}`)).pipe(Effect.as(attempt)),
@@ -42,8 +44,8 @@ const twice = (log: Array<string>) =>
     .compensate({ quick: ({ value }) => Effect.sync(() => void log.push(`undo ${value}`)) })
     .join(Join.all, ({ to }) => to.Next("joined"))
 
-describe("a guard", () => {
-  it.effect("that cuts a split off has it undone before the next attempt, as a timeout has", () =>
+describe("compensations inside a guard", () => {
+  it.effect("a split that a guard or a timeout interrupts has its completed branch undone before the retry", () =>
     Effect.gen(function* () {
       const again = { times: 1 }
       const cutOff = failAfter(50, "cut off")
@@ -85,29 +87,31 @@ describe("a guard", () => {
     return { log, task: task.guard(guard) }
   }
 
-  it.effect("that starts its effect twice keeps the one it gives back: do 1, do 2, undo 1", () =>
-    Effect.gen(function* () {
-      const kept = [
-        { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
-        { guard: starts((effect) => Effect.tap(effect, () => effect)), log: ["do 1", "do 2", "undo 2"], gives: 1 },
-        {
-          guard: starts((effect) =>
-            Effect.map(Effect.all([effect, effect], { concurrency: 2 }), ([, second]) => second)
-          ),
-          log: ["do 1", "do 2", "undo 1"],
-          gives: 2
-        },
-        { guard: starts((effect) => Effect.raceFirst(effect, effect)), log: ["do 1"], gives: 1 }
-      ]
-      for (const { guard, log, gives } of kept) {
-        const outcome = yield* valueOf(job(guard.task).run())
-        expect(guard.log).toEqual(log)
-        expect(outcome).toMatchObject({ payload: gives })
-      }
-    })
+  it.effect(
+    "when a guard executes a task twice, the result it returns is kept and any other completed execution is undone",
+    () =>
+      Effect.gen(function* () {
+        const kept = [
+          { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
+          { guard: starts((effect) => Effect.tap(effect, () => effect)), log: ["do 1", "do 2", "undo 2"], gives: 1 },
+          {
+            guard: starts((effect) =>
+              Effect.map(Effect.all([effect, effect], { concurrency: 2 }), ([, second]) => second)
+            ),
+            log: ["do 1", "do 2", "undo 1"],
+            gives: 2
+          },
+          { guard: starts((effect) => Effect.raceFirst(effect, effect)), log: ["do 1"], gives: 1 }
+        ]
+        for (const { guard, log, gives } of kept) {
+          const outcome = yield* valueOf(job(guard.task).run())
+          expect(guard.log).toEqual(log)
+          expect(outcome).toMatchObject({ payload: gives })
+        }
+      })
   )
 
-  it.effect("that starts its effect twice has the one it kept undone when the run fails later", () =>
+  it.effect("when a guard executes a task twice and the run fails later, both executions are undone", () =>
     Effect.gen(function* () {
       const { log, task } = starts((effect) => Effect.andThen(effect, effect))
       const run = job(task, Effect.fail(later)).run()
@@ -130,32 +134,34 @@ describe("a guard", () => {
     })
   )
 
-  it.effect("that cuts off a call whose undo fails ends the run with that, whatever would catch it", () =>
-    Effect.gen(function* () {
-      const call = Job.task(
-        "Work",
-        Workflow.call(Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
-      )
-      const catching = [
-        call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
-        call
-          .guard((effect) => Effect.timeout(effect, "50 millis"))
-          .retry({ times: 2 })
-          .catch(({ to }) => to.Aside("caught")),
-        call.timeout("50 millis").catch(({ to }) => to.Aside("caught"))
-      ]
-      for (const Work of catching) {
-        const exit = yield* settle(Effect.provide(job(Work).run(), sub))
-        const failure = Exit.isFailure(exit) ? Cause.squash(exit.cause) : undefined
-        expect(failure).toBeInstanceOf(CompensationFailed)
-        expect((failure as CompensationFailed).failures).toMatchObject([{ workflow: "Sub", state: "One" }])
-      }
-    })
+  it.effect(
+    "a child workflow that times out and cannot roll back fails its parent with `CompensationFailed`, bypassing `retry` and `catch`",
+    () =>
+      Effect.gen(function* () {
+        const call = Job.task(
+          "Work",
+          Workflow.call(Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
+        )
+        const catching = [
+          call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
+          call
+            .guard((effect) => Effect.timeout(effect, "50 millis"))
+            .retry({ times: 2 })
+            .catch(({ to }) => to.Aside("caught")),
+          call.timeout("50 millis").catch(({ to }) => to.Aside("caught"))
+        ]
+        for (const Work of catching) {
+          const exit = yield* settle(Effect.provide(job(Work).run(), sub))
+          const failure = Exit.isFailure(exit) ? Cause.squash(exit.cause) : undefined
+          expect(failure).toBeInstanceOf(CompensationFailed)
+          expect((failure as CompensationFailed).failures).toMatchObject([{ workflow: "Sub", state: "One" }])
+        }
+      })
   )
 })
 
-describe("a poll that has its answer", () => {
-  it.effect("is undone though the scope of that ask is still closing", () =>
+describe("a poll that returns a transition", () => {
+  it.effect("a completed poll is undone if the run is interrupted while the poll's finalizers are still running", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const Work = Job.poll(
@@ -177,19 +183,21 @@ describe("a poll that has its answer", () => {
     })
   )
 
-  it.effect("does not step its schedule: one that dies, fails or waits then changes nothing", () =>
-    Effect.gen(function* () {
-      const steps = [Effect.die("stepped"), Effect.fail("stepped"), Effect.never]
-      for (const step of steps) {
-        const schedule = Schedule.tap(Schedule.spaced("1 second"), () => step)
-        const Work = Job.poll("Work", ({ to }) => to.Next("answer"), { schedule })
-        expect(yield* valueOf(job(Work).run())).toEqual({ _tag: "Done", payload: "answer" })
-      }
-    })
+  it.effect(
+    "a poll that succeeds on its first call never consults its schedule, so a broken schedule is harmless",
+    () =>
+      Effect.gen(function* () {
+        const steps = [Effect.die("stepped"), Effect.fail("stepped"), Effect.never]
+        for (const step of steps) {
+          const schedule = Schedule.tap(Schedule.spaced("1 second"), () => step)
+          const Work = Job.poll("Work", ({ to }) => to.Next("answer"), { schedule })
+          expect(yield* valueOf(job(Work).run())).toEqual({ _tag: "Done", payload: "answer" })
+        }
+      })
   )
 })
 
-describe("a catch", () => {
+describe("the order of `.catch` and `.compensate`", () => {
   const refusing = (log: Array<string>) => {
     const undoing = { Next: () => Effect.sync(() => void log.push("undo")) }
     const task = Job.task("Work", ({ attempt, to }) =>
@@ -198,7 +206,7 @@ describe("a catch", () => {
     return { undoing, task }
   }
 
-  it.effect("that stands after `.compensate` registers nothing, before it what it chooses", () =>
+  it.effect("a transition returned by a catch handler is compensated only if `.compensate` comes after the catch", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const { task, undoing } = refusing(log)
@@ -224,8 +232,8 @@ describe("a catch", () => {
   )
 })
 
-describe("a signal", () => {
-  it.effect("that an attempt took is put back when the attempt fails, in the order they came", () =>
+describe("signals received by a failed attempt", () => {
+  it.effect("a signal consumed by a failed attempt is delivered to the retry again, ahead of later signals", () =>
     Effect.gen(function* () {
       const wait = (log: Array<number>) =>
         Job.wait("Work", {
@@ -254,43 +262,47 @@ describe("a signal", () => {
     })
   )
 
-  it.effect("that an attempt took is put back when its time is up, or a guard cuts it off", () =>
-    Effect.gen(function* () {
-      const wait = Job.wait("Work", {
-        Go: ({ attempt, signal, to }) => succeedAfter(attempt === 1 ? 100 : 10, to.Next(signal))
+  it.effect(
+    "a signal consumed by an attempt that times out, by `.timeout` or in a guard, is delivered to the retry again",
+    () =>
+      Effect.gen(function* () {
+        const wait = Job.wait("Work", {
+          Go: ({ attempt, signal, to }) => succeedAfter(attempt === 1 ? 100 : 10, to.Next(signal))
+        })
+        const ways: ReadonlyArray<Effect.Effect<Workflow.RunHandle<typeof Job, unknown>, never, Scope.Scope>> = [
+          job(wait.timeout("50 millis").retry({ times: 1 })).fork(),
+          job(wait.guard((effect) => Effect.timeout(effect, "50 millis")).retry({ times: 1 })).fork()
+        ]
+        for (const forked of ways) {
+          const handle = yield* forked
+          yield* handle.signal("Go", 1)
+          yield* TestClock.adjust("1 hour")
+          expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: 1 }))
+        }
       })
-      const ways: ReadonlyArray<Effect.Effect<Workflow.RunHandle<typeof Job, unknown>, never, Scope.Scope>> = [
-        job(wait.timeout("50 millis").retry({ times: 1 })).fork(),
-        job(wait.guard((effect) => Effect.timeout(effect, "50 millis")).retry({ times: 1 })).fork()
-      ]
-      for (const forked of ways) {
-        const handle = yield* forked
-        yield* handle.signal("Go", 1)
-        yield* TestClock.adjust("1 hour")
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: 1 }))
-      }
-    })
   )
 })
 
-describe("a run that has failed and is interrupted during its rollback", () => {
-  it.effect("keeps its failure beside the interruption: in its exit, and in RunFinished", () =>
-    Effect.gen(function* () {
-      const ways: ReadonlyArray<readonly [Effect.Effect<never, Boom>, (cause: Cause.Cause<unknown>) => boolean]> = [
-        [Effect.fail(new Boom({ id: "first" })), (cause) => Cause.squash(cause) instanceof Boom],
-        [Effect.die("first"), (cause) => defectsOf(Exit.failCause(cause)).includes("first")]
-      ]
-      for (const [way, isKept] of ways) {
-        const Work = Job.task("Work", ({ to }) => to.Next("x")).compensate({ Next: () => Effect.sleep("1 second") })
-        const handle = yield* job(Work, way).fork()
-        yield* TestClock.adjust("500 millis")
-        const interrupting = yield* Effect.forkChild(handle.interrupt)
-        yield* TestClock.adjust("1 second")
-        ended(interrupting)
-        const cause = causeOf(ended(handle.fiber))
-        expect(Cause.hasInterrupts(cause)).toBe(true)
-        expect(cause.reasons.some((reason) => isKept(Cause.fromReasons([reason])))).toBe(true)
-      }
-    })
+describe("interrupting a rollback", () => {
+  it.effect(
+    "a failed run that is interrupted during its rollback reports both the original error and the interruption",
+    () =>
+      Effect.gen(function* () {
+        const ways: ReadonlyArray<readonly [Effect.Effect<never, Boom>, (cause: Cause.Cause<unknown>) => boolean]> = [
+          [Effect.fail(new Boom({ id: "first" })), (cause) => Cause.squash(cause) instanceof Boom],
+          [Effect.die("first"), (cause) => defectsOf(Exit.failCause(cause)).includes("first")]
+        ]
+        for (const [way, isKept] of ways) {
+          const Work = Job.task("Work", ({ to }) => to.Next("x")).compensate({ Next: () => Effect.sleep("1 second") })
+          const handle = yield* job(Work, way).fork()
+          yield* TestClock.adjust("500 millis")
+          const interrupting = yield* Effect.forkChild(handle.interrupt)
+          yield* TestClock.adjust("1 second")
+          ended(interrupting)
+          const cause = causeOf(ended(handle.fiber))
+          expect(Cause.hasInterrupts(cause)).toBe(true)
+          expect(cause.reasons.some((reason) => isKept(Cause.fromReasons([reason])))).toBe(true)
+        }
+      })
   )
 })

@@ -1,4 +1,7 @@
-/** The bar: wherever and however a run ends badly, exactly the completed steps are undone, once, the last one first. */
+/**
+ * The main rollback guarantee: wherever and however a run fails, exactly its completed steps are undone, once each, in
+ * reverse order.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -8,7 +11,7 @@ import { chain, endingOf, type Form, forms, Ledger, type Trouble } from "../../s
 
 const boom = new Error("boom")
 
-/** How a run is brought to its end, and the Effect at which that happens. */
+/** The ways to stop a run, each with the Effect that the run is executing when it stops. */
 const endings: ReadonlyArray<{ readonly ending: string; readonly effect: Effect.Effect<never, string> }> = [
   { ending: "fail", effect: Effect.fail("boom") },
   { ending: "die", effect: Effect.die(boom) },
@@ -16,7 +19,10 @@ const endings: ReadonlyArray<{ readonly ending: string; readonly effect: Effect.
   { ending: "interrupt", effect: Effect.never }
 ]
 
-/** Every place of a chain, with every ending that can happen there: while a transition waits, nothing runs that could fail. */
+/**
+ * Every point in a chain of steps, with every way to stop there. A delayed transition runs no code, so it cannot fail
+ * or die.
+ */
 const troubles = (length: number): ReadonlyArray<Trouble & { readonly ending: string }> =>
   Array.from({ length }, (_, index) => index + 1).flatMap((step) =>
     (["step", "state after step", "delay after step"] as const).flatMap((where) =>
@@ -30,7 +36,7 @@ const lengths = [1, 2, 3, 8]
 
 const chains = forms.flatMap((form) => lengths.map((length) => ({ name: form.name, form, length })))
 
-/** Lets a chain come to its trouble, and end. */
+/** Runs a chain of steps until it reaches the injected fault, and returns how the run ended. */
 const runInto = (length: number, form: Form, trouble: Trouble & { readonly ending: string }, ledger: Ledger) =>
   Effect.gen(function* () {
     const { ending } = trouble
@@ -42,27 +48,29 @@ const runInto = (length: number, form: Form, trouble: Trouble & { readonly endin
     return ended(fiber)
   })
 
-describe("a run that ends badly", () => {
-  it.effect.each(chains)("undoes what is completed of $length steps, written as $name", ({ form, length }) =>
-    Effect.gen(function* () {
-      const all = Array.from({ length }, (_, index) => `Step ${index + 1}`)
-      for (const trouble of troubles(length)) {
-        const ledger = new Ledger()
-        const exit = yield* runInto(length, form, trouble, ledger)
-        const { ending, step, where } = trouble
-        const completed = all.slice(0, where === "step" ? step - 1 : step)
-        expect({ where, step, ended: endingOf(exit), done: ledger.done, undone: ledger.undone }).toEqual({
-          where,
-          step,
-          ended: ending,
-          done: completed,
-          undone: completed.toReversed()
-        })
-      }
-    })
+describe("rolling back a chain of steps", () => {
+  it.effect.each(chains)(
+    "a chain of $length steps written as $name undoes exactly its completed steps, wherever it fails, dies, times out or is interrupted",
+    ({ form, length }) =>
+      Effect.gen(function* () {
+        const all = Array.from({ length }, (_, index) => `Step ${index + 1}`)
+        for (const trouble of troubles(length)) {
+          const ledger = new Ledger()
+          const exit = yield* runInto(length, form, trouble, ledger)
+          const { ending, step, where } = trouble
+          const completed = all.slice(0, where === "step" ? step - 1 : step)
+          expect({ where, step, ended: endingOf(exit), done: ledger.done, undone: ledger.undone }).toEqual({
+            where,
+            step,
+            ended: ending,
+            done: completed,
+            undone: completed.toReversed()
+          })
+        }
+      })
   )
 
-  it.effect("is told from one that ends well, which undoes nothing", () =>
+  it.effect("a chain that succeeds undoes none of its steps", () =>
     Effect.gen(function* () {
       for (const { form, length } of chains) {
         const ledger = new Ledger()
@@ -85,8 +93,8 @@ class Pair extends Workflow.define("Pair")
   .exit("Done", Schema.Void)
   .start("First") {}
 
-describe("a plain function", () => {
-  it.effect("that has its own run interrupted loses neither its step nor the one before", () =>
+describe("rolling back synchronous handlers", () => {
+  it.effect("a handler that interrupts its own run and then returns is undone, along with the previous step", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const fibers: Array<Fiber.Fiber<unknown, unknown>> = []
@@ -106,7 +114,7 @@ describe("a plain function", () => {
     })
   )
 
-  it.effect("that throws is no completed step", () =>
+  it.effect("a handler that throws is not compensated, but the previous step is", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Pair.implement({

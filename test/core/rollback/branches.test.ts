@@ -1,4 +1,7 @@
-/** Branches that are stopped: by a limit, an interruption, or a decision that came before they could be stopped. */
+/**
+ * Rolling back a split whose branches are stopped by a timeout, by an interruption, or because the join no longer needs
+ * them.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -15,8 +18,8 @@ const oneOfTwo = (ledger: Ledger) =>
     .compensate({ a: ({ value }) => ledger.undo(value), b: ({ value }) => ledger.undo(value) })
     .join(Join.all, ({ to }) => to.After("joined"))
 
-describe("a limit after a join", () => {
-  it.effect("has what succeeded undone before a catch sees it", () =>
+describe("a timeout on a join", () => {
+  it.effect("successful branches are undone before the catch handler receives the `JoinTimeout`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = oneOfTwo(ledger)
@@ -28,7 +31,7 @@ describe("a limit after a join", () => {
     })
   )
 
-  it.effect("has what succeeded undone before each retry", () =>
+  it.effect("a join that times out undoes its successful branches before each retry", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = oneOfTwo(ledger).timeout(50).retry({ times: 2 })
@@ -37,7 +40,7 @@ describe("a limit after a join", () => {
     })
   )
 
-  it.effect("counts as the failure of the join for an option `rollback` that asks for failures", () =>
+  it.effect("a join timeout counts as a failure, so `rollback: Cause.hasFails` undoes the successful branches", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Round.implement(
@@ -57,8 +60,8 @@ describe("a limit after a join", () => {
   )
 })
 
-describe("an interruption of branches", () => {
-  it.effect("undoes those that have succeeded, then the states before", () =>
+describe("interrupting a run during a split", () => {
+  it.effect("an interrupted run undoes its successful branches first, and then the earlier states", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const fiber = yield* Effect.forkChild(round(ledger, oneOfTwo(ledger)).run("x"))
@@ -69,7 +72,7 @@ describe("an interruption of branches", () => {
     })
   )
 
-  it.effect("waits for the finalizers of the branches first", () =>
+  it.effect("compensations start only after the finalizers of the interrupted branches have finished", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const time = new Timeline()
@@ -87,7 +90,7 @@ describe("an interruption of branches", () => {
     })
   )
 
-  it.effect("in the function of the join undoes all of them", () =>
+  it.effect("an interruption during the join handler undoes every item of the `forEach`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(
@@ -105,8 +108,8 @@ describe("an interruption of branches", () => {
   )
 })
 
-describe("concurrency", () => {
-  it.effect("undoes those that had their turn, and knows none of the others", () =>
+describe("rolling back a `forEach` with limited concurrency", () => {
+  it.effect("when an item fails, the items that completed are undone, but not the items that never started", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(
@@ -122,7 +125,7 @@ describe("concurrency", () => {
     })
   )
 
-  it.effect("of several undoes in reverse order of completion, not of the items", () =>
+  it.effect("concurrent items are undone in reverse order of completion, not in reverse list order", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(
@@ -134,21 +137,21 @@ describe("concurrency", () => {
         .compensate(({ value }) => ledger.undo(`${value}`))
         .join(Join.all, ({ to }) => to.After("joined"))
       yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
-      // 20 ends at 20, 50 at 50, 40 at 60, and 10, which began at 50, also at 60.
+      // The items complete at 20, 50, 60 and 60 ms: item 40 starts at 20 ms, and item 10 starts at 50 ms.
       expect(ledger.undone.slice(2)).toEqual(["50", "20", "before"])
       expect(ledger.undone.slice(0, 2).sort()).toEqual(["10", "40"])
     })
   )
 })
 
-describe("a branch that succeeds too late to count", () => {
-  /** A quick branch that decides, and a slow one that finishes once it has begun. */
+describe("uninterruptible branches that finish late", () => {
+  /** A quick branch that decides the join, and a slow branch that cannot be interrupted. */
   const tooLate = (ledger: Ledger) =>
     Round.split("Work", { quick: () => succeedAfter(10, "quick"), slow: () => succeedAfter(50, "slow") })
       .compensate({ quick: ({ value }) => ledger.undo(value) })
       .compensate({ slow: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
 
-  it.effect("is undone when the run fails later", () =>
+  it.effect("a branch that succeeds after losing `Join.any` is undone only once, even if the run fails later", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = tooLate(ledger).join(Join.any, ({ results, to }) => to.After(results.branch))
@@ -157,7 +160,7 @@ describe("a branch that succeeds too late to count", () => {
     })
   )
 
-  it.effect("is undone before the run goes on: it counts for nothing", () =>
+  it.effect("a branch that succeeds after losing `Join.any` is undone even though the run succeeds", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = tooLate(ledger).join(Join.any, ({ results, to }) => to.After(results.branch))
@@ -166,7 +169,7 @@ describe("a branch that succeeds too late to count", () => {
     })
   )
 
-  it.effect("is undone at once when the join has failed", () =>
+  it.effect("a branch that succeeds after the join has failed is undone before the catch handler runs", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { slow: () => succeedAfter(50, "slow"), bad: () => failAfter(10, "bad") })
@@ -177,7 +180,7 @@ describe("a branch that succeeds too late to count", () => {
     })
   )
 
-  it.effect("is undone when the run is interrupted, or its state takes too long", () =>
+  it.effect("a branch that succeeds after the run is interrupted or its state times out is undone", () =>
     Effect.gen(function* () {
       const stubborn = (ledger: Ledger) =>
         Round.split("Work", { slow: () => succeedAfter(50, "slow"), never: () => Effect.as(Effect.never, "never") })
@@ -197,7 +200,7 @@ describe("a branch that succeeds too late to count", () => {
     })
   )
 
-  it.effect("is undone, too, when it is an item", () =>
+  it.effect("a `forEach` item that succeeds after losing `Join.any` is undone before the winning item", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(
@@ -213,8 +216,8 @@ describe("a branch that succeeds too late to count", () => {
   )
 })
 
-describe("the order", () => {
-  it.effect("is that of completion, reversed, across branches, items and states", () =>
+describe("the order of compensations", () => {
+  it.effect("branches, items and states are all undone in reverse order of completion", () =>
     Effect.gen(function* () {
       class Tour extends Workflow.define("Tour")
         .state("One", Schema.Void, ["Two"])
@@ -244,7 +247,7 @@ describe("the order", () => {
     })
   )
 
-  it.effect("is sequential: one compensation ends before the next begins", () =>
+  it.effect("compensations run one at a time, each finishing before the next starts", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const time = new Timeline()

@@ -1,4 +1,4 @@
-/** Workflows that call others, when something cannot be undone: whose failure it is, and that none is lost. */
+/** Compensations that fail in a child workflow: each failure names the right workflow, and reaches the parent. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Duration, Effect, Fiber, Layer, Result, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -13,107 +13,113 @@ const refused: Pay<Boom> = () => Effect.fail(boom)
 
 const closed = (table: Parameters<typeof stay>[0]) => Layer.provide(stay(table), Desk.closed)
 
-/** Whether a cause holds that something of a workflow could not be undone, at whatever depth. */
-const tellsOf = (workflow: string, cause: Cause.Cause<unknown>): boolean =>
+/** Whether the cause contains, at any depth, a `CompensationFailed` that names the workflow. */
+const hasCompensationFailure = (workflow: string, cause: Cause.Cause<unknown>): boolean =>
   cause.reasons.some((reason) => {
     if (reason._tag === "Interrupt") return false
     const why = reason._tag === "Fail" ? reason.error : reason.defect
     if (!(why instanceof CompensationFailed)) return false
     const workflows = [why, ...why.failures].map((one) => one.workflow)
-    return workflows.includes(workflow) || tellsOf(workflow, why.cause)
+    return workflows.includes(workflow) || hasCompensationFailure(workflow, why.cause)
   })
 
-describe("steps that a called workflow handed over", () => {
-  it.effect("and that cannot be undone are among the failures of its caller, under their own names", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const run = journey(ledger, sleep, refused).run("Rome", { id: "run-1" })
-      const failure = errorOf(yield* settle(Effect.provide(run, closed(bookedTable))))
-      expect(failure).toMatchObject({
-        _tag: "CompensationFailed",
-        workflow: "Journey",
-        runId: "run-1",
-        failures: [
-          { workflow: "Stay", state: "Table", target: "Booked", payload: "table 9" },
-          { workflow: "Stay", state: "Room", target: "Table", payload: "room in Rome" }
-        ],
-        untried: []
+describe("a parent that cannot undo the steps of a completed child", () => {
+  it.effect(
+    "the parent's `CompensationFailed` lists the child's failed compensations under the child's workflow name",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const run = journey(ledger, sleep, refused).run("Rome", { id: "run-1" })
+        const failure = errorOf(yield* settle(Effect.provide(run, closed(bookedTable))))
+        expect(failure).toMatchObject({
+          _tag: "CompensationFailed",
+          workflow: "Journey",
+          runId: "run-1",
+          failures: [
+            { workflow: "Stay", state: "Table", target: "Booked", payload: "table 9" },
+            { workflow: "Stay", state: "Room", target: "Table", payload: "room in Rome" }
+          ],
+          untried: []
+        })
+        expect(Cause.squash((failure as CompensationFailed).cause)).toBe(boom)
+        expect(ledger.undone).toEqual(["car", "flight"])
       })
-      expect(Cause.squash((failure as CompensationFailed).cause)).toBe(boom)
-      expect(ledger.undone).toEqual(["car", "flight"])
-    })
   )
 
-  it.effect("and for which no time was left are untried under their own names", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const run = journey(ledger, sleep, refused).run("Rome", { compensationTimeout: "1 second" })
-      const busy = Layer.provide(stay(bookedTable), Desk.busy)
-      const failure = errorOf(yield* settle(Effect.provide(run, busy))) as CompensationFailed
-      expect(failure).toMatchObject({
-        failures: [{ workflow: "Stay", state: "Table" }],
-        untried: [
-          { workflow: "Stay", state: "Room", target: "Table", payload: "room in Rome" },
-          { workflow: "Journey", state: "Flight", target: "Sleep", payload: "Rome" }
-        ]
+  it.effect(
+    "child steps skipped because `compensationTimeout` expired are listed in `untried` under the child's workflow name",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const run = journey(ledger, sleep, refused).run("Rome", { compensationTimeout: "1 second" })
+        const busy = Layer.provide(stay(bookedTable), Desk.busy)
+        const failure = errorOf(yield* settle(Effect.provide(run, busy))) as CompensationFailed
+        expect(failure).toMatchObject({
+          failures: [{ workflow: "Stay", state: "Table" }],
+          untried: [
+            { workflow: "Stay", state: "Room", target: "Table", payload: "room in Rome" },
+            { workflow: "Journey", state: "Flight", target: "Sleep", payload: "Rome" }
+          ]
+        })
+        expect(failure.failures.map(({ cause }) => Cause.squash(cause))).toEqual([
+          new CompensationTimeout({ state: "Table", duration: Duration.seconds(1) })
+        ])
       })
-      expect(failure.failures.map(({ cause }) => Cause.squash(cause))).toEqual([
-        new CompensationTimeout({ state: "Table", duration: Duration.seconds(1) })
-      ])
-    })
   )
 
-  it.effect("and that have branches keep their names through several callers", () =>
-    Effect.gen(function* () {
-      class Inner extends Workflow.define("Inner")
-        .failure(CompensationFailed)
-        .state("Fan", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Fan") {}
-      class Middle extends Workflow.define("Middle")
-        .failure(CompensationFailed)
-        .state("Inner", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Inner") {}
-      class Outer extends Workflow.define("Outer")
-        .state("Middle", Schema.Void, ["Last"])
-        .state("Last", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Middle") {}
-      const inner = Workflow.layer(
-        Inner.implement({
-          Fan: Inner.forEach(
-            "Fan",
-            () => ["a", "b"],
-            ({ item }) => item
-          )
-            .compensate(({ value }) => Effect.fail(`not ${value}`))
-            .join(Join.all, ({ to }) => to.Done())
+  it.effect(
+    "failed compensations of a grandchild's items are reported with the grandchild's workflow name and the item index",
+    () =>
+      Effect.gen(function* () {
+        class Inner extends Workflow.define("Inner")
+          .failure(CompensationFailed)
+          .state("Fan", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Fan") {}
+        class Middle extends Workflow.define("Middle")
+          .failure(CompensationFailed)
+          .state("Inner", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Inner") {}
+        class Outer extends Workflow.define("Outer")
+          .state("Middle", Schema.Void, ["Last"])
+          .state("Last", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Middle") {}
+        const inner = Workflow.layer(
+          Inner.implement({
+            Fan: Inner.forEach(
+              "Fan",
+              () => ["a", "b"],
+              ({ item }) => item
+            )
+              .compensate(({ value }) => Effect.fail(`not ${value}`))
+              .join(Join.all, ({ to }) => to.Done())
+          })
+        )
+        const middle = Workflow.layer(
+          Middle.implement({
+            Inner: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() })
+          })
+        )
+        const outer = Outer.implement({
+          Middle: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Last() }),
+          Last: ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done()) : Effect.fail(boom))
         })
-      )
-      const middle = Workflow.layer(
-        Middle.implement({
-          Inner: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() })
+        const run = Effect.provide(outer.run(), Layer.provide(middle, inner))
+        expect(errorOf(yield* settle(run))).toMatchObject({
+          workflow: "Outer",
+          failures: [
+            { workflow: "Inner", state: "Fan", branch: 1, payload: "b" },
+            { workflow: "Inner", state: "Fan", branch: 0, payload: "a" }
+          ]
         })
-      )
-      const outer = Outer.implement({
-        Middle: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Last() }),
-        Last: ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done()) : Effect.fail(boom))
       })
-      const run = Effect.provide(outer.run(), Layer.provide(middle, inner))
-      expect(errorOf(yield* settle(run))).toMatchObject({
-        workflow: "Outer",
-        failures: [
-          { workflow: "Inner", state: "Fan", branch: 1, payload: "b" },
-          { workflow: "Inner", state: "Fan", branch: 0, payload: "a" }
-        ]
-      })
-    })
   )
 })
 
-describe("a called workflow that could not roll itself back", () => {
-  it.effect("fails with CompensationFailed, which its caller can catch", () =>
+describe("a failed child whose own rollback fails", () => {
+  it.effect("the child fails with `CompensationFailed`, which the parent can catch", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const call = sleep.catchTag("CompensationFailed", ({ error, to }) =>
@@ -129,7 +135,7 @@ describe("a called workflow that could not roll itself back", () => {
     })
   )
 
-  it.effect("and was caught, is no failure of a caller that is rolled back later", () =>
+  it.effect("a parent that catches the child's `CompensationFailed` and fails later reports only its own error", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const call = sleep.catchTag("CompensationFailed", ({ to }) => to.Home("caught"))
@@ -139,18 +145,20 @@ describe("a called workflow that could not roll itself back", () => {
     })
   )
 
-  it.effect("ends its caller with the same failure when it is not caught, and the caller is undone", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const run = journey(ledger, sleep, refused).run("Rome")
-      const exit = yield* settle(Effect.provide(run, closed(noTable)))
-      expect(errorOf(exit)).toMatchObject({ workflow: "Stay", failures: [{ workflow: "Stay", state: "Room" }] })
-      expect(causeOf(exit).reasons).toHaveLength(1)
-      expect(ledger.undone).toEqual(["flight"])
-    })
+  it.effect(
+    "a parent that does not catch the child's `CompensationFailed` rolls back and fails with the same error",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const run = journey(ledger, sleep, refused).run("Rome")
+        const exit = yield* settle(Effect.provide(run, closed(noTable)))
+        expect(errorOf(exit)).toMatchObject({ workflow: "Stay", failures: [{ workflow: "Stay", state: "Room" }] })
+        expect(causeOf(exit).reasons).toHaveLength(1)
+        expect(ledger.undone).toEqual(["flight"])
+      })
   )
 
-  it.effect("is the cause of a caller that could not roll itself back either", () =>
+  it.effect("if the parent's rollback fails as well, its `CompensationFailed` has the child's error as its cause", () =>
     Effect.gen(function* () {
       const workflow = Round.implement({
         Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
@@ -171,8 +179,8 @@ describe("a called workflow that could not roll itself back", () => {
   )
 })
 
-describe("a called workflow that was stopped and could not roll itself back", () => {
-  it.effect("is told of when its caller was interrupted", () =>
+describe("an interrupted child whose own rollback fails", () => {
+  it.effect("an interrupted parent reports the child's `CompensationFailed` as a defect", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = journey(ledger, sleep, refused).run("Rome")
@@ -184,47 +192,51 @@ describe("a called workflow that was stopped and could not roll itself back", ()
     })
   )
 
-  it.effect("is told of when the time of its caller was up", () =>
+  it.effect("a parent whose run times out includes the child's `CompensationFailed` in its cause", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = journey(ledger, sleep, refused).run("Rome", { timeout: "1 second" })
       const exit = yield* settle(Effect.provide(run, closed(silentTable)))
-      expect(tellsOf("Stay", causeOf(exit))).toBe(true)
+      expect(hasCompensationFailure("Stay", causeOf(exit))).toBe(true)
       expect(ledger.undone).toEqual(["flight"])
     })
   )
 
-  it.effect("is told of when its caller's state took too long, which is not caught then", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const call = sleep.timeout("1 second").catchTag("StateTimeout", ({ to }) => to.Home("late"))
-      const run = journey(ledger, call, refused).run("Rome")
-      const exit = yield* settle(Effect.provide(run, closed(silentTable)))
-      expect(tellsOf("Stay", causeOf(exit))).toBe(true)
-      expect(ledger.undone).toEqual(["flight"])
-    })
-  )
-
-  it.effect("in a branch is told of in the failure of the run that could not be rolled back either", () =>
-    Effect.gen(function* () {
-      const work = Round.split("Work", {
-        good: () => "good",
-        stay: () => Stay.run("Rome"),
-        bad: () => failAfter(50, "bad")
+  it.effect(
+    "a parent whose state times out fails with the child's `CompensationFailed` instead of catching `StateTimeout`",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const call = sleep.timeout("1 second").catchTag("StateTimeout", ({ to }) => to.Home("late"))
+        const run = journey(ledger, call, refused).run("Rome")
+        const exit = yield* settle(Effect.provide(run, closed(silentTable)))
+        expect(hasCompensationFailure("Stay", causeOf(exit))).toBe(true)
+        expect(ledger.undone).toEqual(["flight"])
       })
-        .compensate({ good: () => Effect.fail("no") })
-        .join(Join.all, ({ to }) => to.After("joined"))
-      const ledger = new Ledger()
-      const exit = yield* settle(Effect.provide(round(ledger, work).run("x"), closed(silentTable)))
-      expect(errorOf(exit)).toMatchObject({ workflow: "Round", failures: [{ workflow: "Round", branch: "good" }] })
-      expect(tellsOf("Stay", causeOf(exit))).toBe(true)
-      expect(ledger.undone).toEqual(["before"])
-    })
+  )
+
+  it.effect(
+    "when compensations fail in both a parent and a child running in one of its branches, the parent reports both",
+    () =>
+      Effect.gen(function* () {
+        const work = Round.split("Work", {
+          good: () => "good",
+          stay: () => Stay.run("Rome"),
+          bad: () => failAfter(50, "bad")
+        })
+          .compensate({ good: () => Effect.fail("no") })
+          .join(Join.all, ({ to }) => to.After("joined"))
+        const ledger = new Ledger()
+        const exit = yield* settle(Effect.provide(round(ledger, work).run("x"), closed(silentTable)))
+        expect(errorOf(exit)).toMatchObject({ workflow: "Round", failures: [{ workflow: "Round", branch: "good" }] })
+        expect(hasCompensationFailure("Stay", causeOf(exit))).toBe(true)
+        expect(ledger.undone).toEqual(["before"])
+      })
   )
 })
 
-describe("compensationTimeout", () => {
-  it.effect("of a caller bounds the rollback of the workflow it calls", () =>
+describe("`compensationTimeout` and child workflows", () => {
+  it.effect("a parent's `compensationTimeout` limits the rollback of its child", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = journey(ledger, sleep, refused).run("Rome", { compensationTimeout: "1 second" })

@@ -1,4 +1,4 @@
-/** Workflows that call others: whose steps are undone, when, and with which services. */
+/** Rolling back child workflows: which steps are undone, in what order, and with which services. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Layer, Option, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,12 +24,12 @@ const boom = new Boom({ id: "pay" })
 
 const refused: Pay<Boom> = () => Effect.fail(boom)
 
-/** A run with a stay whose desk writes what it cancels. */
+/** Provides the child workflow `Stay`, with a `Desk` service that records each cancellation in the ledger. */
 const withStay = <A, E>(ledger: Ledger, table: Table, run: Effect.Effect<A, E, Stay>) =>
   Effect.provide(run, Layer.provide(stay(table), Desk.writing(ledger)))
 
-describe("a called workflow that reached an exit", () => {
-  it.effect("is undone when its caller fails later, between the caller's own steps", () =>
+describe("rolling back a child workflow that has completed", () => {
+  it.effect("when the parent fails, the child's steps are undone between the parent's later and earlier steps", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = withStay(ledger, bookedTable, journey(ledger, sleep, refused).run("Rome"))
@@ -38,7 +38,7 @@ describe("a called workflow that reached an exit", () => {
     })
   )
 
-  it.effect("is undone however the caller ends", () =>
+  it.effect("the child's steps are undone whether the parent fails, dies, times out or is interrupted", () =>
     Effect.gen(function* () {
       const endings: ReadonlyArray<{ readonly ending: string; readonly pay: Pay<Boom> }> = [
         { ending: "fail", pay: refused },
@@ -61,68 +61,76 @@ describe("a called workflow that reached an exit", () => {
     })
   )
 
-  it.effect("is undone when the caller ends at an exit that rolls back, and kept at any other", () =>
-    Effect.gen(function* () {
-      const off = new Ledger()
-      yield* valueOf(withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome")))
-      expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
-      const done = new Ledger()
-      const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
-      expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
-      expect(done.undone).toEqual([])
-    })
-  )
-
-  it.effect("is undone with the services of its Layer, whatever the caller has", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const run = withStay(ledger, bookedTable, journey(ledger, sleep, refused).run("Rome"))
-      yield* settle(Effect.provide(run, Desk.writing(ledger, "not this desk: ")))
-      expect(ledger.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
-    })
-  )
-
-  it.effect("is undone with its own input and the id of its own run, and told why", () =>
-    Effect.gen(function* () {
-      const seen: Array<unknown> = []
-      class Inner extends Workflow.define("Inner")
-        .failure(CompensationFailed)
-        .store({ note: Schema.String })
-        .state("Only", Schema.String, ["Done"])
-        .exit("Done", Schema.Number)
-        .start("Only") {}
-      class Outer extends Workflow.define("Outer")
-        .state("Call", Schema.Number, ["Last"])
-        .state("Last", Schema.Number, ["Done"])
-        .exit("Done", Schema.Number)
-        .start("Call") {}
-      const inner = Workflow.layer(
-        Inner.implement({
-          Only: Inner.task("Only", function* ({ payload, store, to }) {
-            yield* store.set("note", "kept")
-            return to.Done(payload.length)
-          }).compensate({
-            Done: ({ cause, input, payload, run, store }) =>
-              Effect.map(store.getOption("note"), (note) => {
-                seen.push({ input, payload, id: run.id, note: Option.getOrNull(note), why: Cause.squash(cause) })
-              })
-          })
-        })
-      )
-      const outer = Outer.implement({
-        Call: Workflow.call(Inner, ({ payload }) => "x".repeat(payload), {
-          Done: ({ result, to }) => to.Last(result)
-        }),
-        Last: ({ payload, to }) => (payload < 0 ? Effect.succeed(to.Done(0)) : Effect.fail(boom))
+  it.effect(
+    "the child's steps are undone if the parent reaches a rollback exit, and kept if it reaches a normal exit",
+    () =>
+      Effect.gen(function* () {
+        const off = new Ledger()
+        yield* valueOf(
+          withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome"))
+        )
+        expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
+        const done = new Ledger()
+        const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
+        expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
+        expect(done.undone).toEqual([])
       })
-      yield* settle(Effect.provide(outer.run(3, { id: "run-1" }), inner))
-      expect(seen).toEqual([{ input: "xxx", payload: 3, id: "run-1/Call", note: "kept", why: boom }])
-    })
+  )
+
+  it.effect(
+    "the child's compensations use the services of the child's Layer, even if the parent provides different ones",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const run = withStay(ledger, bookedTable, journey(ledger, sleep, refused).run("Rome"))
+        yield* settle(Effect.provide(run, Desk.writing(ledger, "not this desk: ")))
+        expect(ledger.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
+      })
+  )
+
+  it.effect(
+    "the child's compensations receive the child's input, run id and store, and the cause of the parent's failure",
+    () =>
+      Effect.gen(function* () {
+        const seen: Array<unknown> = []
+        class Inner extends Workflow.define("Inner")
+          .failure(CompensationFailed)
+          .store({ note: Schema.String })
+          .state("Only", Schema.String, ["Done"])
+          .exit("Done", Schema.Number)
+          .start("Only") {}
+        class Outer extends Workflow.define("Outer")
+          .state("Call", Schema.Number, ["Last"])
+          .state("Last", Schema.Number, ["Done"])
+          .exit("Done", Schema.Number)
+          .start("Call") {}
+        const inner = Workflow.layer(
+          Inner.implement({
+            Only: Inner.task("Only", function* ({ payload, store, to }) {
+              yield* store.set("note", "kept")
+              return to.Done(payload.length)
+            }).compensate({
+              Done: ({ cause, input, payload, run, store }) =>
+                Effect.map(store.getOption("note"), (note) => {
+                  seen.push({ input, payload, id: run.id, note: Option.getOrNull(note), why: Cause.squash(cause) })
+                })
+            })
+          })
+        )
+        const outer = Outer.implement({
+          Call: Workflow.call(Inner, ({ payload }) => "x".repeat(payload), {
+            Done: ({ result, to }) => to.Last(result)
+          }),
+          Last: ({ payload, to }) => (payload < 0 ? Effect.succeed(to.Done(0)) : Effect.fail(boom))
+        })
+        yield* settle(Effect.provide(outer.run(3, { id: "run-1" }), inner))
+        expect(seen).toEqual([{ input: "xxx", payload: 3, id: "run-1/Call", note: "kept", why: boom }])
+      })
   )
 })
 
-describe("a called workflow that fails", () => {
-  it.effect("has rolled itself back before its caller's catch sees the failure", () =>
+describe("rolling back a child workflow that fails", () => {
+  it.effect("the child is rolled back before the parent's catch handler receives its error", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const call = sleep.catchTag("NoTable", ({ error, to }) => to.Home([error.at, ...ledger.undone]))
@@ -132,7 +140,7 @@ describe("a called workflow that fails", () => {
     })
   )
 
-  it.effect("has rolled itself back before each time it is tried again", () =>
+  it.effect("a failed child is rolled back before each retry of the call", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       let asked = 0
@@ -143,7 +151,7 @@ describe("a called workflow that fails", () => {
     })
   )
 
-  it.effect("and is not caught, ends its caller, which is undone after it", () =>
+  it.effect("an uncaught error in the child rolls back the child first and then the parent", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = withStay(ledger, noTable, journey(ledger, sleep, refused).run("Rome"))
@@ -152,40 +160,44 @@ describe("a called workflow that fails", () => {
     })
   )
 
-  it.effect("because its caller's state takes too long, has rolled itself back before a catch sees that", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const call = sleep.timeout("1 second").catchTag("StateTimeout", ({ to }) => to.Home([...ledger.undone]))
-      const run = withStay(ledger, silentTable, journey(ledger, call, refused).run("Rome"))
-      expect((yield* valueOf(run)).payload).toEqual(["room in Rome"])
-    })
+  it.effect(
+    "when the parent's state times out, the child is rolled back before the parent catches `StateTimeout`",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const call = sleep.timeout("1 second").catchTag("StateTimeout", ({ to }) => to.Home([...ledger.undone]))
+        const run = withStay(ledger, silentTable, journey(ledger, call, refused).run("Rome"))
+        expect((yield* valueOf(run)).payload).toEqual(["room in Rome"])
+      })
   )
 })
 
-describe("a called workflow that reached an exit that rolls back", () => {
-  it.effect("has undone its steps before its caller goes on, and they are not undone again", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const full: Table = ({ to }) => Effect.succeed(to.Full("full"))
-      const call = Journey.task(
-        "Sleep",
-        Workflow.call(Stay, ({ payload }) => payload, {
-          Booked: ({ result, to }) => to.Car(result),
-          Full: ({ result, to }) => to.Home([result, ...ledger.undone])
-        })
-      )
-      const home = journey(ledger, call, refused)
-      expect((yield* valueOf(withStay(ledger, full, home.run("Rome")))).payload).toEqual(["full", "room in Rome"])
-      const failing = new Ledger()
-      const lost = journey(failing, sleep, refused, Effect.fail(boom))
-      expect(yield* failureOf(withStay(failing, full, lost.run("Rome")))).toBe(boom)
-      expect(failing.undone).toEqual(["room in Rome", "flight"])
-    })
+describe("a child workflow that reaches a rollback exit", () => {
+  it.effect(
+    "the child undoes its steps before the parent continues, and a later parent failure does not undo them again",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const full: Table = ({ to }) => Effect.succeed(to.Full("full"))
+        const call = Journey.task(
+          "Sleep",
+          Workflow.call(Stay, ({ payload }) => payload, {
+            Booked: ({ result, to }) => to.Car(result),
+            Full: ({ result, to }) => to.Home([result, ...ledger.undone])
+          })
+        )
+        const home = journey(ledger, call, refused)
+        expect((yield* valueOf(withStay(ledger, full, home.run("Rome")))).payload).toEqual(["full", "room in Rome"])
+        const failing = new Ledger()
+        const lost = journey(failing, sleep, refused, Effect.fail(boom))
+        expect(yield* failureOf(withStay(failing, full, lost.run("Rome")))).toBe(boom)
+        expect(failing.undone).toEqual(["room in Rome", "flight"])
+      })
   )
 })
 
-describe("an interruption", () => {
-  it.effect("passes through: the called workflow is undone first, then its caller, and both are waited for", () =>
+describe("interrupting a parent while its child is running", () => {
+  it.effect("interrupting the parent rolls back the child and then the parent, and waits for both", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = withStay(ledger, silentTable, journey(ledger, sleep, refused).run("Rome"))
@@ -197,7 +209,7 @@ describe("an interruption", () => {
     })
   )
 
-  it.effect("by the time of the caller passes through, too", () =>
+  it.effect("a `RunTimeout` of the parent rolls back the child and then the parent", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = withStay(ledger, silentTable, journey(ledger, sleep, refused).run("Rome", { timeout: "1 second" }))
@@ -207,7 +219,7 @@ describe("an interruption", () => {
   )
 })
 
-describe("a workflow that calls itself", () => {
+describe("rolling back a recursive workflow", () => {
   class Nest extends Workflow.define("Nest")
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .state("Level", Schema.Number, ["Deeper", "Bottom"])
@@ -216,7 +228,7 @@ describe("a workflow that calls itself", () => {
     .exit("Done", Schema.Number)
     .start("Level") {}
 
-  /** Goes down to level 0, and fails on the way up at a level. */
+  /** Recurses down to level 0, and fails at level `failsAt` on the way back up. */
   const nest = (ledger: Ledger, failsAt: number) =>
     Workflow.layer(
       Nest.implement({
@@ -235,7 +247,7 @@ describe("a workflow that calls itself", () => {
       })
     )
 
-  it.effect("is undone once at every depth, wherever it fails", () =>
+  it.effect("every level of the recursion is undone exactly once, whichever level fails", () =>
     Effect.gen(function* () {
       for (const failsAt of [0, 1, 2, 3]) {
         const ledger = new Ledger()

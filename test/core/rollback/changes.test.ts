@@ -1,10 +1,13 @@
-/** Data that changes between a call and its effect, and failures that come together with an interruption. */
+/**
+ * Warnings about data that changes before a compensation reads it, the timing of store updates, and failures combined
+ * with an interruption.
+ */
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
-describe("a payload that a later state changes", () => {
+describe("mutating a payload that a compensation needs", () => {
   type Paid = { receipt: string; card: { hold: string }; parts: Array<string>; tracking: string | null }
   class Order extends Workflow.define("Order")
     .state("Pay", Workflow.type<void>(), ["Ship"])
@@ -17,24 +20,27 @@ describe("a payload that a later state changes", () => {
     ["hold", (paid) => Object.assign(paid.card, { hold: "h-2" })],
     ["length", (paid) => paid.parts.push("p-2")],
     [undefined, (paid) => Object.assign(paid, { tracking: "t-1", note: "new" })]
-  ])("is reported if a value is lost: %s", async (field, change) => {
-    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
-    const received: Array<Paid> = []
-    const order = Order.implement({
-      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
-        Ship: ({ payload }) => void received.push(payload)
-      }),
-      Ship: ({ payload, to }) => {
-        change(payload)
-        return to.Cancelled()
-      }
-    })
-    const { warnings } = await play(order.run())
-    expect(warnings).toEqual(
-      field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
-    )
-    expect(received[0]).toBe(paid)
-  })
+  ])(
+    "the rollback warns if a later state overwrote a value in the payload, but not if it only added values (overwritten field: %s)",
+    async (field, change) => {
+      const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
+      const received: Array<Paid> = []
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
+          Ship: ({ payload }) => void received.push(payload)
+        }),
+        Ship: ({ payload, to }) => {
+          change(payload)
+          return to.Cancelled()
+        }
+      })
+      const { warnings } = await play(order.run())
+      expect(warnings).toEqual(
+        field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
+      )
+      expect(received[0]).toBe(paid)
+    }
+  )
 
   it.each<[number, (context: { readonly payload: Paid }) => string]>([
     [0, ({ payload }) => payload.receipt],
@@ -45,19 +51,22 @@ describe("a payload that a later state changes", () => {
     [1, ({ payload: { card } }) => card.hold],
     [1, ({ payload: paid }) => paid.card.hold],
     [1, (context) => ({ ...context }).payload.card.hold]
-  ])("has %i warnings for the compensation %s", async (count, undo) => {
-    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
-    const order = Order.implement({
-      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({ Ship: undo }),
-      Ship: ({ to }) => {
-        paid.card.hold = "h-2"
-        return to.Cancelled()
-      }
-    })
-    expect((await play(order.run())).warnings).toHaveLength(count)
-  })
+  ])(
+    "mutating `card.hold` warns only if the compensation reads that field: %i warnings for %s",
+    async (count, undo) => {
+      const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({ Ship: undo }),
+        Ship: ({ to }) => {
+          paid.card.hold = "h-2"
+          return to.Cancelled()
+        }
+      })
+      expect((await play(order.run())).warnings).toHaveLength(count)
+    }
+  )
 
-  it("is also reported for a branch, as its changed value is", async () => {
+  it("a branch's compensation logs one warning that names the mutated fields of both its payload and its result", async () => {
     const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
     const label = { id: "l-1" }
     const order = Order.implement({
@@ -74,8 +83,8 @@ describe("a payload that a later state changes", () => {
   })
 })
 
-describe("the store", () => {
-  it("changes at once before the first await of an async function", async () => {
+describe("store updates that are not awaited", () => {
+  it("`store.update` takes effect immediately when an async handler calls it before its first await", async () => {
     const Work = Job.task("Work", async ({ store, to }) => {
       let cents = 0
       while (++cents <= 3) store.update("sum", (sum) => sum + cents)
@@ -84,7 +93,7 @@ describe("the store", () => {
     expect((await play(Job.implement({ Work }).run(0))).result).toBe(6)
   })
 
-  it("warns of a change that a compensation never executes", async () => {
+  it("a compensation that calls `store.set` but discards the returned Effect logs a warning", async () => {
     const Work = Job.split("Work", { paid: () => 1, refused: () => Effect.fail("no") })
       .compensate({ paid: ({ store }) => void store.set("sum", 1) })
       .join(Join.all, done)
@@ -95,7 +104,7 @@ describe("the store", () => {
   })
 })
 
-it("undoes work before a catch, also if its failure has an interruption beside it", async () => {
+it("compensations run before the catch handler even if the cause contains both a failure and an interruption", async () => {
   const lost: Effect.Effect<number, string> = Effect.race(Effect.fail("no"), Effect.interrupt)
   const undone: Array<string> = []
   const undo = (what: string) => () => void undone.push(what)
@@ -115,29 +124,32 @@ it("undoes work before a catch, also if its failure has an interruption beside i
   expect(undone).toEqual(["branch", "unfinished", "guarded"])
 })
 
-it.each([true, false])("warns of a repeated child whose step was only partly undone: %s", async (paysOut) => {
-  class Sale extends Workflow.define("Sale")
-    .failure(Schema.Unknown)
-    .state("Reserve", Schema.Void, ["Pay"])
-    .state("Pay", Schema.String, ["Ship"])
-    .state("Ship", Schema.Void, ["Sold"])
-    .exit("Sold")
-    .start("Reserve") {}
-  let shipments = 0
-  const sale = Sale.implement({
-    Reserve: Sale.task("Reserve", ({ run, to }) => to.Pay(run.idempotencyKey)).compensate({ Pay: () => Effect.void }),
-    Pay: Sale.split("Pay", {
-      charge: ({ run }) => run.idempotencyKey,
-      payout: ({ run }) => paysOut && run.idempotencyKey
+it.each([true, false])(
+  "a retried child warns about a changed payload only if a branch without a compensation used its idempotency key (key used: %s)",
+  async (paysOut) => {
+    class Sale extends Workflow.define("Sale")
+      .failure(Schema.Unknown)
+      .state("Reserve", Schema.Void, ["Pay"])
+      .state("Pay", Schema.String, ["Ship"])
+      .state("Ship", Schema.Void, ["Sold"])
+      .exit("Sold")
+      .start("Reserve") {}
+    let shipments = 0
+    const sale = Sale.implement({
+      Reserve: Sale.task("Reserve", ({ run, to }) => to.Pay(run.idempotencyKey)).compensate({ Pay: () => Effect.void }),
+      Pay: Sale.split("Pay", {
+        charge: ({ run }) => run.idempotencyKey,
+        payout: ({ run }) => paysOut && run.idempotencyKey
+      })
+        .compensate({ charge: () => Effect.void })
+        .join(Join.all, ({ to }) => to.Ship()),
+      Ship: ({ to }) => (++shipments === 1 ? Effect.fail("busy") : Effect.succeed(to.Sold()))
     })
-      .compensate({ charge: () => Effect.void })
-      .join(Join.all, ({ to }) => to.Ship()),
-    Ship: ({ to }) => (++shipments === 1 ? Effect.fail("busy") : Effect.succeed(to.Sold()))
-  })
-  const Work = Job.task(
-    "Work",
-    Workflow.call(Sale, () => undefined, { Sold: ({ to }) => to.Done(0) })
-  ).retry({ times: 1 })
-  const { warnings } = await play(Effect.provide(Job.implement({ Work }).run(0), Workflow.layer(sale)))
-  expect(warnings).toEqual(paysOut ? [expect.stringContaining("has another payload")] : [])
-})
+    const Work = Job.task(
+      "Work",
+      Workflow.call(Sale, () => undefined, { Sold: ({ to }) => to.Done(0) })
+    ).retry({ times: 1 })
+    const { warnings } = await play(Effect.provide(Job.implement({ Work }).run(0), Workflow.layer(sale)))
+    expect(warnings).toEqual(paysOut ? [expect.stringContaining("has another payload")] : [])
+  }
+)

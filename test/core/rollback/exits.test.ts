@@ -1,4 +1,7 @@
-/** Exits: one that rolls back undoes what was completed before the run ends there, a normal one undoes nothing. */
+/**
+ * An exit declared with `rollback: true` undoes the run's completed steps before the run ends. A normal exit undoes
+ * nothing.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Option, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -23,8 +26,8 @@ const noRefund = new Boom({ id: "no refund" })
 const booked: Car<never, never> = ({ to }) => Effect.succeed(to.Booked("enjoy"))
 const cancelled: Car<never, never> = ({ to }) => Effect.succeed(to.Cancelled("no car"))
 
-describe("an exit that rolls back", () => {
-  it.effect("undoes what was completed, the last step first, and then gives its outcome", () =>
+describe("exits with `rollback: true`", () => {
+  it.effect("a run that reaches a rollback exit undoes its steps in reverse order before it returns the outcome", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = {
@@ -43,7 +46,7 @@ describe("an exit that rolls back", () => {
     })
   )
 
-  it.effect("does so after a failure was caught", () =>
+  it.effect("a catch handler that goes to a rollback exit undoes the earlier steps", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Trip.implement({
@@ -58,7 +61,7 @@ describe("an exit that rolls back", () => {
     })
   )
 
-  it.effect("gives the compensations an empty cause, and asks no option `rollback`", () =>
+  it.effect("a rollback exit passes an empty cause to the compensations, and ignores the `rollback` predicate", () =>
     Effect.gen(function* () {
       const causes: Array<Cause.Cause<unknown>> = []
       const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) => Effect.sync(() => void causes.push(cause))
@@ -68,7 +71,7 @@ describe("an exit that rolls back", () => {
     })
   )
 
-  it.effect("undoes at once when no state had to be waited for", () =>
+  it.effect("a fully synchronous run undoes its steps when it reaches a rollback exit", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       class Quick extends Workflow.define("Quick")
@@ -85,7 +88,7 @@ describe("an exit that rolls back", () => {
     })
   )
 
-  it.effect("with nothing completed gives its outcome", () =>
+  it.effect("a run with nothing to undo returns the outcome of its rollback exit", () =>
     Effect.gen(function* () {
       class Bare extends Workflow.define("Bare")
         .state("Only", Schema.Void, ["Off"])
@@ -95,7 +98,7 @@ describe("an exit that rolls back", () => {
     })
   )
 
-  it.effect("undoes branches, too", () =>
+  it.effect("a join that goes to a rollback exit undoes its successful branches", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       class Fan extends Workflow.define("Fan")
@@ -112,19 +115,21 @@ describe("an exit that rolls back", () => {
     })
   )
 
-  it.effect("fails with CompensationFailed when something cannot be undone; nothing else was the cause", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const workflow = trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, cancelled)
-      const failure = errorOf(yield* settle(workflow.run("4A", { id: "run-1" }))) as CompensationFailed
-      expect(failure).toBeInstanceOf(CompensationFailed)
-      expect(failure.cause.reasons).toEqual([])
-      expect(failure).toMatchObject({ workflow: "Trip", runId: "run-1", failures: [{ state: "Hotel" }], untried: [] })
-      expect(ledger.undone).toEqual(["flight"])
-    })
+  it.effect(
+    "a compensation that fails at a rollback exit fails the run with a `CompensationFailed` whose cause is empty",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const workflow = trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, cancelled)
+        const failure = errorOf(yield* settle(workflow.run("4A", { id: "run-1" }))) as CompensationFailed
+        expect(failure).toBeInstanceOf(CompensationFailed)
+        expect(failure.cause.reasons).toEqual([])
+        expect(failure).toMatchObject({ workflow: "Trip", runId: "run-1", failures: [{ state: "Hotel" }], untried: [] })
+        expect(ledger.undone).toEqual(["flight"])
+      })
   )
 
-  it.effect("is named by what could not be undone on the way to it", () =>
+  it.effect("`CompensationFailed` names the rollback exit in its `exit` field and in its message", () =>
     Effect.gen(function* () {
       const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
       const error = errorOf(yield* settle(trip(undos, cancelled).run("4A", { id: "t-1" })))
@@ -133,17 +138,19 @@ describe("an exit that rolls back", () => {
     })
   )
 
-  it.effect("is not what a failure that could not be undone names: that says where it happened", () =>
-    Effect.gen(function* () {
-      const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
-      const failing = trip(undos, () => Effect.fail(new Boom({ id: "no car" })))
-      const error = errorOf(yield* settle(failing.run("4A", { id: "t-1" }))) as CompensationFailed
-      expect(error.exit).toBeUndefined()
-      expect(Option.getOrThrow(Workflow.failureContext(error.cause))).toMatchObject({ runId: "t-1", state: "Car" })
-    })
+  it.effect(
+    "if a failure triggered the rollback, `CompensationFailed` has no `exit`, and its cause names the failed state",
+    () =>
+      Effect.gen(function* () {
+        const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
+        const failing = trip(undos, () => Effect.fail(new Boom({ id: "no car" })))
+        const error = errorOf(yield* settle(failing.run("4A", { id: "t-1" }))) as CompensationFailed
+        expect(error.exit).toBeUndefined()
+        expect(Option.getOrThrow(Workflow.failureContext(error.cause))).toMatchObject({ runId: "t-1", state: "Car" })
+      })
   )
 
-  it.effect("is bounded by compensationTimeout", () =>
+  it.effect("`compensationTimeout` limits the rollback at a rollback exit", () =>
     Effect.gen(function* () {
       const workflow = trip({ hotel: () => Effect.never, flight: () => Effect.void }, cancelled)
       const failure = errorOf(yield* settle(workflow.run("4A", { compensationTimeout: "1 second" })))
@@ -151,7 +158,7 @@ describe("an exit that rolls back", () => {
     })
   )
 
-  it.effect("goes on undoing when it is interrupted meanwhile, each step once", () =>
+  it.effect("a run that is interrupted at a rollback exit still undoes each step exactly once", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = {
@@ -172,7 +179,7 @@ describe("an exit that rolls back", () => {
     })
   )
 
-  it.effect("loses no failure when it is interrupted meanwhile", () =>
+  it.effect("a run that is interrupted at a rollback exit still reports a failed compensation, as a defect", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const hotel = () => Effect.andThen(Effect.sleep(100), Effect.fail(noRefund))
@@ -188,8 +195,8 @@ describe("an exit that rolls back", () => {
   )
 })
 
-describe("a normal exit", () => {
-  it.effect("undoes nothing", () =>
+describe("normal exits", () => {
+  it.effect("a run that reaches a normal exit undoes nothing", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       expect(yield* valueOf(trip(written(ledger), booked).run("4A"))).toEqual({ _tag: "Booked", payload: "enjoy" })
@@ -197,7 +204,7 @@ describe("a normal exit", () => {
     })
   )
 
-  it.effect("undoes nothing either when what runs the workflow is interrupted right after, or fails", () =>
+  it.effect("a finished run is not undone when the code that ran it later fails or is interrupted", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = trip(written(ledger), booked)
@@ -210,7 +217,7 @@ describe("a normal exit", () => {
     })
   )
 
-  it.effect("is not reached by a run that its last step interrupts: it is undone", () =>
+  it.effect("a run that is interrupted by its own last step is rolled back instead of reaching the exit", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const fibers: Array<Fiber.Fiber<unknown, unknown>> = []
@@ -234,7 +241,7 @@ describe("a normal exit", () => {
     })
   )
 
-  it.effect("of one run leaves what another run of the workflow has to undo", () =>
+  it.effect("among concurrent runs of one workflow, only the failed run is rolled back", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const undos = {

@@ -1,4 +1,6 @@
-/** A child in memory fails, its refund fails too, and its parent could continue without it. */
+/**
+ * An in-memory child workflow fails and so does its compensation, while its parent could continue without the child.
+ */
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { expect, it } from "vitest"
@@ -29,7 +31,7 @@ const asking = (first: string) =>
     { concurrency: 1 }
   )
 
-it("fails the parent if its join cannot see the failed refund", async () => {
+it("a child's failed compensation fails the parent if `Join.any` would otherwise hide the error", async () => {
   const refunds: Array<string> = []
   const race = (first: string) =>
     play(Effect.provide(Job.implement({ Work: asking(first).join(Join.any, done) }).run(0), hotel(refunds)))
@@ -42,7 +44,7 @@ it("fails the parent if its join cannot see the failed refund", async () => {
   expect(refunds).toEqual(["full", "free"])
 })
 
-it("logs a failed refund that a join or a catch receives", async () => {
+it("a child's failed compensation is logged as a warning when `Join.allSettled` or a catch handler receives the error", async () => {
   const warnings = ["Compensations of a child workflow failed"]
   const error = { _tag: "CompensationFailed" }
   const settled = Job.implement({ Work: asking("stuck").join(Join.allSettled, done) })

@@ -1,4 +1,6 @@
-/** Compensations that fail: the others still run, and the run says what could not be undone. */
+/**
+ * When a compensation fails, the other compensations still run, and the run reports which steps could not be undone.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, type Exit, Fiber, Option, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -30,8 +32,8 @@ const compensationFailure = <A, E>(exit: Exit.Exit<A, E>): CompensationFailed =>
   throw new Error(`ended otherwise: ${Cause.pretty(causeOf(exit))}`)
 }
 
-describe("CompensationFailed", () => {
-  it.effect("takes the place of the failure, which it holds as its cause, unchanged", () =>
+describe("the `CompensationFailed` error", () => {
+  it.effect("`CompensationFailed` replaces the run's original error, and keeps that error as its `cause`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, failing)
@@ -45,44 +47,48 @@ describe("CompensationFailed", () => {
     })
   )
 
-  it.effect("names each step that could not be undone, the last one first; the others have been", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const noLanding = new Error("no landing")
-      const workflow = trip({ hotel: () => Effect.fail(noRefund), flight: () => Effect.die(noLanding) }, failing)
-      const { failures } = compensationFailure(yield* settle(workflow.run("4A")))
-      expect(failures.map(({ cause, ...step }) => ({ ...step, why: Cause.squash(cause) }))).toEqual([
-        { workflow: "Trip", state: "Hotel", target: "Car", payload: "room 7", why: noRefund },
-        { workflow: "Trip", state: "Flight", target: "Hotel", payload: "seat 4A", why: noLanding }
-      ])
-      yield* settle(trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, failing).run("4A"))
-      expect(ledger.undone).toEqual(["flight"])
-    })
+  it.effect(
+    "`failures` lists each step that could not be undone, latest first, and the remaining compensations still run",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const noLanding = new Error("no landing")
+        const workflow = trip({ hotel: () => Effect.fail(noRefund), flight: () => Effect.die(noLanding) }, failing)
+        const { failures } = compensationFailure(yield* settle(workflow.run("4A")))
+        expect(failures.map(({ cause, ...step }) => ({ ...step, why: Cause.squash(cause) }))).toEqual([
+          { workflow: "Trip", state: "Hotel", target: "Car", payload: "room 7", why: noRefund },
+          { workflow: "Trip", state: "Flight", target: "Hotel", payload: "seat 4A", why: noLanding }
+        ])
+        yield* settle(trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, failing).run("4A"))
+        expect(ledger.undone).toEqual(["flight"])
+      })
   )
 
-  it.effect("names the branch or the item, with what it produced", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const split = Round.split("Work", { a: () => succeedAfter(10, "A"), b: () => succeedAfter(20, "B") })
-        .compensate({ a: () => Effect.fail(noRefund), b: ({ value }) => ledger.undo(value) })
-        .join(Join.all, ({ to }) => to.After("joined"))
-      const branches = compensationFailure(yield* settle(round(ledger, split, Effect.fail(boom)).run("x"))).failures
-      expect(branches).toMatchObject([{ workflow: "Round", state: "Work", branch: "a", payload: "A" }])
-      expect(branches[0]).not.toHaveProperty("target")
-      const forEach = Round.forEach(
-        "Work",
-        () => ["A", "B"],
-        ({ item }) => item
-      )
-        .compensate(({ index, value }) => (index === 1 ? Effect.fail(noRefund) : ledger.undo(value)))
-        .join(Join.all, ({ to }) => to.After("joined"))
-      const items = compensationFailure(yield* settle(round(ledger, forEach, Effect.fail(boom)).run("x"))).failures
-      expect(items).toMatchObject([{ workflow: "Round", state: "Work", branch: 1, payload: "B" }])
-      expect(ledger.undone).toEqual(["B", "before", "A", "before"])
-    })
+  it.effect(
+    "a failed compensation of a branch or item is reported with the branch name or item index, and its result",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const split = Round.split("Work", { a: () => succeedAfter(10, "A"), b: () => succeedAfter(20, "B") })
+          .compensate({ a: () => Effect.fail(noRefund), b: ({ value }) => ledger.undo(value) })
+          .join(Join.all, ({ to }) => to.After("joined"))
+        const branches = compensationFailure(yield* settle(round(ledger, split, Effect.fail(boom)).run("x"))).failures
+        expect(branches).toMatchObject([{ workflow: "Round", state: "Work", branch: "a", payload: "A" }])
+        expect(branches[0]).not.toHaveProperty("target")
+        const forEach = Round.forEach(
+          "Work",
+          () => ["A", "B"],
+          ({ item }) => item
+        )
+          .compensate(({ index, value }) => (index === 1 ? Effect.fail(noRefund) : ledger.undo(value)))
+          .join(Join.all, ({ to }) => to.After("joined"))
+        const items = compensationFailure(yield* settle(round(ledger, forEach, Effect.fail(boom)).run("x"))).failures
+        expect(items).toMatchObject([{ workflow: "Round", state: "Work", branch: 1, payload: "B" }])
+        expect(ledger.undone).toEqual(["B", "before", "A", "before"])
+      })
   )
 
-  it.effect("holds a defect or a time that was up as it holds a failure", () =>
+  it.effect("a defect or `RunTimeout` that triggered the rollback becomes the `cause` of `CompensationFailed`", () =>
     Effect.gen(function* () {
       const undos = { ...written(new Ledger()), hotel: () => Effect.fail(noRefund) }
       const defect = new Error("dead")
@@ -93,7 +99,7 @@ describe("CompensationFailed", () => {
     })
   )
 
-  it.effect("says in its message whose compensations failed, and why, and why the run was rolled back", () =>
+  it.effect("the message lists the failed compensations, their errors, and the error that triggered the rollback", () =>
     Effect.gen(function* () {
       const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.die(new Error("no landing")) }
       const { message } = compensationFailure(yield* settle(trip(undos, failing).run("4A", { id: "run-1" })))
@@ -106,7 +112,7 @@ describe("CompensationFailed", () => {
     })
   )
 
-  it("names of many steps the first few, and says how many more there are", () => {
+  it("with 200,000 failed compensations, the message names the first three and counts the rest", () => {
     const steps = Array.from({ length: 200_000 }, (_, index) => ({
       workflow: "Trip",
       state: `Step${index}`,
@@ -126,52 +132,61 @@ describe("CompensationFailed", () => {
     ])
   })
 
-  it.effect("keeps its causes as they are, and has them and the errors in them as JSON, and back", () =>
-    Effect.gen(function* () {
-      const cause = causeOf(yield* settle(trip(written(new Ledger()), failing).run("4A", { id: "run-1" })))
-      const landing = Cause.die(new Error("no landing", { cause: new Error("fog") }))
-      const failure = new CompensationFailed({
-        workflow: "Trip",
-        runId: "run-1",
-        cause,
-        failures: [{ workflow: "Trip", state: "Flight", target: "Hotel", payload: new Date(0), cause: landing }],
-        untried: []
+  it.effect(
+    "`CompensationFailed` keeps its message and nested errors when it is encoded as JSON and decoded again",
+    () =>
+      Effect.gen(function* () {
+        const cause = causeOf(yield* settle(trip(written(new Ledger()), failing).run("4A", { id: "run-1" })))
+        const landing = Cause.die(new Error("no landing", { cause: new Error("fog") }))
+        const failure = new CompensationFailed({
+          workflow: "Trip",
+          runId: "run-1",
+          cause,
+          failures: [{ workflow: "Trip", state: "Flight", target: "Hotel", payload: new Date(0), cause: landing }],
+          untried: []
+        })
+        expect(failure.cause).toBe(cause)
+        expect(failure.failures[0]!.cause).toBe(landing)
+        expect(Option.getOrThrow(Workflow.failureContext(failure.cause))).toMatchObject({
+          state: "Car",
+          runId: "run-1"
+        })
+        const json = JSON.parse(JSON.stringify(failure))
+        expect(json).toMatchObject({
+          _tag: "CompensationFailed",
+          message: failure.message,
+          cause: [{ _tag: "Fail", error: { _tag: "Boom", id: "car" } }],
+          failures: [
+            { payload: "1970-01-01T00:00:00.000Z", cause: [{ _tag: "Die", defect: { message: "no landing" } }] }
+          ]
+        })
+        for (const encoded of [json, yield* Schema.encodeEffect(CompensationFailed)(failure)]) {
+          const back = yield* Schema.decodeUnknownEffect(CompensationFailed)(encoded)
+          expect(back.message).toBe(failure.message)
+          expect(Cause.squash(back.cause)).toMatchObject({ _tag: "Boom", id: "car" })
+          expect(Cause.squash(back.failures[0]!.cause)).toBeInstanceOf(Error)
+        }
       })
-      expect(failure.cause).toBe(cause)
-      expect(failure.failures[0]!.cause).toBe(landing)
-      expect(Option.getOrThrow(Workflow.failureContext(failure.cause))).toMatchObject({ state: "Car", runId: "run-1" })
-      const json = JSON.parse(JSON.stringify(failure))
-      expect(json).toMatchObject({
-        _tag: "CompensationFailed",
-        message: failure.message,
-        cause: [{ _tag: "Fail", error: { _tag: "Boom", id: "car" } }],
-        failures: [{ payload: "1970-01-01T00:00:00.000Z", cause: [{ _tag: "Die", defect: { message: "no landing" } }] }]
-      })
-      for (const encoded of [json, yield* Schema.encodeEffect(CompensationFailed)(failure)]) {
-        const back = yield* Schema.decodeUnknownEffect(CompensationFailed)(encoded)
-        expect(back.message).toBe(failure.message)
-        expect(Cause.squash(back.cause)).toMatchObject({ _tag: "Boom", id: "car" })
-        expect(Cause.squash(back.failures[0]!.cause)).toBeInstanceOf(Error)
-      }
-    })
   )
 
-  it.effect("carries where the run failed, and is caught by its tag", () =>
-    Effect.gen(function* () {
-      const workflow = trip({ ...written(new Ledger()), hotel: () => Effect.fail(noRefund) }, failing)
-      const exit = yield* settle(workflow.run("4A"))
-      const context = Option.getOrThrow(Workflow.failureContext(causeOf(exit)))
-      expect(context).toMatchObject({ workflow: "Trip", state: "Car", path: ["Flight", "Hotel", "Car"] })
-      const caught = Effect.catchTag(workflow.run("4A"), "CompensationFailed", ({ failures }) =>
-        Effect.succeed(failures.map(({ state }) => state))
-      )
-      expect(yield* valueOf(caught)).toEqual(["Hotel"])
-    })
+  it.effect(
+    "`CompensationFailed` records the state in which the run failed, and can be caught with `Effect.catchTag`",
+    () =>
+      Effect.gen(function* () {
+        const workflow = trip({ ...written(new Ledger()), hotel: () => Effect.fail(noRefund) }, failing)
+        const exit = yield* settle(workflow.run("4A"))
+        const context = Option.getOrThrow(Workflow.failureContext(causeOf(exit)))
+        expect(context).toMatchObject({ workflow: "Trip", state: "Car", path: ["Flight", "Hotel", "Car"] })
+        const caught = Effect.catchTag(workflow.run("4A"), "CompensationFailed", ({ failures }) =>
+          Effect.succeed(failures.map(({ state }) => state))
+        )
+        expect(yield* valueOf(caught)).toEqual(["Hotel"])
+      })
   )
 })
 
-describe("an interrupted run", () => {
-  it.effect("keeps CompensationFailed as its one defect, beside the interruption", () =>
+describe("a failed compensation in an interrupted run", () => {
+  it.effect("the run ends with both the interruption and a single `CompensationFailed` defect", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, () => Effect.never)
@@ -187,7 +202,7 @@ describe("an interrupted run", () => {
     })
   )
 
-  it.effect("keeps no other defect when it was a branch that could not be undone", () =>
+  it.effect("a branch whose compensation fails produces exactly one `CompensationFailed` defect", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
@@ -202,8 +217,8 @@ describe("an interrupted run", () => {
   )
 })
 
-describe("a compensation", () => {
-  it.effect("that dies or interrupts itself does not stop the others", () =>
+describe("executing a compensation", () => {
+  it.effect("a compensation that dies or interrupts itself does not stop the other compensations", () =>
     Effect.gen(function* () {
       for (const hotel of [() => Effect.die("dead"), () => Effect.interrupt]) {
         const ledger = new Ledger()
@@ -214,7 +229,7 @@ describe("a compensation", () => {
     })
   )
 
-  it.effect("that interrupts itself says so", () =>
+  it.effect("a compensation that interrupts itself is listed in `failures` with the interruption as its cause", () =>
     Effect.gen(function* () {
       const workflow = trip({ ...written(new Ledger()), hotel: () => Effect.interrupt }, failing)
       const [hotel] = compensationFailure(yield* settle(workflow.run("4A"))).failures
@@ -222,7 +237,7 @@ describe("a compensation", () => {
     })
   )
 
-  it.effect("that is a plain function dies by throwing, and else has done its work", () =>
+  it.effect("a synchronous compensation succeeds if it returns, and is reported as failed if it throws", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const defect = new Error("thrown")
@@ -248,7 +263,7 @@ describe("a compensation", () => {
     })
   )
 
-  it.effect("that is a generator is run to its end", () =>
+  it.effect("a compensation written as a generator runs to completion", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Trip.implement({
@@ -271,7 +286,7 @@ describe("a compensation", () => {
     })
   )
 
-  it.effect("releases what it has acquired before the next one begins, also when it fails", () =>
+  it.effect("a compensation releases its resources before the next compensation starts, even if it fails", () =>
     Effect.gen(function* () {
       for (const fails of [false, true]) {
         const time = new Timeline()
@@ -285,9 +300,9 @@ describe("a compensation", () => {
     })
   )
 
-  it.effect("is given the input, the id and the store of its run", () =>
+  it.effect("a compensation receives the run's input, id and store", () =>
     Effect.gen(function* () {
-      class Noted extends Workflow.define("Noted")
+      class WithStore extends Workflow.define("Noted")
         .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
         .state("First", Schema.String, ["Second"])
         .state("Second", Schema.String, ["Third"])
@@ -295,14 +310,14 @@ describe("a compensation", () => {
         .exit("Done", Schema.Void)
         .start("First") {}
       const ledger = new Ledger()
-      const workflow = Noted.implement({
-        First: Noted.task("First", ({ to }) => to.Second("one")).compensate({
+      const workflow = WithStore.implement({
+        First: WithStore.task("First", ({ to }) => to.Second("one")).compensate({
           *Second({ input, payload, run, store }) {
             yield* store.append("notes", payload)
             for (const note of [run.id, input, ...(yield* store.get("notes"))]) ledger.undone.push(note)
           }
         }),
-        Second: Noted.task("Second", ({ to }) => to.Third()).compensate({
+        Second: WithStore.task("Second", ({ to }) => to.Third()).compensate({
           Third: ({ store }) => store.append("notes", "two")
         }),
         Third: ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done()) : failing())
@@ -314,13 +329,13 @@ describe("a compensation", () => {
 })
 
 describe("a join whose branches cannot be undone", () => {
-  /** What a join that fails leaves behind: branch `a` cannot be undone. */
+  /** A join that fails because of branch `b`, after which the compensation of branch `a` fails. */
   const stuck = () =>
     Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
       .compensate({ a: () => Effect.fail(noRefund) })
       .join(Join.all, ({ to }) => to.After("joined"))
 
-  it.effect("ends the run: nothing is tried again or caught", () =>
+  it.effect("a failed branch compensation ends the run, bypassing the state's `retry` and `catch`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = stuck()
@@ -334,7 +349,7 @@ describe("a join whose branches cannot be undone", () => {
     })
   )
 
-  it.effect("ends the run, too, when it was a limit that stopped the branches", () =>
+  it.effect("a branch compensation that fails after a join timeout ends the run, bypassing `retry` and `catch`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
@@ -349,23 +364,25 @@ describe("a join whose branches cannot be undone", () => {
     })
   )
 
-  it.effect("tells the compensations of the states before why the run failed, and not how it was undone", () =>
-    Effect.gen(function* () {
-      const causes: Array<Cause.Cause<unknown>> = []
-      const workflow = Round.implement({
-        Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
-          Work: ({ cause }) => void causes.push(cause)
-        }),
-        Work: stuck().catch(({ to }) => to.Recovered("never")),
-        After: ({ payload, to }) => to.Done(payload),
-        Recovered: ({ payload, to }) => to.Done(payload)
+  it.effect(
+    "compensations of earlier states receive the original error as their cause, not the error of the failed compensation",
+    () =>
+      Effect.gen(function* () {
+        const causes: Array<Cause.Cause<unknown>> = []
+        const workflow = Round.implement({
+          Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
+            Work: ({ cause }) => void causes.push(cause)
+          }),
+          Work: stuck().catch(({ to }) => to.Recovered("never")),
+          After: ({ payload, to }) => to.Done(payload),
+          Recovered: ({ payload, to }) => to.Done(payload)
+        })
+        yield* settle(workflow.run("x"))
+        expect(causes.flatMap((cause) => cause.reasons)).toMatchObject([{ _tag: "Fail", error: { id: "b" } }])
       })
-      yield* settle(workflow.run("x"))
-      expect(causes.flatMap((cause) => cause.reasons)).toMatchObject([{ _tag: "Fail", error: { id: "b" } }])
-    })
   )
 
-  it.effect("that is interrupted before a branch has succeeded has nothing that could not be undone", () =>
+  it.effect("a run that is interrupted before any branch has succeeded ends without `CompensationFailed`", () =>
     Effect.gen(function* () {
       const fiber = yield* Effect.forkChild(round(new Ledger(), stuck()).run("x"))
       yield* TestClock.adjust(5)

@@ -1,4 +1,4 @@
-/** Steps before a final place are never undone. */
+/** Once a run enters a state or exit marked `final`, its earlier steps are never undone. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Fiber, Latch, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -23,18 +23,20 @@ const undoneAfter = (signals: ReadonlyArray<Sent>, hours = 1) =>
     return undone
   })
 
-describe("a final state", () => {
-  it.effect.each<ReadonlyArray<Sent>[]>([[[]], [["Break"]], [["Refuse"]]])("keeps settled months after %j", ([end]) =>
-    Effect.map(undoneAfter(["Settle", "Renew", "Settle", "Renew", ...end!]), (undone) =>
-      assert.deepStrictEqual(undone, refundsOf(3))
-    )
+describe("states marked `final`", () => {
+  it.effect.each<ReadonlyArray<Sent>[]>([[[]], [["Break"]], [["Refuse"]]])(
+    "a rollback undoes only the steps since the last final state, when the run ends after the signals %j",
+    ([end]) =>
+      Effect.map(undoneAfter(["Settle", "Renew", "Settle", "Renew", ...end!]), (undone) =>
+        assert.deepStrictEqual(undone, refundsOf(3))
+      )
   )
 
-  it.effect("keeps the step that leads to it", () =>
+  it.effect("the step that leads to a final state is not undone", () =>
     Effect.map(undoneAfter(["Settle"]), (undone) => assert.deepStrictEqual(undone, []))
   )
 
-  it.effect("is entered when a delayed transition takes effect", () =>
+  it.effect("a delayed transition to a final state prevents rollback only once the delay has passed", () =>
     Effect.gen(function* () {
       assert.deepStrictEqual(yield* undoneAfter(["SettleLater"], 23), ["unsettle 1", ...refundsOf(1)])
       assert.deepStrictEqual(yield* undoneAfter(["SettleLater"], 25), [])
@@ -42,46 +44,50 @@ describe("a final state", () => {
   )
 })
 
-it.effect.each(["Kept", "Done"] as const)("a run that is interrupted in the step before '%s' is undone", (target) =>
-  Effect.gen(function* () {
-    const Sale = Workflow.define("Sale")
-      .places({
-        Pay: { to: { Kept: true, Done: true } },
-        Kept: { final: true, to: { Done: true } },
-        Done: { final: true }
+it.effect.each(["Kept", "Done"] as const)(
+  "a step is undone if the run is interrupted before it enters the final state or exit '%s'",
+  (target) =>
+    Effect.gen(function* () {
+      const Sale = Workflow.define("Sale")
+        .places({
+          Pay: { to: { Kept: true, Done: true } },
+          Kept: { final: true, to: { Done: true } },
+          Done: { final: true }
+        })
+        .start("Pay")
+      const paid = Latch.makeUnsafe()
+      let refunds = 0
+      const refund = () => void refunds++
+      const sale = Sale.implement({
+        Pay: Sale.task("Pay", ({ to }) => Effect.as(paid.await, target === "Kept" ? to.Kept() : to.Done())).compensate(
+          { Kept: refund, Done: refund },
+          { uninterruptible: true }
+        ),
+        Kept: ({ to }) => to.Done()
       })
-      .start("Pay")
-    const paid = Latch.makeUnsafe()
-    let refunds = 0
-    const refund = () => void refunds++
-    const sale = Sale.implement({
-      Pay: Sale.task("Pay", ({ to }) => Effect.as(paid.await, target === "Kept" ? to.Kept() : to.Done())).compensate(
-        { Kept: refund, Done: refund },
-        { uninterruptible: true }
-      ),
-      Kept: ({ to }) => to.Done()
+      const fiber = yield* Effect.forkChild(sale.run(), { startImmediately: true })
+      fiber.interruptUnsafe()
+      yield* paid.open
+      yield* Fiber.await(fiber)
+      assert.strictEqual(refunds, 1)
     })
-    const fiber = yield* Effect.forkChild(sale.run(), { startImmediately: true })
-    fiber.interruptUnsafe()
-    yield* paid.open
-    yield* Fiber.await(fiber)
-    assert.strictEqual(refunds, 1)
-  })
 )
 
-it.effect.each(basketCases)("a caller undoes only what is not final in its callees: %s", ([way, expected]) =>
-  Effect.gen(function* () {
-    const undone: Array<string> = []
-    const note = (what: string) => void undone.push(what)
-    const fiber = yield* Effect.forkChild(Effect.provide(basket(note).run(way), Workflow.layer(payment(note))))
-    yield* TestClock.adjust("1 hour")
-    yield* Fiber.await(fiber)
-    assert.deepStrictEqual(undone, [...expected])
-  })
+it.effect.each(basketCases)(
+  "a parent's rollback skips the steps that its children have made final: %s",
+  ([way, expected]) =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      const note = (what: string) => void undone.push(what)
+      const fiber = yield* Effect.forkChild(Effect.provide(basket(note).run(way), Workflow.layer(payment(note))))
+      yield* TestClock.adjust("1 hour")
+      yield* Fiber.await(fiber)
+      assert.deepStrictEqual(undone, [...expected])
+    })
 )
 
-it("refuses `final` with `rollback`", () => {
-  // As a program without types would write it.
+it("a definition is rejected if a state or exit has both `final` and `rollback`", () => {
+  // The cast bypasses the compiler's check, as plain JavaScript would.
   const both = { final: true, rollback: true } as {}
   const begun = Workflow.define("Both").state("A", Schema.Void, ["B"])
   const message = /exit 'B' cannot have both 'final' and 'rollback': remove one/
@@ -93,7 +99,7 @@ it("refuses `final` with `rollback`", () => {
   )
 })
 
-it("is shown in pictures, of states and of exits", () => {
+it("Mermaid and DOT diagrams mark final states and final exits", () => {
   const marks = (text: string) => text.split("final").length - 1
   assert.strictEqual(marks(Diagram.mermaid(Billing)), 1)
   assert.strictEqual(marks(Diagram.dot(Payment)), 2)

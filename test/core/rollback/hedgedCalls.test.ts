@@ -1,3 +1,7 @@
+/**
+ * A hedge is a guard that starts a second attempt while the first is still running. Around a child workflow, it must
+ * not cause a double charge.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Effect, Fiber, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -45,7 +49,7 @@ const searches = {
 }
 
 interface Child {
-  /** Time of each request of `Ask`, in seconds. Its answer is the number of the request. */
+  /** How long each request in the state `Ask` takes, in seconds. Each request returns its own sequence number. */
   readonly asks: ReadonlyArray<number>
   /** Whether `Use` charges, which takes three seconds. */
   readonly charges?: true
@@ -80,41 +84,46 @@ const play = (around: keyof typeof searches, parent: "memory" | "journal", { ask
     return { answer: payload, seconds: Math.round(at / 1000), charges: keys.size, warnings: warnings.length }
   })
 
-describe.each(Object.keys(searches) as Array<keyof typeof searches>)("a hedge around %s", (around) => {
-  describe.each(["memory", "journal"] as const)("of a parent in %s", (parent) => {
-    it.effect("overtakes a child that only reads", () =>
-      Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
-        expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
+describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
+  "a hedge (a second, concurrent attempt) around %s",
+  (around) => {
+    describe.each(["memory", "journal"] as const)("with the parent run in %s", (parent) => {
+      it.effect("a faster second child wins if neither child uses an idempotency key", () =>
+        Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
+          expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
+        )
       )
-    )
 
-    it.effect("charges once if the later child reads its key first", () =>
-      Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
-        expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
+      it.effect("only one charge is made if the second child reads its idempotency key first", () =>
+        Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
+          expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
+        )
       )
-    )
 
-    it.effect("charges once if the earlier child reads its key while the later one works", () =>
-      Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
-        expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
+      it.effect(
+        "only one charge is made if the first child reads its idempotency key while the second is still running",
+        () =>
+          Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
+            expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
+          )
       )
-    )
 
-    it.effect("charges once if both are ready at the same moment", () =>
-      Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
-    )
-
-    // A durable parent refuses a child in memory that leaves it a durable run to undo.
-    if (around === "a call of a call" && parent === "journal") return
-    it.effect("starts no second durable child, and says so", () =>
-      Effect.map(play(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
-        expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
+      it.effect("only one charge is made if both children read their idempotency keys at the same moment", () =>
+        Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
       )
-    )
-  })
-})
 
-describe("a guard around a call", () => {
+      // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
+      if (around === "a call of a call" && parent === "journal") return
+      it.effect("a durable child is not started a second time, and a warning is logged", () =>
+        Effect.map(play(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
+          expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
+        )
+      )
+    })
+  }
+)
+
+describe("a guard around a child workflow call", () => {
   const found = Search.task(
     "Find",
     Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
@@ -124,7 +133,7 @@ describe("a guard around a call", () => {
   const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
     passing(Effect.provide(search.run(), Workflow.layer(lookup)))
 
-  it.effect("that repeats it after a success gives each child its own keys", () =>
+  it.effect("a guard that repeats a successful call gives each child different idempotency keys", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       yield* running(Search.implement({ Find: found.guard((work) => Effect.repeat(work, { times: 2 })) }), paying(keys))
@@ -132,30 +141,32 @@ describe("a guard around a call", () => {
     })
   )
 
-  it.effect("lets only one start use the key of the function for the outcome", () =>
-    Effect.gen(function* () {
-      const charged: Array<readonly [string, number]> = []
-      let asked = 0
-      const lookup = Lookup.implement({
-        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), "2 seconds"),
-        Use: ({ payload, to }) => to.Found(payload)
-      })
-      const Find = Search.task(
-        "Find",
-        Workflow.call(Lookup, () => undefined, {
-          Found: ({ result, run, to }) => {
-            charged.push([run.idempotencyKey, result])
-            return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
-          }
+  it.effect(
+    "when a guard races two calls, only one of them uses the idempotency key in the handler for the child's outcome",
+    () =>
+      Effect.gen(function* () {
+        const charged: Array<readonly [string, number]> = []
+        let asked = 0
+        const lookup = Lookup.implement({
+          Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), "2 seconds"),
+          Use: ({ payload, to }) => to.Found(payload)
         })
-      ).guard(hedge)
-      expect(yield* running(Search.implement({ Find }), lookup)).toMatchObject({ payload: 1 })
-      expect(charged).toHaveLength(1)
-    })
+        const Find = Search.task(
+          "Find",
+          Workflow.call(Lookup, () => undefined, {
+            Found: ({ result, run, to }) => {
+              charged.push([run.idempotencyKey, result])
+              return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
+            }
+          })
+        ).guard(hedge)
+        expect(yield* running(Search.implement({ Find }), lookup)).toMatchObject({ payload: 1 })
+        expect(charged).toHaveLength(1)
+      })
   )
 
   it.effect.each(["a hedge", "a timeout and a retry"] as const)(
-    "gives a function that %s has left behind no other key",
+    "a handler abandoned by %s cannot obtain a second idempotency key by reading it late",
     (policy) =>
       Effect.gen(function* () {
         const late: Array<() => string> = []
@@ -185,27 +196,32 @@ describe("a guard around a call", () => {
       })
   )
 
-  it.effect("takes turns if a branch beside the call waits for a signal", () =>
-    Effect.gen(function* () {
-      class Vote extends Workflow.define("Vote")
-        .signal("Yes", Schema.Void)
-        .state("Count", Schema.Void, ["Done"])
-        .exit("Done")
-        .start("Count") {}
-      const times = [60, 1]
-      const lookup = Lookup.implement({
-        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(1)), times.shift()! * 1000),
-        Use: ({ run, to }) => to.Found(run.idempotencyKey.length)
+  it.effect(
+    "a split with a child call and a branch that waits for a signal still completes when a guard races two attempts",
+    () =>
+      Effect.gen(function* () {
+        class Vote extends Workflow.define("Vote")
+          .signal("Yes", Schema.Void)
+          .state("Count", Schema.Void, ["Done"])
+          .exit("Done")
+          .start("Count") {}
+        const times = [60, 1]
+        const lookup = Lookup.implement({
+          Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(1)), times.shift()! * 1000),
+          Use: ({ run, to }) => to.Found(run.idempotencyKey.length)
+        })
+        const Count = Vote.split("Count", {
+          yes: Workflow.signal("Yes"),
+          found: Workflow.call(Lookup, () => undefined)
+        })
+          .join(Join.all, ({ to }) => to.Done())
+          .guard(hedge)
+        const voting = Effect.flatMap(Vote.implement({ Count }).fork(), (run) =>
+          Effect.andThen(Effect.delay(run.signal("Yes"), 1500), Fiber.join(run.fiber))
+        )
+        expect(yield* passing(Effect.provide(voting, [Workflow.layer(lookup), Logger.layer([])]))).toMatchObject({
+          _tag: "Done"
+        })
       })
-      const Count = Vote.split("Count", { yes: Workflow.signal("Yes"), found: Workflow.call(Lookup, () => undefined) })
-        .join(Join.all, ({ to }) => to.Done())
-        .guard(hedge)
-      const voting = Effect.flatMap(Vote.implement({ Count }).fork(), (run) =>
-        Effect.andThen(Effect.delay(run.signal("Yes"), 1500), Fiber.join(run.fiber))
-      )
-      expect(yield* passing(Effect.provide(voting, [Workflow.layer(lookup), Logger.layer([])]))).toMatchObject({
-        _tag: "Done"
-      })
-    })
   )
 })

@@ -1,3 +1,7 @@
+/**
+ * A hedge is a guard that starts a second attempt while the first is still running. It must not charge twice, or refund
+ * the winner's charge.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -27,17 +31,21 @@ const play = (undo: "nothing" | "completed work" | "unfinished work") =>
     return { charges: charges.size, warnings }
   })
 
-describe("two runs with a hedged charge", () => {
+describe("a guard that races two attempts of a charge", () => {
   it.effect.each([
     ["nothing", 0],
     ["unfinished work", 1]
-  ] as const)("pay once each if the state undoes %s", ([undo, warnings]) =>
+  ] as const)("each run is charged exactly once if the state has a compensation for %s", ([undo, warnings]) =>
     Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
   )
 
-  it.effect("are warned once if the state undoes only completed work", () =>
-    Effect.map(play("completed work"), ({ warnings }) =>
-      expect(warnings).toEqual([expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)])
-    )
+  it.effect(
+    "a state that compensates only completed work logs one warning across two runs, recommending `.retry`",
+    () =>
+      Effect.map(play("completed work"), ({ warnings }) =>
+        expect(warnings).toEqual([
+          expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)
+        ])
+      )
   )
 })

@@ -1,4 +1,7 @@
-/** Branches and items that have succeeded: undone at once when their join fails, or when the run fails later. */
+/**
+ * Successful branches and items are undone immediately if their join fails, or during the rollback if the run fails
+ * later.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit } from "effect"
 import { Join } from "sluice"
@@ -20,7 +23,7 @@ import { Timeline } from "../../support/timeline.ts"
 
 const boom = new Boom({ id: "later" })
 
-/** What each strategy has let succeed, of three branches that succeed one after the other. */
+/** For each join rule, the branches that get to succeed when three branches would succeed one after another. */
 const successes: Readonly<Record<string, ReadonlyArray<string>>> = {
   all: ["a", "b", "c"],
   any: ["a"],
@@ -37,7 +40,7 @@ const successes: Readonly<Record<string, ReadonlyArray<string>>> = {
   partialTimeout: ["a", "b", "c"]
 }
 
-/** Strategies that fail although a branch has succeeded, when the second and the third fail. */
+/** Join rules that fail if the first of three branches succeeds and the other two fail. */
 const failing: ReadonlyArray<{ readonly name: string; readonly strategy: Strategy; readonly failsAt: number }> = [
   { name: "all", strategy: Join.all, failsAt: 20 },
   { name: "atLeast", strategy: Join.atLeast(2), failsAt: 30 },
@@ -69,7 +72,7 @@ const threeItems = (ledger: Ledger) =>
     ({ index, item }) => succeedAfter(10 * (index + 1), item)
   ).compensate(({ value }) => ledger.undo(value))
 
-describe.each(everyStrategy)("after a join by $name", ({ name, strategy }) => {
+describe.each(everyStrategy)("rolling back after the join rule $name is met", ({ name, strategy }) => {
   const expected = [...successes[name]!.toReversed(), "before"]
 
   it.effect("a run that fails later undoes the branches that had succeeded, the last one first", () =>
@@ -90,7 +93,7 @@ describe.each(everyStrategy)("after a join by $name", ({ name, strategy }) => {
     })
   )
 
-  it.effect("a run that ends well undoes nothing", () =>
+  it.effect("a run that succeeds undoes none of its branches", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = threeBranches(ledger).join(strategy, ({ to }) => to.After("joined"))
@@ -99,7 +102,7 @@ describe.each(everyStrategy)("after a join by $name", ({ name, strategy }) => {
     })
   )
 
-  it.effect("whose own function fails, the branches are undone at once", () =>
+  it.effect("if the join handler fails, the successful branches are undone before the catch handler runs", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = threeBranches(ledger)
@@ -111,7 +114,7 @@ describe.each(everyStrategy)("after a join by $name", ({ name, strategy }) => {
   )
 })
 
-describe.each(failing)("a join by $name that fails", ({ failsAt, strategy }) => {
+describe.each(failing)("when the join rule $name fails", ({ failsAt, strategy }) => {
   const fanned = (time: Timeline) =>
     Round.split("Work", {
       a: () => succeedAfter(10, "a"),
@@ -121,21 +124,23 @@ describe.each(failing)("a join by $name that fails", ({ failsAt, strategy }) => 
       .compensate({ a: () => Effect.andThen(Effect.sleep(100), time.mark("a undone")) })
       .join(strategy, ({ to }) => to.After("joined"))
 
-  it.effect("undoes what has succeeded before a catch sees the failure, and not again", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const time = new Timeline()
-      const work = fanned(time).catch(function* ({ to }) {
-        yield* time.mark("caught")
-        return to.Recovered("caught")
+  it.effect(
+    "the successful branch is undone before the catch handler runs, and not again when the run fails later",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const time = new Timeline()
+        const work = fanned(time).catch(function* ({ to }) {
+          yield* time.mark("caught")
+          return to.Recovered("caught")
+        })
+        expect(errorOf(yield* settle(round(ledger, work, Effect.fail(boom)).run("x")))).toBe(boom)
+        expect(time.entries).toEqual([`${failsAt + 100} a undone`, `${failsAt + 100} caught`])
+        expect(ledger.undone).toEqual(["before"])
       })
-      expect(errorOf(yield* settle(round(ledger, work, Effect.fail(boom)).run("x")))).toBe(boom)
-      expect(time.entries).toEqual([`${failsAt + 100} a undone`, `${failsAt + 100} caught`])
-      expect(ledger.undone).toEqual(["before"])
-    })
   )
 
-  it.effect("undoes what has succeeded before it is tried again", () =>
+  it.effect("the successful branch is undone before each retry", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const ledger = new Ledger()
@@ -159,7 +164,7 @@ describe.each(failing)("a join by $name that fails", ({ failsAt, strategy }) => 
     })
   )
 
-  it.effect("and ends the run, is undone before the states that came before it", () =>
+  it.effect("an uncaught join failure undoes the successful items before the earlier states", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(
@@ -175,23 +180,25 @@ describe.each(failing)("a join by $name that fails", ({ failsAt, strategy }) => 
   )
 })
 
-describe("the compensation of a branch", () => {
-  it.effect("is given what the branch produced, the payload of the state, and the cause", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const seen: Array<unknown> = []
-      const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-        .compensate({
-          a: ({ cause, input, payload, run, value }) =>
-            void seen.push({ value, payload, input, id: run.id, error: Cause.squash(cause) })
-        })
-        .join(Join.all, ({ to }) => to.After("joined"))
-      yield* settle(round(ledger, work).run("x", { id: "run-1" }))
-      expect(seen).toEqual([{ value: "a", payload: "x", input: "x", id: "run-1", error: new Boom({ id: "b" }) }])
-    })
+describe("compensations of branches and items", () => {
+  it.effect(
+    "a branch's compensation receives the branch's result, the state's payload and the cause of the rollback",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const seen: Array<unknown> = []
+        const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
+          .compensate({
+            a: ({ cause, input, payload, run, value }) =>
+              void seen.push({ value, payload, input, id: run.id, error: Cause.squash(cause) })
+          })
+          .join(Join.all, ({ to }) => to.After("joined"))
+        yield* settle(round(ledger, work).run("x", { id: "run-1" }))
+        expect(seen).toEqual([{ value: "a", payload: "x", input: "x", id: "run-1", error: new Boom({ id: "b" }) }])
+      })
   )
 
-  it.effect("of an item is given the item and its position, too", () =>
+  it.effect("an item's compensation receives the item and its index along with its result", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const seen: Array<unknown> = []
@@ -212,7 +219,7 @@ describe("the compensation of a branch", () => {
     })
   )
 
-  it.effect("is not called for a branch that failed, was stopped, or has none", () =>
+  it.effect("branches that failed or were interrupted are not compensated", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", {
@@ -229,7 +236,7 @@ describe("the compensation of a branch", () => {
     })
   )
 
-  it.effect("is called once when a branch dies, which ends the run", () =>
+  it.effect("a defect in one branch ends the run without a retry, and the successful branch is undone once", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const defect = new Error("dead")

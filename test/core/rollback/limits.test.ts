@@ -1,4 +1,4 @@
-/** Retries and timeouts of compensations, one by one and as a whole. */
+/** Retries and timeouts of individual compensations, and the timeout of a whole rollback. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Clock, Duration, Effect, Fiber, Schedule } from "effect"
 import { TestClock } from "effect/testing"
@@ -13,7 +13,7 @@ const noRefund = new Boom({ id: "no refund" })
 
 const failing = () => Effect.fail(boom)
 
-/** A trip whose hotel is undone as given, under options. */
+/** A trip whose hotel step has the given compensation and options. */
 const hotelWith = (ledger: Ledger, undo: () => Effect.Effect<unknown, unknown>, options: CompensationOptions) =>
   Trip.implement({
     Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).compensate({ Hotel: () => ledger.undo("flight") }),
@@ -22,7 +22,7 @@ const hotelWith = (ledger: Ledger, undo: () => Effect.Effect<unknown, unknown>, 
       payload === "" ? Effect.succeed(to.Booked("")) : payload === "-" ? Effect.succeed(to.Cancelled("")) : failing()
   })
 
-/** A compensation that fails so often, and writes when it is tried. */
+/** A compensation that fails the given number of times, and records each attempt in the timeline. */
 const flaky = (time: Timeline, failures: number) => {
   let tried = 0
   return () =>
@@ -34,8 +34,8 @@ const flaky = (time: Timeline, failures: number) => {
 
 const whyOf = ({ failures }: CompensationFailed) => failures.map(({ cause }) => Cause.squash(cause))
 
-describe("the retry of a compensation", () => {
-  it.effect("tries again until it succeeds, and the run fails with its own failure", () =>
+describe("retrying a compensation", () => {
+  it.effect("a compensation is retried until it succeeds, and the run then fails with its original error", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const time = new Timeline()
@@ -46,7 +46,7 @@ describe("the retry of a compensation", () => {
     })
   )
 
-  it.effect("gives up with the last failure", () =>
+  it.effect("a compensation that exhausts its retries is reported with its last error", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const time = new Timeline()
@@ -57,7 +57,7 @@ describe("the retry of a compensation", () => {
     })
   )
 
-  it.effect("does not try a defect again", () =>
+  it.effect("a compensation that dies with a defect is not retried", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const dying = () => Effect.andThen(time.mark("tried"), Effect.die("dead"))
@@ -69,21 +69,23 @@ describe("the retry of a compensation", () => {
 })
 
 describe("the timeout of a compensation", () => {
-  it.effect("is a CompensationTimeout among the failures; the others still run", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const time = new Timeline()
-      const slow = () => time.track("undo", Effect.never, 5)
-      const exit = yield* settle(hotelWith(ledger, slow, { timeout: "1 second" }).run("4A"))
-      const [why] = whyOf(errorOf(exit) as CompensationFailed)
-      expect(why).toEqual(new CompensationTimeout({ state: "Hotel", duration: Duration.seconds(1) }))
-      expect((why as CompensationTimeout).message).toBe("The compensation of state 'Hotel' took longer than 1s")
-      expect(time.entries).toEqual(["0 undo starts", "1005 undo interrupted"])
-      expect(ledger.undone).toEqual(["flight"])
-    })
+  it.effect(
+    "a compensation that times out is reported with `CompensationTimeout`, and the other compensations still run",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const time = new Timeline()
+        const slow = () => time.track("undo", Effect.never, 5)
+        const exit = yield* settle(hotelWith(ledger, slow, { timeout: "1 second" }).run("4A"))
+        const [why] = whyOf(errorOf(exit) as CompensationFailed)
+        expect(why).toEqual(new CompensationTimeout({ state: "Hotel", duration: Duration.seconds(1) }))
+        expect((why as CompensationTimeout).message).toBe("The compensation of state 'Hotel' took longer than 1s")
+        expect(time.entries).toEqual(["0 undo starts", "1005 undo interrupted"])
+        expect(ledger.undone).toEqual(["flight"])
+      })
   )
 
-  it.effect("bounds each attempt, not all of them", () =>
+  it.effect("a compensation's `timeout` applies to each attempt separately, not to all retries together", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       let tried = 0
@@ -98,7 +100,7 @@ describe("the timeout of a compensation", () => {
     })
   )
 
-  it.effect("holds in an interrupted run, too", () =>
+  it.effect("a compensation's `timeout` still applies when the run was interrupted", () =>
     Effect.gen(function* () {
       const workflow = Trip.implement({
         Flight: ({ to }) => to.Hotel("seat"),
@@ -114,25 +116,27 @@ describe("the timeout of a compensation", () => {
   )
 })
 
-describe("compensationTimeout", () => {
-  it.effect("cuts off the one that runs, and leaves the others untried", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const undos = { hotel: () => time.track("hotel", Effect.never), flight: () => time.mark("flight") }
-      const run = trip(undos, failing).run("4A", { id: "run-1", compensationTimeout: "10 seconds" })
-      const failure = errorOf(yield* settle(run)) as CompensationFailed
-      const step = { workflow: "Trip", state: "Hotel", target: "Car", payload: "room 7" }
-      expect(failure.failures).toMatchObject([step])
-      expect(whyOf(failure)).toEqual([new CompensationTimeout({ state: "Hotel", duration: Duration.seconds(10) })])
-      expect(failure.untried).toEqual([{ workflow: "Trip", state: "Flight", target: "Hotel", payload: "seat 4A" }])
-      expect(Cause.squash(failure.cause)).toBe(boom)
-      expect(failure.message).toContain("the compensations of 'Hotel' failed")
-      expect(failure.message).toContain("those of 'Flight' were not tried")
-      expect(time.entries).toEqual(["20 hotel starts", "10020 hotel interrupted"])
-    })
+describe("the `compensationTimeout` option", () => {
+  it.effect(
+    "when the timeout expires, the running compensation is interrupted and the remaining ones are listed in `untried`",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const undos = { hotel: () => time.track("hotel", Effect.never), flight: () => time.mark("flight") }
+        const run = trip(undos, failing).run("4A", { id: "run-1", compensationTimeout: "10 seconds" })
+        const failure = errorOf(yield* settle(run)) as CompensationFailed
+        const step = { workflow: "Trip", state: "Hotel", target: "Car", payload: "room 7" }
+        expect(failure.failures).toMatchObject([step])
+        expect(whyOf(failure)).toEqual([new CompensationTimeout({ state: "Hotel", duration: Duration.seconds(10) })])
+        expect(failure.untried).toEqual([{ workflow: "Trip", state: "Flight", target: "Hotel", payload: "seat 4A" }])
+        expect(Cause.squash(failure.cause)).toBe(boom)
+        expect(failure.message).toContain("the compensations of 'Hotel' failed")
+        expect(failure.message).toContain("those of 'Flight' were not tried")
+        expect(time.entries).toEqual(["20 hotel starts", "10020 hotel interrupted"])
+      })
   )
 
-  it.effect("bounds the whole, not each", () =>
+  it.effect("the timeout applies to the whole rollback, not to each compensation separately", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(
@@ -153,7 +157,7 @@ describe("compensationTimeout", () => {
     })
   )
 
-  it.effect("does not show when the rollback is in time", () =>
+  it.effect("a rollback that finishes in time is unaffected, and the run fails with its original error", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = trip(written(ledger), failing).run("4A", { compensationTimeout: "10 seconds" })
@@ -162,7 +166,7 @@ describe("compensationTimeout", () => {
     })
   )
 
-  it.effect("starts with the rollback, not with the run", () =>
+  it.effect("the timeout is measured from the start of the rollback, not from the start of the run", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const slow = () => Effect.andThen(Effect.sleep("1 minute"), Effect.fail(boom))
@@ -172,7 +176,7 @@ describe("compensationTimeout", () => {
     })
   )
 
-  it.effect("bounds the rollback of an interrupted run, and of one whose time is up", () =>
+  it.effect("the timeout limits the rollback of a run that was interrupted or timed out", () =>
     Effect.gen(function* () {
       const undos = { hotel: () => Effect.never, flight: () => Effect.void }
       const workflow = trip(undos, () => Effect.never)
@@ -187,7 +191,7 @@ describe("compensationTimeout", () => {
     })
   )
 
-  it.effect("bounds what is undone when a join fails", () =>
+  it.effect("the timeout limits the compensation of branches after a join fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const time = new Timeline()
@@ -205,7 +209,7 @@ describe("compensationTimeout", () => {
     })
   )
 
-  it.effect("and the limit of one compensation: what is over first counts", () =>
+  it.effect("if a compensation has its own `timeout` as well, the shorter of the two applies", () =>
     Effect.gen(function* () {
       const workflow = hotelWith(new Ledger(), () => Effect.never, { timeout: "10 seconds" })
       const limits = yield* Effect.forEach(["1 second", "1 minute"] as const, (compensationTimeout) =>
@@ -218,7 +222,7 @@ describe("compensationTimeout", () => {
     })
   )
 
-  it.effect("lets an uninterruptible compensation end, and tries no other", () =>
+  it.effect("an uninterruptible compensation may finish after the timeout, but no further compensation starts", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const stubborn = () => Effect.uninterruptible(Effect.andThen(Effect.sleep("5 seconds"), ledger.undo("hotel")))

@@ -4,7 +4,7 @@ import { Join, Workflow } from "sluice"
 import { expect, it } from "vitest"
 import { Job, play } from "../../support/job.ts"
 
-it("undoes the losers among many items, and then the others, each once and the last first", async () => {
+it("a `forEach` of 600 items undoes the failed items and then the successful ones, once per attempt, in reverse order", async () => {
   const items = Array.from({ length: 600 }, (_, item) => item)
   const fails = (item: number) => item % 5 < 2
   const undone: Array<number> = []
@@ -22,20 +22,23 @@ it("undoes the losers among many items, and then the others, each once and the l
   expect(undone).toEqual([...once, ...once])
 })
 
-it.each([1, 3])("lets the event loop turn in a loop that awaits no I/O in one of %i steps", async (period) => {
-  class Loop extends Workflow.define("Loop")
-    .state("Count", Schema.Int, ["Count", "Done"])
-    .exit("Done", Schema.Boolean)
-    .start("Count") {}
-  let hasTurned = false
-  setImmediate(() => {
-    hasTurned = true
-  })
-  const loop = Loop.implement({
-    Count: ({ payload, to }) => {
-      const next = payload < 5000 ? to.Count(payload + 1) : to.Done(hasTurned)
-      return payload % period === 0 ? Promise.resolve(next) : next
-    }
-  })
-  expect((await play(loop.run(0))).result).toBe(true)
-})
+it.each([1, 3])(
+  "a long loop yields to the event loop even if one step in every %i returns an already resolved Promise",
+  async (period) => {
+    class Loop extends Workflow.define("Loop")
+      .state("Count", Schema.Int, ["Count", "Done"])
+      .exit("Done", Schema.Boolean)
+      .start("Count") {}
+    let hasTurned = false
+    setImmediate(() => {
+      hasTurned = true
+    })
+    const loop = Loop.implement({
+      Count: ({ payload, to }) => {
+        const next = payload < 5000 ? to.Count(payload + 1) : to.Done(hasTurned)
+        return payload % period === 0 ? Promise.resolve(next) : next
+      }
+    })
+    expect((await play(loop.run(0))).result).toBe(true)
+  }
+)

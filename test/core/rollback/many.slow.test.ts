@@ -1,4 +1,4 @@
-/** Many steps: neither the stack nor the time for each grows with their number. */
+/** Rolling back very many steps must not overflow the stack, and the time per step must not grow with their number. */
 import { describe, expect, it } from "@effect/vitest"
 import { Deferred, Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -23,8 +23,8 @@ const rounds = (undo: (payload: number) => Effect.Effect<void>) =>
     Last: ({ payload, to }) => (payload < 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(new Ended()))
   })
 
-describe("100,000 completed steps", () => {
-  it.effect("are undone, the last one first", () =>
+describe("rolling back 100,000 steps", () => {
+  it.effect("all 100,000 steps are undone in reverse order", () =>
     Effect.gen(function* () {
       let expected = steps
       const workflow = rounds((payload) => Effect.sync(() => expect(payload).toBe(expected--)))
@@ -33,28 +33,30 @@ describe("100,000 completed steps", () => {
     })
   )
 
-  it.effect("of which the time runs out are all listed", () =>
-    Effect.gen(function* () {
-      const reached = yield* Deferred.make<void>()
-      const stuck = Effect.andThen(Deferred.succeed(reached, undefined), Effect.never)
-      const workflow = rounds((payload) => (payload > steps - 10 ? Effect.void : stuck))
-      const fiber = yield* Effect.forkChild(workflow.run(0, { compensationTimeout: "1 second" }))
-      yield* Deferred.await(reached)
-      yield* TestClock.adjust("1 second")
-      const error = errorOf(yield* Fiber.await(fiber))
-      expect(error).toBeInstanceOf(CompensationFailed)
-      const { failures, message, untried } = error as CompensationFailed
-      expect(failures).toHaveLength(1)
-      expect(failures[0]).toMatchObject({ payload: steps - 10 })
-      expect(untried).toHaveLength(steps - 11)
-      expect(untried[0]).toMatchObject({ payload: steps - 11 })
-      expect(untried.at(-1)).toMatchObject({ payload: 1 })
-      expect(message.length).toBeLessThan(1_000)
-    })
+  it.effect(
+    "when `compensationTimeout` expires, `untried` lists every remaining step, but the error message stays short",
+    () =>
+      Effect.gen(function* () {
+        const reached = yield* Deferred.make<void>()
+        const stuck = Effect.andThen(Deferred.succeed(reached, undefined), Effect.never)
+        const workflow = rounds((payload) => (payload > steps - 10 ? Effect.void : stuck))
+        const fiber = yield* Effect.forkChild(workflow.run(0, { compensationTimeout: "1 second" }))
+        yield* Deferred.await(reached)
+        yield* TestClock.adjust("1 second")
+        const error = errorOf(yield* Fiber.await(fiber))
+        expect(error).toBeInstanceOf(CompensationFailed)
+        const { failures, message, untried } = error as CompensationFailed
+        expect(failures).toHaveLength(1)
+        expect(failures[0]).toMatchObject({ payload: steps - 10 })
+        expect(untried).toHaveLength(steps - 11)
+        expect(untried[0]).toMatchObject({ payload: steps - 11 })
+        expect(untried.at(-1)).toMatchObject({ payload: 1 })
+        expect(message.length).toBeLessThan(1_000)
+      })
   )
 })
 
-describe("a workflow that calls itself page by page", () => {
+describe("rolling back a recursive workflow that is 2,000 levels deep", () => {
   class Pages extends Workflow.define("Pages")
     .failure(Schema.Union([Ended, CompensationFailed]))
     .state("Read", Schema.Number, ["Rest", "End"])
@@ -66,7 +68,7 @@ describe("a workflow that calls itself page by page", () => {
   const levels = 2_000
 
   it.effect.each([{ fails: levels }, { fails: 1 }])(
-    "is undone at every level once, the last one first: fails at level $fails",
+    "every level is undone once, deepest first, when level $fails fails",
     ({ fails }) =>
       Effect.gen(function* () {
         const undone: Array<number> = []

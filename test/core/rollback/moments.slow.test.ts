@@ -1,8 +1,9 @@
 /**
- * Moments: whatever happens after any single operation of a run, for every kind of handler, with every policy around it,
- * whoever watches: each step that was completed is undone, once, in reverse order, and what a run goes on with is not.
+ * Stops a run after each single fiber operation, for every kind of handler, policy and observer. Each completed step
+ * must be undone once, in reverse order, and a step must not be undone while the run continues with its result.
  *
- * `MOMENTS=all` tries each kind with each policy in sixteen ways, and takes minutes; otherwise a thirtieth of the pairs have a turn.
+ * `MOMENTS=all` tests every pair of a handler and a policy in sixteen variants, which takes minutes. By default, one
+ * pair in thirty is tested.
  */
 import { describe, expect, it } from "@effect/vitest"
 import { type Context, Effect, Fiber, Layer, Schedule, Schema } from "effect"
@@ -33,7 +34,7 @@ class Part extends Workflow.define("Part")
   .exit("Off", Schema.Unknown, { rollback: true })
   .start("One") {}
 
-/** The combinations have no types: every policy stands around every kind of handler. */
+/** Untyped, because every policy is combined with every kind of handler. */
 const loose = untyped<LooseDefinition>(Tour)
 const loosePart = untyped<LooseDefinition>(Part)
 
@@ -42,8 +43,8 @@ interface To {
   readonly after: (delay: string, payload: unknown) => unknown
 }
 
-/** What any of the functions is given. */
-interface Given {
+/** The context properties that the handlers in this file use. */
+interface LooseContext {
   readonly to: Readonly<Record<"Work" | "After" | "Other" | "Last" | "Done" | "Two" | "Kept" | "Off", To>>
   readonly attempt: number
   readonly payload: unknown
@@ -51,75 +52,75 @@ interface Given {
   readonly pending: unknown
 }
 
-/** How a function gives what it chooses. */
+/** Wraps a handler's result in one of the supported forms, such as a plain value or an Effect. */
 type Give = (choose: () => unknown) => unknown
 
-/** The journal of the present run. */
-type Present = () => Journal
+/** Returns the journal of the current run. */
+type CurrentJournal = () => Journal
 
 interface Kind {
   readonly name: string
-  readonly handler: (journal: Present, give: Give) => LooseHandler
+  readonly handler: (journal: CurrentJournal, give: Give) => LooseHandler
 }
 
 interface Policy {
   readonly name: string
-  /** Puts it around a handler, with what undoes its targets. */
-  readonly around: (handler: LooseHandler, undoing: object, journal: Present) => LooseHandler
+  /** Applies the policy to a handler, along with the compensations for the handler's targets. */
+  readonly around: (handler: LooseHandler, undoing: object, journal: CurrentJournal) => LooseHandler
   readonly shared?: (step: LooseHandler) => LooseHandler
-  /** Whether the work may be started again before it is known which start is kept. */
+  /** Whether the policy may start a second attempt before it is known which attempt's result is kept. */
   readonly startsTwice?: boolean
 }
 
 const goesAfter =
-  (journal: Present) =>
-  ({ to }: Given) =>
+  (journal: CurrentJournal) =>
+  ({ to }: LooseContext) =>
     journal().complete("work", to.After)
 
 const undone =
-  (journal: Present) =>
-  ({ payload, value }: Given) =>
+  (journal: CurrentJournal) =>
+  ({ payload, value }: LooseContext) =>
     journal().undo(value ?? payload)
 
-const does = (journal: Present, what: string) => journal().complete(what, String)
+const does = (journal: CurrentJournal, what: string) => journal().complete(what, String)
 
-/** Gives what it chooses after it has let others go first. */
+/** Yields to other fibers before it computes its result. */
 function* slowly<A>(choose: () => A) {
   yield* Effect.yieldNow
   return choose()
 }
 
-/** Some branches, one of which fails in the first attempt where it is told to. */
-const branches = (journal: Present, give: Give, fails = false) => ({
+/** Three branches. If `fails` is set, branch `b` fails in the first attempt. */
+const branches = (journal: CurrentJournal, give: Give, fails = false) => ({
   a: () => give(() => does(journal, "a")),
-  b: ({ attempt }: Given) => (fails && attempt === 1 ? Effect.fail("b") : slowly(() => does(journal, "b"))),
+  b: ({ attempt }: LooseContext) => (fails && attempt === 1 ? Effect.fail("b") : slowly(() => does(journal, "b"))),
   c: () => does(journal, "c")
 })
 
-const undoneBranches = (journal: Present) => ({ a: undone(journal), b: undone(journal), c: undone(journal) })
+const undoneBranches = (journal: CurrentJournal) => ({ a: undone(journal), b: undone(journal), c: undone(journal) })
 
 const poll = Schedule.spaced("10 millis")
 
-/** Gives `pending` the first two times that a run asks. */
-const asking = (journal: Present, choose: (context: Given) => unknown) => {
+/** A poll handler that returns `pending` for the first two calls of each run. */
+const asking = (journal: CurrentJournal, choose: (context: LooseContext) => unknown) => {
   const asked = new WeakMap<Journal, number>()
-  return (context: Given) => {
+  return (context: LooseContext) => {
     const times = asked.get(journal()) ?? 0
     asked.set(journal(), times + 1)
     return times < 2 ? Effect.succeed(context.pending) : choose(context)
   }
 }
 
-/** Every kind of handler, with what it chooses in a form. */
+/** Every kind of handler. */
 const kinds: ReadonlyArray<Kind> = [
   {
     name: "task",
-    handler: (journal, give) => loose.task("Work", (context: Given) => give(() => goesAfter(journal)(context)))
+    handler: (journal, give) => loose.task("Work", (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "task with a finalizer",
     handler: (journal) =>
-      loose.task("Work", function* (context: Given) {
+      loose.task("Work", function* (context: LooseContext) {
         yield* Effect.addFinalizer(() => Effect.yieldNow)
         return goesAfter(journal)(context)
       })
@@ -128,7 +129,7 @@ const kinds: ReadonlyArray<Kind> = [
   {
     name: "task that fails at first",
     handler: (journal, give) =>
-      loose.task("Work", (context: Given) =>
+      loose.task("Work", (context: LooseContext) =>
         context.attempt === 1
           ? Effect.andThen(Effect.yieldNow, Effect.fail("no"))
           : give(() => goesAfter(journal)(context))
@@ -137,7 +138,7 @@ const kinds: ReadonlyArray<Kind> = [
   {
     name: "task whose transition takes effect later",
     handler: (journal, give) =>
-      loose.task("Work", ({ to }: Given) =>
+      loose.task("Work", ({ to }: LooseContext) =>
         give(() => journal().complete("work", (step) => to.After.after("5 millis", step)))
       )
   },
@@ -147,7 +148,7 @@ const kinds: ReadonlyArray<Kind> = [
       loose
         .split("Work", branches(journal, give))
         .compensate(undoneBranches(journal))
-        .join(Join.all, (context: Given) => give(() => goesAfter(journal)(context)))
+        .join(Join.all, (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "split all that fails at first",
@@ -155,7 +156,7 @@ const kinds: ReadonlyArray<Kind> = [
       loose
         .split("Work", branches(journal, give, true))
         .compensate(undoneBranches(journal))
-        .join(Join.all, (context: Given) => give(() => goesAfter(journal)(context)))
+        .join(Join.all, (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "split any with losers that finish",
@@ -163,7 +164,7 @@ const kinds: ReadonlyArray<Kind> = [
       loose
         .split("Work", branches(journal, give))
         .compensate(undoneBranches(journal), { uninterruptible: true })
-        .join(Join.any, (context: Given) => give(() => goesAfter(journal)(context)))
+        .join(Join.any, (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "split quorum, two at a time",
@@ -171,7 +172,7 @@ const kinds: ReadonlyArray<Kind> = [
       loose
         .split("Work", branches(journal, give), { concurrency: 2 })
         .compensate(undoneBranches(journal))
-        .join(Join.quorum(2), (context: Given) => give(() => goesAfter(journal)(context)))
+        .join(Join.quorum(2), (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "split partialTimeout",
@@ -179,7 +180,7 @@ const kinds: ReadonlyArray<Kind> = [
       loose
         .split("Work", { ...branches(journal, give), never: () => Effect.never })
         .compensate(undoneBranches(journal))
-        .join(Join.partialTimeout("20 millis"), (context: Given) => give(() => goesAfter(journal)(context)))
+        .join(Join.partialTimeout("20 millis"), (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "forEach, one at a time",
@@ -194,7 +195,7 @@ const kinds: ReadonlyArray<Kind> = [
           }
         )
         .compensate(undone(journal))
-        .join(Join.all, (context: Given) => give(() => goesAfter(journal)(context)))
+        .join(Join.all, (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "forEach settled",
@@ -206,30 +207,31 @@ const kinds: ReadonlyArray<Kind> = [
           ({ item }: { readonly item: string }) => (item === "z" ? Effect.fail("z") : give(() => does(journal, item)))
         )
         .compensate(undone(journal))
-        .join(Join.settled, (context: Given) => give(() => goesAfter(journal)(context)))
+        .join(Join.settled, (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "wait for a signal",
-    handler: (journal, give) => loose.wait("Work", { Go: (context: Given) => give(() => goesAfter(journal)(context)) })
+    handler: (journal, give) =>
+      loose.wait("Work", { Go: (context: LooseContext) => give(() => goesAfter(journal)(context)) })
   },
   {
     name: "wait for a signal in time",
     handler: (journal, give) =>
       loose
-        .wait("Work", { Go: (context: Given) => give(() => goesAfter(journal)(context)) })
-        .after("1 minute", ({ to }: Given) => to.Other("too late"))
+        .wait("Work", { Go: (context: LooseContext) => give(() => goesAfter(journal)(context)) })
+        .after("1 minute", ({ to }: LooseContext) => to.Other("too late"))
   },
   {
     name: "wait until it is too late",
     handler: (journal, give) =>
       loose
-        .wait("Work", { Stay: ({ to }: Given) => to.Other("stays") })
-        .after("5 millis", (context: Given) => give(() => goesAfter(journal)(context)))
+        .wait("Work", { Stay: ({ to }: LooseContext) => to.Other("stays") })
+        .after("5 millis", (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "pause",
     handler: (journal, give) =>
-      loose.pause("Work", "5 millis", (context: Given) => give(() => goesAfter(journal)(context)))
+      loose.pause("Work", "5 millis", (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "poll",
@@ -256,24 +258,24 @@ const kinds: ReadonlyArray<Kind> = [
     name: "call",
     handler: (journal, give) =>
       loose.call("Work", Part, () => true, {
-        Kept: (context: Given) => give(() => goesAfter(journal)(context)),
-        Off: ({ to }: Given) => to.Other("off")
+        Kept: (context: LooseContext) => give(() => goesAfter(journal)(context)),
+        Off: ({ to }: LooseContext) => to.Other("off")
       })
   },
   {
     name: "call that is undone at its exit",
     handler: (journal, give) =>
       loose.call("Work", Part, () => false, {
-        Kept: ({ to }: Given) => to.Other("kept"),
-        Off: (context: Given) => give(() => goesAfter(journal)(context))
+        Kept: ({ to }: LooseContext) => to.Other("kept"),
+        Off: (context: LooseContext) => give(() => goesAfter(journal)(context))
       })
   }
 ]
 
 type Guard = (effect: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown, unknown>
 
-/** A guard that lets the first result be thrown away by failing, in each run. */
-const reluctant = (journal: Present): Guard => {
+/** A guard that discards the first result of each run by failing. */
+const reluctant = (journal: CurrentJournal): Guard => {
   const refused = new WeakSet<Journal>()
   return (effect) =>
     Effect.tap(effect, () => {
@@ -289,7 +291,7 @@ const guarded = (name: string, guard: Guard, options: { readonly startsTwice?: b
   ...options
 })
 
-/** Everything that may stand around a handler. */
+/** The policies to apply to each handler. */
 const policies: ReadonlyArray<Policy> = [
   { name: "nothing", around: (handler, undoing) => handler.compensate(undoing) },
   { name: "uninterruptible", around: (handler, undoing) => handler.compensate(undoing, { uninterruptible: true }) },
@@ -348,14 +350,14 @@ const policies: ReadonlyArray<Policy> = [
       handler
         .compensate(undoing)
         .guard(reluctant(journal))
-        .catch(({ to }: Given) => Effect.succeed(to.Other("caught")))
+        .catch(({ to }: LooseContext) => Effect.succeed(to.Other("caught")))
   },
   {
     name: "catch before compensate",
     around: (handler, undoing, journal) =>
       handler
         .guard(reluctant(journal))
-        .catch(({ to }: Given) => slowly(() => journal().complete("work", to.Other)))
+        .catch(({ to }: LooseContext) => slowly(() => journal().complete("work", to.Other)))
         .compensate(undoing)
   },
   {
@@ -365,25 +367,27 @@ const policies: ReadonlyArray<Policy> = [
   }
 ]
 
-/** A called workflow, undone at its exit or not. */
-const part = (journal: Present) => {
+/** The Layer of the child workflow, whose input decides whether it ends at a normal exit or a rollback exit. */
+const childLayer = (journal: CurrentJournal) => {
   const kept = new WeakMap<Journal, boolean>()
   return untyped<Layer.Layer<never>>(
     loosePart.layer({
       One: loosePart
-        .task("One", ({ payload, to }: Given) => {
+        .task("One", ({ payload, to }: LooseContext) => {
           kept.set(journal(), payload === true)
           return journal().complete("one", to.Two)
         })
         .compensate({ Two: undone(journal) }),
       Two: loosePart
-        .task("Two", ({ to }: Given) => slowly(() => journal().complete("two", kept.get(journal()) ? to.Kept : to.Off)))
+        .task("Two", ({ to }: LooseContext) =>
+          slowly(() => journal().complete("two", kept.get(journal()) ? to.Kept : to.Off))
+        )
         .compensate({ Kept: undone(journal), Off: undone(journal) })
     })
   )
 }
 
-/** Who watches, a handle among them; and a run, or one that is forked, as they have it. */
+/** How the run is observed, and whether it is started with `fork` instead of `run`. */
 interface Onlooker extends Watcher {
   readonly forks: boolean
 }
@@ -401,47 +405,47 @@ interface Variant {
   readonly happening: Omit<Moment, "operation">
 }
 
-/** Makes a run, which can be run again and again; each time it writes to the present journal. */
-const runOf = ({ form, kind, onlooker, policy }: Variant, journal: Present, parked: () => void) => {
+/** Builds a run that can be executed repeatedly. Each execution writes to the current journal. */
+const runOf = ({ form, kind, onlooker, policy }: Variant, journal: CurrentJournal, parked: () => void) => {
   const undoing = { After: undone(journal), Other: undone(journal) }
   const sendGo: Effect.Effect<unknown> = Effect.suspend(() => Effect.orDie(tour.signal("run", "Go")))
   const handlers = {
     Before: loose
-      .task("Before", function* ({ to }: Given) {
-        // Enough for all that a guard may start.
+      .task("Before", function* ({ to }: LooseContext) {
+        // Send enough signals for every attempt that a guard may start.
         yield* Effect.replicateEffect(sendGo, 4)
         return journal().complete("before", to.Work)
       })
       .compensate({ Work: undone(journal) }),
     Work: policy.around(kind.handler(journal, form.give), undoing, journal),
     After: loose
-      .task("After", ({ payload, to }: Given) => {
+      .task("After", ({ payload, to }: LooseContext) => {
         journal().goesOn(payload)
         return journal().complete("after", to.Last)
       })
       .compensate({ Last: undone(journal) }),
-    Other: ({ payload, to }: Given) => {
+    Other: ({ payload, to }: LooseContext) => {
       journal().goesOn(payload)
       return to.Last()
     },
-    *Last({ to }: Given) {
+    *Last({ to }: LooseContext) {
       yield* Effect.sync(parked)
       yield* Effect.never
       return to.Done()
     }
   }
   const implemented = loose.implement(handlers, policy.shared && { policy: policy.shared })
-  // Every state has a handler, and the workflow that is called a Layer.
+  // The cast is sound because every state has a handler, and the child workflow has a Layer.
   const tour = untyped<Workflow.Workflow<typeof Tour, unknown, never>>(implemented)
   const options = { id: "run", timeout: "1 day" } as const
   const forked = Effect.scoped(Effect.flatMap(tour.fork(undefined, options), ({ fiber }) => Fiber.join(fiber)))
-  const called = Effect.runSync(Effect.scoped(Layer.build(part(journal))))
+  const called = Effect.runSync(Effect.scoped(Layer.build(childLayer(journal))))
   return Effect.provideContext(onlooker.forks ? forked : tour.run(undefined, options), called)
 }
 
 const counts = { cases: 0, undone: 0, kept: 0 }
 
-/** Has something happen after each single operation of a run, and gives what was wrong then. */
+/** Repeats a run, stopping it one operation later each time, and returns the violations that it finds. */
 const problemsOf = (variant: Variant, services: Context.Context<never>): ReadonlyArray<string> => {
   const { form, happening, kind, onlooker, policy } = variant
   const inOrder = (step: string) => !policy.startsTwice || step.startsWith("before") || step.startsWith("after")
@@ -479,12 +483,12 @@ const whats = ["interrupted", "time is up", "interrupts itself"] as const
 
 const budgets = [3, 4, 5, 7, 12, 2048]
 
-/** All that a kind of handler and a policy may meet. */
-const meetings = onlookers.flatMap((onlooker) =>
+/** The variants in which a pair of a handler and a policy can be tested. */
+const variations = onlookers.flatMap((onlooker) =>
   whats.flatMap((what) =>
     budgets.flatMap((budget) =>
       forms
-        // Effect drops what an Effect gives that interrupts its own fiber: none but a function is heard then.
+        // Effect discards the result of an Effect that interrupts its own fiber, so those forms are skipped.
         .filter(({ name }) => what !== "interrupts itself" || !["Effect", "waiting Effect"].includes(name))
         .map((form) => ({ onlooker, form, happening: { what, budget } }))
     )
@@ -493,25 +497,25 @@ const meetings = onlookers.flatMap((onlooker) =>
 
 const isLong = process.env.MOMENTS === "all"
 
-/** How many of them each pair of a kind and a policy has its turn with. */
+/** How many variants are tested for each pair of a handler and a policy. */
 const turns = isLong ? 16 : 1
 
-// Without a common divisor with their number, so that all have their turn.
+// Coprime with the number of variants, so that every variant is eventually used.
 const stride = 181
 
-const meetingsOf = (pair: number) =>
-  Array.from({ length: turns }, (_, turn) => meetings[((pair * turns + turn) * stride) % meetings.length]!)
+const variationsOf = (pair: number) =>
+  Array.from({ length: turns }, (_, turn) => variations[((pair * turns + turn) * stride) % variations.length]!)
 
-describe("whatever happens after any single operation", () => {
+describe("stopping a run after each single fiber operation", () => {
   it.effect.each(kinds.map((kind, nth) => ({ kind, nth, name: kind.name })))(
-    "of a run, each completed step is undone once, and what it goes on with is not: $name",
+    "every completed step is undone exactly once, and never while the run still uses its result: $name",
     ({ kind, nth }) =>
       Effect.gen(function* () {
         const contexts = yield* Effect.all(onlookers.map(({ context }) => context))
         const problems = policies.flatMap((policy, index) =>
           !isLong && (nth + index) % 30 !== 0
             ? []
-            : meetingsOf(nth * policies.length + index).flatMap((meeting) =>
+            : variationsOf(nth * policies.length + index).flatMap((meeting) =>
                 problemsOf({ kind, policy, ...meeting }, contexts[onlookers.indexOf(meeting.onlooker)]!)
               )
         )
@@ -519,7 +523,7 @@ describe("whatever happens after any single operation", () => {
       })
   )
 
-  it.effect("of a run that calls another, also when it interrupts itself as that begins", () =>
+  it.effect("a run that interrupts itself just as it calls a child workflow is rolled back correctly", () =>
     Effect.gen(function* () {
       const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
       const happening = { what: "interrupts itself", budget: 7 } as const
@@ -527,7 +531,7 @@ describe("whatever happens after any single operation", () => {
     })
   )
 
-  it("was tried in a great many cases, most of which had something to undo", () => {
+  it("the tests in this file cover more than 4,000 stopping points, most with several steps to undo", () => {
     const { cases, kept, undone } = counts
     console.log(
       `${cases} moments, in ${undone} of which there was more than a step to undo; ${kept} runs went as far as they should`

@@ -1,4 +1,4 @@
-/** Runs that are rolled back: the option `rollback`, and the time that a run may take. */
+/** Two options that decide when a run is rolled back: the `rollback` predicate and the run's `timeout`. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Duration, Effect, Exit, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -25,13 +25,13 @@ const defect = new Error("dead")
 
 const booked: Car<never, never> = ({ to }) => succeedAfter(10, to.Booked("enjoy"))
 
-/** How a trip ends, by the id of its run. */
+/** The last step of a trip, which fails, dies or hangs depending on the run's id. */
 const endsAs: Car<Boom, never> = ({ run, to }) => {
   if (run.id === "fail") return Effect.fail(boom)
   return run.id === "die" ? Effect.die(defect) : Effect.as(Effect.never, to.Booked("never"))
 }
 
-/** The ways in which a trip can end badly; gives which of them were rolled back. */
+/** Lets a trip fail, die, time out and be interrupted, and returns which of these endings caused a rollback. */
 const rolledBack = (rollback?: (cause: Cause.Cause<unknown>) => boolean) =>
   Effect.gen(function* () {
     const undone: Array<string> = []
@@ -50,14 +50,14 @@ const rolledBack = (rollback?: (cause: Cause.Cause<unknown>) => boolean) =>
     return undone
   })
 
-describe("the option `rollback`", () => {
-  it.effect("unless given rolls back every run that ends badly", () =>
+describe("the `rollback` predicate", () => {
+  it.effect("without a predicate, a run is rolled back whether it fails, dies, times out or is interrupted", () =>
     Effect.gen(function* () {
       expect(yield* rolledBack()).toEqual(["fail", "die", "timeout", "interrupt"])
     })
   )
 
-  it.effect("says which causes are rolled back", () =>
+  it.effect("a run is rolled back only if the predicate returns true for its cause", () =>
     Effect.gen(function* () {
       expect(yield* rolledBack(() => false)).toEqual([])
       expect(yield* rolledBack(Cause.hasFails)).toEqual(["fail", "timeout"])
@@ -68,57 +68,61 @@ describe("the option `rollback`", () => {
     })
   )
 
-  it.effect("is asked about the failure of a join, too: what it does not undo then may be undone later", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const asked: Array<unknown> = []
-      const workflow = Round.implement(
-        {
-          Before: ({ payload, to }) => to.Work(payload),
-          Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-            .compensate({ a: ({ value }) => ledger.undo(value) })
-            .join(Join.all, ({ to }) => to.After("joined"))
-            .catch(({ to }) => to.Recovered([...ledger.undone])),
-          After: ({ payload, to }) => to.Done(payload),
-          Recovered: ({ payload, to }) =>
-            Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
-        },
-        {
-          rollback: (cause) => {
-            asked.push(Cause.squash(cause))
-            return Cause.squash(cause) === boom
+  it.effect(
+    "branches that the predicate keeps after a failed join are still undone if a later failure triggers a rollback",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const asked: Array<unknown> = []
+        const workflow = Round.implement(
+          {
+            Before: ({ payload, to }) => to.Work(payload),
+            Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
+              .compensate({ a: ({ value }) => ledger.undo(value) })
+              .join(Join.all, ({ to }) => to.After("joined"))
+              .catch(({ to }) => to.Recovered([...ledger.undone])),
+            After: ({ payload, to }) => to.Done(payload),
+            Recovered: ({ payload, to }) =>
+              Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
+          },
+          {
+            rollback: (cause) => {
+              asked.push(Cause.squash(cause))
+              return Cause.squash(cause) === boom
+            }
           }
-        }
-      )
-      expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
-      expect(asked).toEqual([new Boom({ id: "b" }), boom])
-      expect(ledger.undone).toEqual(["a"])
-    })
+        )
+        expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
+        expect(asked).toEqual([new Boom({ id: "b" }), boom])
+        expect(ledger.undone).toEqual(["a"])
+      })
   )
 
-  it.effect("is asked about the failure itself when a branch could not be undone", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const workflow = Round.implement(
-        {
-          Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
-            Work: () => ledger.undo("before")
-          }),
-          Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-            .compensate({ a: () => Effect.fail("no refund") })
-            .join(Join.all, ({ to }) => to.After("joined"))
-            .catch(({ to }) => to.Recovered("never")),
-          After: ({ payload, to }) => to.Done(payload),
-          Recovered: ({ payload, to }) => to.Done(payload)
-        },
-        { rollback: (cause) => !Cause.hasDies(cause) }
-      )
-      expect(errorOf(yield* settle(workflow.run("x")))).toMatchObject({ _tag: "CompensationFailed" })
-      expect(ledger.undone).toEqual(["before"])
-    })
+  it.effect(
+    "when a branch's compensation fails, the predicate receives the original failure, so earlier steps are still undone",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const workflow = Round.implement(
+          {
+            Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
+              Work: () => ledger.undo("before")
+            }),
+            Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
+              .compensate({ a: () => Effect.fail("no refund") })
+              .join(Join.all, ({ to }) => to.After("joined"))
+              .catch(({ to }) => to.Recovered("never")),
+            After: ({ payload, to }) => to.Done(payload),
+            Recovered: ({ payload, to }) => to.Done(payload)
+          },
+          { rollback: (cause) => !Cause.hasDies(cause) }
+        )
+        expect(errorOf(yield* settle(workflow.run("x")))).toMatchObject({ _tag: "CompensationFailed" })
+        expect(ledger.undone).toEqual(["before"])
+      })
   )
 
-  it.effect("that throws is a defect, and everything is undone all the same", () =>
+  it.effect("a predicate that throws causes a defect, and the run is rolled back anyway", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const bug = new Error("a bug")
@@ -145,8 +149,8 @@ describe("the option `rollback`", () => {
   )
 })
 
-describe("the option `timeout`", () => {
-  it.effect("interrupts the run, rolls it back, and fails with RunTimeout", () =>
+describe("a run's `timeout` option", () => {
+  it.effect("a run that times out is interrupted, rolled back, and fails with `RunTimeout`", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const car: Car<never, never> = ({ to }) => Effect.as(time.track("car", Effect.never, 100), to.Booked("never"))
@@ -166,7 +170,7 @@ describe("the option `timeout`", () => {
     })
   )
 
-  it.effect("tells the compensations that the time was up", () =>
+  it.effect("compensations receive the `RunTimeout` as their cause", () =>
     Effect.gen(function* () {
       const causes: Array<unknown> = []
       const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) =>
@@ -177,22 +181,24 @@ describe("the option `timeout`", () => {
     })
   )
 
-  it.effect("carries the id and the path of the run, and is caught by its tag", () =>
-    Effect.gen(function* () {
-      const run = trip(written(new Ledger()), endsAs).run("4A", { id: "run-1", timeout: "1 second" })
-      expect(Option.getOrThrow(Workflow.failureContext(causeOf(yield* settle(run))))).toEqual({
-        workflow: "Trip",
-        runId: "run-1",
-        state: "Car",
-        attempt: 1,
-        path: ["Flight", "Hotel", "Car"]
+  it.effect(
+    "`RunTimeout` records the run's id and the states it visited, and can be caught with `Effect.catchTag`",
+    () =>
+      Effect.gen(function* () {
+        const run = trip(written(new Ledger()), endsAs).run("4A", { id: "run-1", timeout: "1 second" })
+        expect(Option.getOrThrow(Workflow.failureContext(causeOf(yield* settle(run))))).toEqual({
+          workflow: "Trip",
+          runId: "run-1",
+          state: "Car",
+          attempt: 1,
+          path: ["Flight", "Hotel", "Car"]
+        })
+        const caught = Effect.catchTag(run, "RunTimeout", ({ workflow }) => Effect.succeed(`${workflow} was late`))
+        expect(yield* valueOf(caught)).toBe("Trip was late")
       })
-      const caught = Effect.catchTag(run, "RunTimeout", ({ workflow }) => Effect.succeed(`${workflow} was late`))
-      expect(yield* valueOf(caught)).toBe("Trip was late")
-    })
   )
 
-  it.effect("does not show in a run that ends in time, well or badly", () =>
+  it.effect("a run that succeeds, fails or dies before the timeout is unaffected by it", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const inTime = trip(written(ledger), booked).run("4A", { timeout: 31 })
@@ -205,7 +211,7 @@ describe("the option `timeout`", () => {
     })
   )
 
-  it.effect("is not caught by a handler, and not tried again", () =>
+  it.effect("a state's `retry` and `catch` do not handle `RunTimeout`", () =>
     Effect.gen(function* () {
       let begun = 0
       const ledger = new Ledger()
@@ -225,7 +231,7 @@ describe("the option `timeout`", () => {
     })
   )
 
-  it.effect("counts for a run without anything to undo, and stops a run between two states", () =>
+  it.effect("a run without compensations times out while it waits for a delayed transition", () =>
     Effect.gen(function* () {
       class Slow extends Workflow.define("Slow")
         .state("Wait", Schema.Void, ["Done"])
@@ -236,7 +242,7 @@ describe("the option `timeout`", () => {
     })
   )
 
-  it.effect("holds from an entry, and for a run that is forked", () =>
+  it.effect("the timeout applies to runs started at another entry state with `from`, and to forked runs", () =>
     Effect.gen(function* () {
       class Entered extends Workflow.define("Entered")
         .state("First", Schema.Void, ["Second"])
@@ -262,7 +268,7 @@ describe("the option `timeout`", () => {
     })
   )
 
-  it.effect("holds for a workflow that is reached through its Layer: run, runFrom and fork", () =>
+  it.effect("the timeout applies to `run`, `runFrom` and `fork` when the workflow is provided by a Layer", () =>
     Effect.gen(function* () {
       class Served extends Workflow.define("Served")
         .failure(Schema.Never)
@@ -292,7 +298,7 @@ describe("the option `timeout`", () => {
     })
   )
 
-  it.effect("does not end a rollback that has begun before it is up", () =>
+  it.effect("the timeout does not interrupt a rollback that has already started", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = { hotel: () => time.track("hotel", Effect.sleep("1 minute")), flight: () => time.mark("flight") }
@@ -302,7 +308,7 @@ describe("the option `timeout`", () => {
     })
   )
 
-  it.effect("and an interruption: the run ends once, by what came first", () =>
+  it.effect("a run that is interrupted before its timeout ends as interrupted, and is rolled back only once", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const fiber = yield* Effect.forkChild(

@@ -1,6 +1,4 @@
-/**
- * Completed steps: with policies around them, when they cannot be interrupted, and when their state is visited again.
- */
+/** Which steps are undone when a step has policies, cannot be interrupted, or repeats in a loop. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -31,7 +29,7 @@ class Pay extends Workflow.define("Pay")
   .exit("Done", Schema.Unknown)
   .start("Charge") {}
 
-/** A payment whose first step is as given, and which ends as given. */
+/** A payment that runs the handler `Charge`, and then executes `end` in its last state. */
 const pay = <E, R, E2>(
   Charge: Handler<typeof Pay, "Charge", "Review" | "Refused", E, R>,
   end: Effect.Effect<void, E2>
@@ -44,7 +42,7 @@ const pay = <E, R, E2>(
 
 const later = Effect.fail(boom)
 
-/** Interrupts a run at a time, and gives how it ended an hour later. */
+/** Interrupts a run after `millis`, and returns the run's Exit an hour later. */
 const interruptedAt = <A, E>(millis: number, run: Effect.Effect<A, E>, after: Effect.Effect<void> = Effect.void) =>
   Effect.gen(function* () {
     const fiber = yield* Effect.forkChild(run)
@@ -54,8 +52,8 @@ const interruptedAt = <A, E>(millis: number, run: Effect.Effect<A, E>, after: Ef
     return ended(fiber)
   })
 
-describe("a compensation", () => {
-  it.effect("is not stopped by an interruption of the run, which waits for it", () =>
+describe("interrupting a running compensation", () => {
+  it.effect("interrupting a run waits for its compensations to finish instead of stopping them", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = {
@@ -80,7 +78,7 @@ describe("a compensation", () => {
     })
   )
 
-  it.effect("is not stopped by a time limit of the caller", () =>
+  it.effect("an `Effect.timeout` around the run does not stop its compensations", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = { hotel: () => time.track("hotel", Effect.sleep(100)), flight: () => time.mark("flight") }
@@ -90,7 +88,7 @@ describe("a compensation", () => {
     })
   )
 
-  it.effect("is waited for by the interrupt of a handle, and by the end of its scope", () =>
+  it.effect("both `handle.interrupt` and closing the scope of a forked run wait for the compensations", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = { hotel: () => time.track("hotel", Effect.sleep(100)), flight: () => Effect.void }
@@ -113,7 +111,7 @@ describe("a compensation", () => {
   )
 })
 
-describe("uninterruptible", () => {
+describe("compensations with `uninterruptible: true`", () => {
   /** The three forms of a step that takes 100 milliseconds. */
   const steps = (ledger: Ledger) => {
     const undo = { Review: () => ledger.undo("charge") }
@@ -130,7 +128,7 @@ describe("uninterruptible", () => {
     ].map((task) => task.compensate(undo, { uninterruptible: true }))
   }
 
-  it.effect("lets the step finish that an interruption finds, and undoes it then", () =>
+  it.effect("a step that is running when the run is interrupted finishes and is then undone", () =>
     Effect.gen(function* () {
       for (const index of [0, 1, 2]) {
         const ledger = new Ledger()
@@ -145,7 +143,7 @@ describe("uninterruptible", () => {
     })
   )
 
-  it.effect("lets the step finish whose run takes too long, and undoes it then", () =>
+  it.effect("a step that is running when the run times out finishes and is then undone", () =>
     Effect.gen(function* () {
       for (const index of [0, 1, 2]) {
         const ledger = new Ledger()
@@ -156,7 +154,7 @@ describe("uninterruptible", () => {
     })
   )
 
-  it.effect("lets the step finish that takes too long itself, and knows it when the run fails later", () =>
+  it.effect("a step that exceeds its own timeout still finishes, and has been undone once after the run fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = steps(ledger)[0]!
@@ -167,7 +165,7 @@ describe("uninterruptible", () => {
     })
   )
 
-  it.effect("is asked for: any other step is stopped, and has completed nothing", () =>
+  it.effect("without the option, an interrupted step stops immediately and is not compensated", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) =>
@@ -178,7 +176,7 @@ describe("uninterruptible", () => {
     })
   )
 
-  it.effect("holds for the step, and not for what comes after it", () =>
+  it.effect("the option protects only its own step, so the next state can still be interrupted", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const time = new Timeline()
@@ -190,8 +188,8 @@ describe("uninterruptible", () => {
   )
 })
 
-describe("a limit of the state", () => {
-  it.effect("that is over after the work has given its transition undoes it at once", () =>
+describe("a state timeout around a step with a compensation", () => {
+  it.effect("a step is undone immediately if its state times out after the handler has returned a transition", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) => succeedAfter(10, to.Review("r")))
@@ -205,7 +203,7 @@ describe("a limit of the state", () => {
     })
   )
 
-  it.effect("that is over before registers nothing", () =>
+  it.effect("a step is not compensated if its state times out before the handler returns", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) => succeedAfter(100, to.Review("r")))
@@ -217,48 +215,52 @@ describe("a limit of the state", () => {
   )
 })
 
-describe("where `.compensate` stands", () => {
-  it.effect("among retries and timeouts does not matter, and it may stand several times", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const task = Pay.task("Charge", ({ attempt, payload, to }) =>
-        attempt === 1
-          ? failAfter(1, "first")
-          : Effect.succeed(payload === "r" ? to.Refused(attempt) : to.Review(attempt))
-      )
-      const review = { Review: ({ payload }: { readonly payload: unknown }) => ledger.undo(`review ${payload}`) }
-      const refused = { Refused: ({ payload }: { readonly payload: unknown }) => ledger.undo(`refusal ${payload}`) }
-      const placed = [
-        task
-          .compensate({ ...review, ...refused })
-          .retry({ times: 1 })
-          .timeout("1 minute"),
-        task.retry({ times: 1 }).compensate(review).timeout("1 minute").compensate(refused),
-        task.compensate(refused).retry({ times: 1 }).timeout("1 minute").compensate(review)
-      ]
-      for (const charge of placed) {
+describe("the position of `.compensate` among other policies", () => {
+  it.effect(
+    "`.compensate` behaves the same before or after `.retry` and `.timeout`, and may be called several times",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const task = Pay.task("Charge", ({ attempt, payload, to }) =>
+          attempt === 1
+            ? failAfter(1, "first")
+            : Effect.succeed(payload === "r" ? to.Refused(attempt) : to.Review(attempt))
+        )
+        const review = { Review: ({ payload }: { readonly payload: unknown }) => ledger.undo(`review ${payload}`) }
+        const refused = { Refused: ({ payload }: { readonly payload: unknown }) => ledger.undo(`refusal ${payload}`) }
+        const placed = [
+          task
+            .compensate({ ...review, ...refused })
+            .retry({ times: 1 })
+            .timeout("1 minute"),
+          task.retry({ times: 1 }).compensate(review).timeout("1 minute").compensate(refused),
+          task.compensate(refused).retry({ times: 1 }).timeout("1 minute").compensate(review)
+        ]
+        for (const charge of placed) {
+          yield* settle(pay(charge, later).run("x"))
+          yield* settle(pay(charge, later).run("r"))
+        }
+        expect(ledger.undone).toEqual(placed.flatMap(() => ["review 2", "refusal 2"]))
+      })
+  )
+
+  it.effect(
+    "`.compensate` after `.catch` undoes the catch handler's transition, and ignores targets that it does not list",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const charge = Pay.task("Charge", ({ payload, to }) =>
+          payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Review(payload))
+        )
+          .catch(({ error, to }) => to.Refused(error.id))
+          .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
         yield* settle(pay(charge, later).run("x"))
-        yield* settle(pay(charge, later).run("r"))
-      }
-      expect(ledger.undone).toEqual(placed.flatMap(() => ["review 2", "refusal 2"]))
-    })
+        yield* settle(pay(charge, later).run("y"))
+        expect(ledger.undone).toEqual(["refusal of no"])
+      })
   )
 
-  it.effect("after a catch undoes what that has chosen, too, and nothing for a target that it does not name", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const charge = Pay.task("Charge", ({ payload, to }) =>
-        payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Review(payload))
-      )
-        .catch(({ error, to }) => to.Refused(error.id))
-        .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
-      yield* settle(pay(charge, later).run("x"))
-      yield* settle(pay(charge, later).run("y"))
-      expect(ledger.undone).toEqual(["refusal of no"])
-    })
-  )
-
-  it.effect("it undoes nothing that a catch after it has chosen: the work has failed", () =>
+  it.effect("`.compensate` before `.catch` does not undo the catch handler's transition", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ payload, to }) =>
@@ -273,8 +275,8 @@ describe("where `.compensate` stands", () => {
   )
 })
 
-describe("a retried step", () => {
-  it.effect("registers nothing for an attempt that failed, and once the one that succeeded", () =>
+describe("compensating a retried step", () => {
+  it.effect("only the attempt that succeeded is compensated, not the failed attempts before it", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ attempt, to }) =>
@@ -287,7 +289,7 @@ describe("a retried step", () => {
     })
   )
 
-  it.effect("registers nothing when all attempts failed", () =>
+  it.effect("a step is not compensated if all of its attempts failed", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ payload, to }) =>
@@ -300,22 +302,24 @@ describe("a retried step", () => {
     })
   )
 
-  it.effect("undoes each success at once when what stands around it fails and has it tried again", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      let asked = 0
-      const reluctant: Guard.Guard<string, never> = (effect) =>
-        Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
-      const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
-        .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
-        .guard(reluctant)
-        .retry({ times: 5 })
-      expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
-      expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
-    })
+  it.effect(
+    "every successful attempt is undone, including attempts that a guard rejected and caused to be retried",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        let asked = 0
+        const reluctant: Guard.Guard<string, never> = (effect) =>
+          Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
+        const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
+          .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
+          .guard(reluctant)
+          .retry({ times: 5 })
+        expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
+        expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
+      })
   )
 
-  it.effect("registers each success, under a policy that all handlers share", () =>
+  it.effect("a step retried by a workflow-wide `policy` is compensated once, for its successful attempt", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Pay.implement(
@@ -336,7 +340,7 @@ describe("a retried step", () => {
   )
 })
 
-describe("a loop", () => {
+describe("rolling back a loop", () => {
   class Rounds extends Workflow.define("Rounds")
     .state("Round", Schema.Number, ["Round", "Last"])
     .state("Last", Schema.Number, ["Done"])
@@ -354,7 +358,7 @@ describe("a loop", () => {
       Last: ({ payload, to }) => Effect.as(later, to.Done(payload))
     })
 
-  it.effect("undoes each visit with its own payload, the last one first", () =>
+  it.effect("each iteration is undone with its own payload, in reverse order", () =>
     Effect.gen(function* () {
       for (const wait of [Effect.void, Effect.sleep(10)]) {
         const ledger = new Ledger()
@@ -364,7 +368,7 @@ describe("a loop", () => {
     })
   )
 
-  it.effect("of ten thousand visits loses none of them", () =>
+  it.effect("a loop of ten thousand iterations has every iteration undone", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       expect(errorOf(yield* Effect.exit(rounds(ledger, 10_000, Effect.void).run(0)))).toBe(boom)

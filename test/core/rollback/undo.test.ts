@@ -52,8 +52,8 @@ const charging = (bank: Bank, seconds: number) =>
 const Ship = Order.task("Ship", ({ to }) => to.Shipped())
 const FailingShip = Order.task("Ship", ({ to }) => Effect.as(Effect.fail("lost"), to.Shipped()))
 
-describe(".undo", () => {
-  it.effect("refunds a finished step when a later step fails", () =>
+describe("the `.undo` policy", () => {
+  it.effect("`.undo` refunds a completed step when a later step fails", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const order = Order.implement({ Charge: charging(bank, 1).undo(bank.refund), Ship: FailingShip })
@@ -62,7 +62,7 @@ describe(".undo", () => {
     })
   )
 
-  it.effect("refunds a failed step once, after its retries and before its catch", () =>
+  it.effect("`.undo` refunds a failed step once, after its retries and before its catch handler", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", ({ run, to }) =>
@@ -77,7 +77,7 @@ describe(".undo", () => {
     })
   )
 
-  it.effect("is not called when the run reaches an ordinary exit", () =>
+  it.effect("the undo function is not called when the run reaches a normal exit", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       yield* bank.play(Order.implement({ Charge: charging(bank, 1).undo(bank.refund), Ship }).run(cart, { id: "o" }))
@@ -88,7 +88,7 @@ describe(".undo", () => {
   it.effect.each([
     { retry: undefined, seconds: [0, 1, 3, 7, 15, 31, 63, 123, 183, 243, 303] },
     { retry: { times: 1 }, seconds: [0, 0] }
-  ])("retries a failing function at $seconds seconds with the option $retry", ({ retry, seconds }) =>
+  ])("a failing undo function is called at $seconds seconds when its `retry` option is $retry", ({ retry, seconds }) =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = charging(bank, 0).undo((context) => Effect.andThen(bank.refund(context), Effect.fail("down")), {
@@ -100,7 +100,7 @@ describe(".undo", () => {
     })
   )
 
-  it.effect("passes the same properties for finished and unfinished work", () =>
+  it.effect("the undo function receives the same context properties whether the step succeeded or failed", () =>
     Effect.gen(function* () {
       const seen: Array<string> = []
       const undo = (context: object) => void seen.push(Object.keys(context).sort().join(" "))
@@ -127,22 +127,24 @@ describe(".undo", () => {
     })
   )
 
-  it.effect("does not warn when a later state changes a payload that it never receives", () =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const Charge = Order.task("Charge", ({ payload, to }) =>
-        payload.cents ? to.Ship({ receipt: "r-1" }) : to.Declined()
-      )
-      const order = Order.implement({
-        Charge: Charge.undo((context) => bank.refund(context)),
-        Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
+  it.effect(
+    "mutating the next state's payload logs no warning, because the undo function never receives that payload",
+    () =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Charge = Order.task("Charge", ({ payload, to }) =>
+          payload.cents ? to.Ship({ receipt: "r-1" }) : to.Declined()
+        )
+        const order = Order.implement({
+          Charge: Charge.undo((context) => bank.refund(context)),
+          Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
+        })
+        yield* bank.play(order.run(cart))
+        expect([bank.calls.length, bank.warnings]).toEqual([1, []])
       })
-      yield* bank.play(order.run(cart))
-      expect([bank.calls.length, bank.warnings]).toEqual([1, []])
-    })
   )
 
-  it("throws when it is misplaced or has invalid options", () => {
+  it("`.undo` throws if it is in the wrong position, is used twice, or has an invalid `grace`", () => {
     const bank = makeBank()
     const task = charging(bank, 0)
     const split = Order.split("Charge", { card: () => 1 })
@@ -160,11 +162,11 @@ describe(".undo", () => {
   })
 })
 
-describe("the grace period of an Effect", () => {
+describe("the grace period before an interrupted Effect is undone", () => {
   const refundedAfterCharge = ["10s charge o/0", "10s refund o/0 as o/0/refund"]
 
   it.effect.each(["an interruption", "the run's timeout", "the state's timeout", "a signal", "a timer"] as const)(
-    "lets a charge land before its refund after %s",
+    "a charge that is in flight during %s completes before it is refunded",
     (disturbance) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -183,7 +185,7 @@ describe("the grace period of an Effect", () => {
   )
 
   it.effect.each(["branch", "item"] as const)(
-    "lets the charge of a %s that lost a race land before its refund",
+    "a losing %s of `Join.any` completes its in-flight charge before it is refunded",
     (kind) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -212,7 +214,7 @@ describe("the grace period of an Effect", () => {
       })
   )
 
-  it.effect("discards a late result, so a retry repeats the request under the same key", () =>
+  it.effect("a result that arrives after the timeout is discarded, and the retry uses the same idempotency key", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", ({ attempt, run, to }) =>
@@ -231,17 +233,19 @@ describe("the grace period of an Effect", () => {
     { grace: undefined, refundAt: 31, warning: "its `grace` of 30s has expired" },
     { grace: "5 seconds", refundAt: 6, warning: "its `grace` of 5s has expired" },
     { grace: 0, refundAt: 1, warning: undefined }
-  ] as const)("ends after $grace, and the work is undone at $refundAt seconds", ({ grace, refundAt, warning }) =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const order = Order.implement({ Charge: charging(bank, 100).undo(bank.refund, { grace }), Ship })
-      expect(Exit.hasInterrupts(yield* bank.play(order.run(cart, { id: "o" }), { interrupts: true }))).toBe(true)
-      expect(bank.calls).toEqual([`${refundAt}s refund o/0 as o/0/refund`, "100s charge o/0"])
-      expect(bank.warnings).toEqual(warning ? [expect.stringMatching(`${warning}.*check the key 'o/\\w+/0'$`)] : [])
-    })
+  ] as const)(
+    "with `grace` set to $grace, a charge that is still in flight is refunded at $refundAt seconds",
+    ({ grace, refundAt, warning }) =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const order = Order.implement({ Charge: charging(bank, 100).undo(bank.refund, { grace }), Ship })
+        expect(Exit.hasInterrupts(yield* bank.play(order.run(cart, { id: "o" }), { interrupts: true }))).toBe(true)
+        expect(bank.calls).toEqual([`${refundAt}s refund o/0 as o/0/refund`, "100s charge o/0"])
+        expect(bank.warnings).toEqual(warning ? [expect.stringMatching(`${warning}.*check the key 'o/\\w+/0'$`)] : [])
+      })
   )
 
-  it.effect("does not apply to `.compensate`", () =>
+  it.effect("`.compensate` has no grace period, so it refunds immediately, before the in-flight charge completes", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
@@ -250,7 +254,7 @@ describe("the grace period of an Effect", () => {
     })
   )
 
-  it.effect("leaves a fiber that the handler has forked running until the run ends", () =>
+  it.effect("a fiber forked by a handler with `.undo` keeps running until the run ends", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", function* ({ payload, to }) {
@@ -264,7 +268,7 @@ describe("the grace period of an Effect", () => {
     })
   )
 
-  it.effect("applies to a stub in `Testing.run`", () =>
+  it.effect("`Testing.run` waits for the grace period before it undoes an interrupted stub", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const order = Order.implement({ Charge: charging(bank, 0).undo(bank.refund), Ship })
@@ -275,7 +279,7 @@ describe("the grace period of an Effect", () => {
   )
 })
 
-describe("the grace period of an async function", () => {
+describe("the grace period before an interrupted async function is undone", () => {
   /** Like `fetch`: an abort rejects the Promise, but does not recall the request. */
   const fetching = (bank: Bank, seconds: number, obeysAbort: boolean) =>
     Effect.map(Effect.context<never>(), (context) =>
@@ -325,13 +329,15 @@ describe("the grace period of an async function", () => {
       calls: ["50s charge o/0", refund(50), refund(50)],
       warning: "waits for the Promise"
     }
-  ])("gives $calls for a charge of $seconds seconds (abortSignal: $obeys, grace: $grace)", (row) =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const Charge = (yield* fetching(bank, row.seconds, row.obeys)).undo(bank.refund, { grace: row.grace })
-      yield* interrupted(bank, Order.implement({ Charge, Ship }).run(cart, { id: "o" }))
-      expect(bank.calls).toEqual(row.calls)
-      expect(bank.warnings).toEqual(row.warning ? [expect.stringContaining(row.warning)] : [])
-    })
+  ])(
+    "the bank receives $calls when a charge of $seconds seconds is interrupted (uses `abortSignal`: $obeys, `grace`: $grace)",
+    (row) =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Charge = (yield* fetching(bank, row.seconds, row.obeys)).undo(bank.refund, { grace: row.grace })
+        yield* interrupted(bank, Order.implement({ Charge, Ship }).run(cart, { id: "o" }))
+        expect(bank.calls).toEqual(row.calls)
+        expect(bank.warnings).toEqual(row.warning ? [expect.stringContaining(row.warning)] : [])
+      })
   )
 })

@@ -1,4 +1,6 @@
-/** Work that has begun and come to nothing: it is undone by what is known of it, whatever has ended it. */
+/**
+ * The `unfinished` compensation undoes a step or branch that started but ended without a result, whatever stopped it.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -10,7 +12,7 @@ import type { Handler, UnfinishedContext } from "sluice/types"
 import { short } from "../../support/keys.ts"
 import { causeOf, errorOf, failAfter, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 
-/** A step before the work, which is undone, too, and two ways to go on. */
+/** A workflow with an earlier step that has a compensation, followed by the step under test, which has two exits. */
 class Agent extends Workflow.define("Agent")
   .state("Begin", Schema.String, ["Act"])
   .state("Act", Schema.String, ["Done", "GivenUp"])
@@ -26,7 +28,7 @@ const agent = <E, R>(log: Array<string>, Act: Handler<typeof Agent, "Act", "Done
     Act
   })
 
-/** Work that takes so long, and ends as given. */
+/** A task that logs each attempt with its idempotency key, and then executes `end`. */
 const acting = <E>(log: Array<string>, end: (attempt: number) => Effect.Effect<unknown, E>) =>
   Agent.task("Act", ({ attempt, payload, run, to }) => {
     log.push(`act ${attempt} as ${short(run.idempotencyKey)}`)
@@ -44,7 +46,7 @@ const reasonOf = (cause: Cause.Cause<unknown>): string => {
   return reason?._tag ?? "none"
 }
 
-describe("the work of a state", () => {
+describe("the `unfinished` compensation of a state", () => {
   const options = { id: "r" }
   const failing = failAfter(10, "no")
 
@@ -52,7 +54,7 @@ describe("the work of a state", () => {
     ["Boom", failing],
     ["Die", Effect.delay(Effect.die("no"), 10)],
     ["StateTimeout", Effect.never]
-  ] as const)("is undone for %s, before what came earlier", ([reason, end]) =>
+  ] as const)("a step that ends with %s instead of a result is undone before the earlier steps", ([reason, end]) =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => end)
@@ -63,7 +65,7 @@ describe("the work of a state", () => {
     })
   )
 
-  it.effect("is undone when its run is interrupted, or has no more time", () =>
+  it.effect("a step that is still running is undone when its run is interrupted or times out", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const workflow = agent(log, acting(log, () => Effect.never).compensate({}, { unfinished: undoing(log) }))
@@ -82,7 +84,7 @@ describe("the work of a state", () => {
     })
   )
 
-  it.effect("is left when it has gone somewhere, and then is undone as that", () =>
+  it.effect("the `unfinished` compensation is not called for a step that completes", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => Effect.sleep(10)).compensate(
@@ -94,61 +96,65 @@ describe("the work of a state", () => {
     })
   )
 
-  it.effect("is undone by attempt or as a whole, as the order of the policies says", () =>
-    Effect.gen(function* () {
-      const ends = (attempt: number) => (attempt < 3 ? failing : Effect.void)
-      const each: Array<string> = []
-      const whole: Array<string> = []
-      const all: Array<string> = []
-      const unfinished = (log: Array<string>) => ({ unfinished: undoing(log) })
-      yield* valueOf(
-        agent(each, acting(each, ends).compensate({}, unfinished(each)).retry({ times: 2 })).run("mail", options)
-      )
-      yield* valueOf(
-        agent(whole, acting(whole, ends).retry({ times: 2 }).compensate({}, unfinished(whole))).run("mail", options)
-      )
-      yield* valueOf(
-        agent(
-          all,
-          acting(all, ends)
-            .retry({ times: 1 })
-            .compensate({}, unfinished(all))
-            .catch(({ to }) => {
-              all.push("give up")
-              return to.GivenUp("")
-            })
-        ).run("mail", options)
-      )
-      const acts = ["act 1 as r/1", "act 2 as r/1", "act 3 as r/1"]
-      // What was undone has another key when it is done again.
-      expect(each).toEqual([
-        acts[0],
-        "undo mail of r/1: Boom",
-        "act 2 as r/1.2",
-        "undo mail of r/1.2: Boom",
-        "act 3 as r/1.3"
-      ])
-      expect(whole).toEqual(acts)
-      expect(all).toEqual([acts[0], acts[1], "undo mail of r/1: Boom", "give up"])
-    })
+  it.effect(
+    "`unfinished` runs after each failed attempt if it comes before `.retry`, and only after the final failure otherwise",
+    () =>
+      Effect.gen(function* () {
+        const ends = (attempt: number) => (attempt < 3 ? failing : Effect.void)
+        const each: Array<string> = []
+        const whole: Array<string> = []
+        const all: Array<string> = []
+        const unfinished = (log: Array<string>) => ({ unfinished: undoing(log) })
+        yield* valueOf(
+          agent(each, acting(each, ends).compensate({}, unfinished(each)).retry({ times: 2 })).run("mail", options)
+        )
+        yield* valueOf(
+          agent(whole, acting(whole, ends).retry({ times: 2 }).compensate({}, unfinished(whole))).run("mail", options)
+        )
+        yield* valueOf(
+          agent(
+            all,
+            acting(all, ends)
+              .retry({ times: 1 })
+              .compensate({}, unfinished(all))
+              .catch(({ to }) => {
+                all.push("give up")
+                return to.GivenUp("")
+              })
+          ).run("mail", options)
+        )
+        const acts = ["act 1 as r/1", "act 2 as r/1", "act 3 as r/1"]
+        // A retry of an attempt that was undone gets a new idempotency key.
+        expect(each).toEqual([
+          acts[0],
+          "undo mail of r/1: Boom",
+          "act 2 as r/1.2",
+          "undo mail of r/1.2: Boom",
+          "act 3 as r/1.3"
+        ])
+        expect(whole).toEqual(acts)
+        expect(all).toEqual([acts[0], acts[1], "undo mail of r/1: Boom", "give up"])
+      })
   )
 
-  it.effect("that cannot be undone ends the run, and says that it was unfinished", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const task = acting(log, () => failing)
-        .compensate({}, { unfinished: () => Effect.fail("closed") })
-        .catch(({ to }) => to.GivenUp(""))
-      const error = errorOf(yield* settle(agent(log, task).run("mail", options)))
-      expect(error).toBeInstanceOf(CompensationFailed)
-      expect((error as CompensationFailed).failures).toMatchObject([
-        { state: "Act", unfinished: true, payload: "mail" }
-      ])
-      expect(log).toEqual(["act 1 as r/1", "undo Begin"])
-    })
+  it.effect(
+    "a failing `unfinished` compensation ends the run with a `CompensationFailed` that marks the step as unfinished",
+    () =>
+      Effect.gen(function* () {
+        const log: Array<string> = []
+        const task = acting(log, () => failing)
+          .compensate({}, { unfinished: () => Effect.fail("closed") })
+          .catch(({ to }) => to.GivenUp(""))
+        const error = errorOf(yield* settle(agent(log, task).run("mail", options)))
+        expect(error).toBeInstanceOf(CompensationFailed)
+        expect((error as CompensationFailed).failures).toMatchObject([
+          { state: "Act", unfinished: true, payload: "mail" }
+        ])
+        expect(log).toEqual(["act 1 as r/1", "undo Begin"])
+      })
   )
 
-  it.effect("is told of in reports and timelines, and is in the diagram", () =>
+  it.effect("an `unfinished` compensation appears in test reports, timelines and diagrams", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => failing)
@@ -163,7 +169,7 @@ describe("the work of a state", () => {
   )
 })
 
-describe("a branch", () => {
+describe("the `unfinished` compensation of a branch", () => {
   const racing = (log: Array<string>) =>
     Agent.split("Act", {
       quick: () => succeedAfter(10, "quick"),
@@ -179,19 +185,21 @@ describe("a branch", () => {
       { unfinished: ({ cause, payload }) => void log.push(`undo ${payload}: ${reasonOf(cause)}`) }
     )
 
-  it.effect("that has lost is undone when the join has decided, for its own reason, and the winner stays", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const task = racing(log).join(Join.any, ({ results, to }) => {
-        log.push("join")
-        return results.value === "" ? to.GivenUp("") : to.Done(results.value)
+  it.effect(
+    "losing branches of `Join.any` are undone before the join handler runs, each with its own cause, and the winner is kept",
+    () =>
+      Effect.gen(function* () {
+        const log: Array<string> = []
+        const task = racing(log).join(Join.any, ({ results, to }) => {
+          log.push("join")
+          return results.value === "" ? to.GivenUp("") : to.Done(results.value)
+        })
+        expect(yield* valueOf(agent(log, task).run("mail"))).toEqual({ _tag: "Done", payload: "quick" })
+        expect(log).toEqual(["undo mail: Boom", "undo mail: Interrupt", "join"])
       })
-      expect(yield* valueOf(agent(log, task).run("mail"))).toEqual({ _tag: "Done", payload: "quick" })
-      expect(log).toEqual(["undo mail: Boom", "undo mail: Interrupt", "join"])
-    })
   )
 
-  it.effect("that has come to nothing is undone before those that had succeeded, when the join fails", () =>
+  it.effect("branches without a result are undone when the join fails or times out", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = racing(log)
@@ -213,7 +221,7 @@ describe("a branch", () => {
     })
   )
 
-  it.effect("that is an item is told which one", () =>
+  it.effect("the compensation of an unfinished `forEach` item receives the item and its index", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = Agent.forEach(
@@ -230,7 +238,7 @@ describe("a branch", () => {
     })
   )
 
-  it.effect("that has policies of its own is undone before they go on", () =>
+  it.effect("a branch that times out is undone before its own `retry` or `catch` policy continues", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = Agent.split("Act", { tool: (): Effect.Effect<string> => Effect.never })
@@ -251,7 +259,7 @@ describe("a branch", () => {
     })
   )
 
-  it.effect("that dies ends the run with its cause, and is undone", () =>
+  it.effect("a branch that dies is undone, and its defect ends the run", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = Agent.split("Act", { one: () => Effect.die("no") })

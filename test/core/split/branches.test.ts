@@ -1,4 +1,4 @@
-/** Branches: their forms, their contexts, and their scopes. */
+/** How a branch can be written, what its context contains, and when its scope closes. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -9,8 +9,8 @@ import { Timeline } from "../../support/timeline.ts"
 
 const boom = new Error("boom")
 
-describe("the forms of a branch", () => {
-  it.effect("are a plain value, an Effect and a generator", () =>
+describe("ways to write a branch", () => {
+  it.effect("a branch may return a plain value or an Effect, or be a generator", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -39,7 +39,7 @@ describe("the forms of a branch", () => {
     })
   )
 
-  it.effect("may be generators in the each of a forEach, over any iterable of items", () =>
+  it.effect("`forEach` accepts any iterable of items, and a generator as its item handler", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -66,7 +66,7 @@ describe("the forms of a branch", () => {
     })
   )
 
-  it.effect("a generator fails with what it yields", () =>
+  it.effect("a generator branch that yields an error fails the run with that error", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -81,8 +81,8 @@ describe("the forms of a branch", () => {
   )
 })
 
-describe("branches that end at once", () => {
-  it.effect("need no time under any strategy", () =>
+describe("branches that complete synchronously", () => {
+  it.effect("every join rule completes without waiting if all branches are synchronous", () =>
     Effect.gen(function* () {
       for (const { strategy } of everyStrategy) {
         const workflow = implement(
@@ -95,51 +95,55 @@ describe("branches that end at once", () => {
     })
   )
 
-  it.effect("count in their order, and no more than the strategy requires", () =>
-    Effect.gen(function* () {
-      const split = Fan.split("Work", {
-        a: () => 1,
-        b: () => Effect.fail("b"),
-        c: () => Effect.succeed(3),
-        d: () => 4
-      })
-      expect((yield* implement(split.join(Join.any, ({ results, to }) => to.Done(results))).run()).payload).toEqual({
-        branch: "a",
-        value: 1
-      })
-      expect(
-        (yield* implement(split.join(Join.quorum(2), ({ results, to }) => to.Done(results))).run()).payload
-      ).toEqual([
-        { branch: "a", value: 1 },
-        { branch: "c", value: 3 }
-      ])
-      expect(
-        (yield* implement(split.join(Join.partialResults(2), ({ results, to }) => to.Done(results))).run()).payload
-      ).toEqual({
-        successes: [
+  it.effect(
+    "synchronous branches count in declaration order, and the join takes only as many as its rule requires",
+    () =>
+      Effect.gen(function* () {
+        const split = Fan.split("Work", {
+          a: () => 1,
+          b: () => Effect.fail("b"),
+          c: () => Effect.succeed(3),
+          d: () => 4
+        })
+        expect((yield* implement(split.join(Join.any, ({ results, to }) => to.Done(results))).run()).payload).toEqual({
+          branch: "a",
+          value: 1
+        })
+        expect(
+          (yield* implement(split.join(Join.quorum(2), ({ results, to }) => to.Done(results))).run()).payload
+        ).toEqual([
           { branch: "a", value: 1 },
           { branch: "c", value: 3 }
-        ],
-        failures: [{ branch: "b", error: "b" }],
-        interrupted: [{ branch: "d" }]
+        ])
+        expect(
+          (yield* implement(split.join(Join.partialResults(2), ({ results, to }) => to.Done(results))).run()).payload
+        ).toEqual({
+          successes: [
+            { branch: "a", value: 1 },
+            { branch: "c", value: 3 }
+          ],
+          failures: [{ branch: "b", error: "b" }],
+          interrupted: [{ branch: "d" }]
+        })
+        expect(
+          (yield* implement(split.join(Join.partialTimeout("1 hour"), ({ results, to }) => to.Done(results))).run())
+            .payload
+        ).toEqual({
+          successes: [
+            { branch: "a", value: 1 },
+            { branch: "c", value: 3 },
+            { branch: "d", value: 4 }
+          ],
+          failures: [{ branch: "b", error: "b" }],
+          interrupted: []
+        })
+        expect(yield* Effect.flip(implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run())).toBe(
+          "b"
+        )
       })
-      expect(
-        (yield* implement(split.join(Join.partialTimeout("1 hour"), ({ results, to }) => to.Done(results))).run())
-          .payload
-      ).toEqual({
-        successes: [
-          { branch: "a", value: 1 },
-          { branch: "c", value: 3 },
-          { branch: "d", value: 4 }
-        ],
-        failures: [{ branch: "b", error: "b" }],
-        interrupted: []
-      })
-      expect(yield* Effect.flip(implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run())).toBe("b")
-    })
   )
 
-  it.effect("decide over branches that take their time", () =>
+  it.effect("a synchronous branch wins `Join.any`, and the slower branch is interrupted", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -154,61 +158,65 @@ describe("branches that end at once", () => {
   )
 })
 
-describe("a function that throws", () => {
-  it.effect.each(everyStrategy)("is a defect of the run when it is a branch: $name", ({ strategy }) =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          other: () => time.track("other", Effect.never),
-          throwing: (): number => {
-            throw boom
-          }
-        }).join(strategy, ({ results, to }) => to.Done(results))
-      )
-      expect(defectsOf(yield* settle(workflow.run()))).toEqual([boom])
-      expect(time.entries).toEqual(["0 other starts", "0 other interrupted"])
-    })
+describe("exceptions thrown in a split", () => {
+  it.effect.each(everyStrategy)(
+    "a branch that throws ends the run with a defect and interrupts the other branches (join rule $name)",
+    ({ strategy }) =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            other: () => time.track("other", Effect.never),
+            throwing: (): number => {
+              throw boom
+            }
+          }).join(strategy, ({ results, to }) => to.Done(results))
+        )
+        expect(defectsOf(yield* settle(workflow.run()))).toEqual([boom])
+        expect(time.entries).toEqual(["0 other starts", "0 other interrupted"])
+      })
   )
 
-  it.effect("is a defect when it is a generator, the items, the each, or the function of the join", () =>
-    Effect.gen(function* () {
-      const generator = implement(
-        Fan.split("Work", {
-          // biome-ignore lint/correctness/useYield: it throws before it would
-          *throwing() {
-            throw boom
-          }
-        }).join(Join.allSettled, ({ to }) => to.Done("joined"))
-      )
-      const items = implement(
-        Fan.forEach(
-          "Work",
-          (): ReadonlyArray<number> => {
-            throw boom
-          },
-          ({ item }) => item
-        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
-      )
-      const each = implement(
-        Fan.forEach(
-          "Work",
-          () => [1],
-          (): number => {
-            throw boom
-          }
-        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
-      )
-      const join = implement(
-        Fan.split("Work", { a: () => 1 }).join(Join.allSettled, ({ to }) => {
-          if (boom) throw boom
-          return to.Done("joined")
-        })
-      )
-      for (const workflow of [generator, items, each, join]) {
-        expect(defectsOf(yield* settle(workflow.run()))).toEqual([boom])
-      }
-    })
+  it.effect(
+    "an exception in a generator branch, the `items` function, an item handler or a join handler is a defect",
+    () =>
+      Effect.gen(function* () {
+        const generator = implement(
+          Fan.split("Work", {
+            // biome-ignore lint/correctness/useYield: it throws before it would
+            *throwing() {
+              throw boom
+            }
+          }).join(Join.allSettled, ({ to }) => to.Done("joined"))
+        )
+        const items = implement(
+          Fan.forEach(
+            "Work",
+            (): ReadonlyArray<number> => {
+              throw boom
+            },
+            ({ item }) => item
+          ).join(Join.allSettled, ({ to }) => to.Done("joined"))
+        )
+        const each = implement(
+          Fan.forEach(
+            "Work",
+            () => [1],
+            (): number => {
+              throw boom
+            }
+          ).join(Join.allSettled, ({ to }) => to.Done("joined"))
+        )
+        const join = implement(
+          Fan.split("Work", { a: () => 1 }).join(Join.allSettled, ({ to }) => {
+            if (boom) throw boom
+            return to.Done("joined")
+          })
+        )
+        for (const workflow of [generator, items, each, join]) {
+          expect(defectsOf(yield* settle(workflow.run()))).toEqual([boom])
+        }
+      })
   )
 })
 
@@ -220,42 +228,44 @@ describe("the context of a branch", () => {
     .exit("Done", Workflow.type<unknown>())
     .start("Start") {}
 
-  it.effect("has input, payload, store, attempt and run; that of an item, the item and its index too", () =>
-    Effect.gen(function* () {
-      const start = Orders.route("Start", ({ payload, to }) => to.Fan(payload.length))
-      const split = Orders.implement({
-        Start: start,
-        Fan: Orders.split("Fan", {
-          *a({ attempt, input, payload, run, store }) {
-            yield* store.append("seen", "a")
-            return { attempt, input, payload, id: run.id }
-          }
-        }).join(Join.all, function* ({ attempt, input, payload, results, run, store, to }) {
-          return to.Done({ results, attempt, input, payload, id: run.id, seen: yield* store.get("seen") })
+  it.effect(
+    "a branch receives `input`, `payload`, `store`, `attempt` and `run`, and a `forEach` item additionally receives `item` and `index`",
+    () =>
+      Effect.gen(function* () {
+        const start = Orders.route("Start", ({ payload, to }) => to.Fan(payload.length))
+        const split = Orders.implement({
+          Start: start,
+          Fan: Orders.split("Fan", {
+            *a({ attempt, input, payload, run, store }) {
+              yield* store.append("seen", "a")
+              return { attempt, input, payload, id: run.id }
+            }
+          }).join(Join.all, function* ({ attempt, input, payload, results, run, store, to }) {
+            return to.Done({ results, attempt, input, payload, id: run.id, seen: yield* store.get("seen") })
+          })
         })
+        const known = { attempt: 1, input: "three", payload: 5, id: "run-1" }
+        expect((yield* split.run("three", { id: "run-1" })).payload).toEqual({
+          results: { a: known },
+          ...known,
+          seen: ["a"]
+        })
+        const forEach = Orders.implement({
+          Start: start,
+          Fan: Orders.forEach(
+            "Fan",
+            ({ input }) => [...input].slice(0, 2),
+            ({ attempt, index, input, item, payload, run }) => ({ attempt, input, payload, id: run.id, index, item })
+          ).join(Join.all, ({ results, to }) => to.Done(results))
+        })
+        expect((yield* forEach.run("three", { id: "run-1" })).payload).toEqual([
+          { ...known, index: 0, item: "t" },
+          { ...known, index: 1, item: "h" }
+        ])
       })
-      const known = { attempt: 1, input: "three", payload: 5, id: "run-1" }
-      expect((yield* split.run("three", { id: "run-1" })).payload).toEqual({
-        results: { a: known },
-        ...known,
-        seen: ["a"]
-      })
-      const forEach = Orders.implement({
-        Start: start,
-        Fan: Orders.forEach(
-          "Fan",
-          ({ input }) => [...input].slice(0, 2),
-          ({ attempt, index, input, item, payload, run }) => ({ attempt, input, payload, id: run.id, index, item })
-        ).join(Join.all, ({ results, to }) => to.Done(results))
-      })
-      expect((yield* forEach.run("three", { id: "run-1" })).payload).toEqual([
-        { ...known, index: 0, item: "t" },
-        { ...known, index: 1, item: "h" }
-      ])
-    })
   )
 
-  it.effect("says which attempt it is when the split is retried", () =>
+  it.effect("branches and the join handler receive the current attempt number when the split is retried", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const workflow = implement(
@@ -274,10 +284,10 @@ describe("the context of a branch", () => {
   )
 })
 
-describe("the services of branches", () => {
+describe("services in branches", () => {
   class Rate extends Context.Service<Rate, { readonly of: number }>()("test/Rate") {}
 
-  it.effect("are those of the run", () =>
+  it.effect("branches can use the services provided to the run", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -299,7 +309,7 @@ describe("the services of branches", () => {
 
 describe("the scope of a branch", () => {
   it.effect.each([{ concurrency: "unbounded" as const }, { concurrency: 1 }, { concurrency: 2 }])(
-    "is its own and closes when the branch ends, with concurrency $concurrency",
+    "each branch has its own scope, which closes as soon as the branch ends (concurrency $concurrency)",
     ({ concurrency }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -339,7 +349,7 @@ describe("the scope of a branch", () => {
       })
   )
 
-  it.effect("closes when the branch fails or is interrupted, before the join goes on", () =>
+  it.effect("failed and interrupted branches release their resources before the join handler runs", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -365,7 +375,7 @@ describe("the scope of a branch", () => {
     })
   )
 
-  it.effect("interrupts what the branch left running in it", () =>
+  it.effect("a fiber started with `Effect.forkScoped` is interrupted when its branch ends", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -379,17 +389,19 @@ describe("the scope of a branch", () => {
     })
   )
 
-  it.effect("of the join function is that of the visit", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", { a: () => time.resource("a") }).join(Join.all, function* ({ to }) {
-          yield* time.resource("join")
-          return to.Done("joined")
-        })
-      )
-      yield* valueOf(workflow.run())
-      expect(time.entries).toEqual(["0 a acquired", "0 a released", "0 join acquired", "0 join released"])
-    })
+  it.effect(
+    "a resource acquired by the join handler is released when the step ends, after the branches' resources",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", { a: () => time.resource("a") }).join(Join.all, function* ({ to }) {
+            yield* time.resource("join")
+            return to.Done("joined")
+          })
+        )
+        yield* valueOf(workflow.run())
+        expect(time.entries).toEqual(["0 a acquired", "0 a released", "0 join acquired", "0 join released"])
+      })
   )
 })

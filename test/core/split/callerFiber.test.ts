@@ -1,4 +1,7 @@
-/** A plain split runs in the fiber of its caller, and keeps the time of its timeout itself. Nothing of that may show. */
+/**
+ * As an optimization, a simple split runs in the calling fiber and manages its own timeout timer. Users must not be
+ * able to tell.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Deferred, Effect, Exit, Fiber, Logger, Option, References, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -16,43 +19,46 @@ const waiting = Quote.split("Ask", { a: () => Effect.yieldNow })
 const failing = Quote.split("Ask", { a: () => Effect.andThen(Effect.yieldNow, Effect.fail("down")) })
 const book = ({ to }: Context) => to.Book()
 
-describe.each(["join", "catch", "catch of a join that fails later"] as const)("the Effect of a %s", (place) => {
-  const handlerOf = <E, R>(effect: Effect.Effect<unknown, E, R>) => {
-    const then = ({ to }: Context) => Effect.as(effect, to.Book())
-    if (place === "join") return waiting.join(Join.all, then)
-    if (place === "catch") return failing.join(Join.all, book).catch(then)
-    return waiting
-      .join(Join.all, ({ to }) => Effect.as(Effect.andThen(Effect.yieldNow, Effect.fail("down")), to.Book()))
-      .catch(then)
-  }
+describe.each(["join", "catch", "catch of a join that fails later"] as const)(
+  "the Effect returned by the handler of a %s",
+  (place) => {
+    const handlerOf = <E, R>(effect: Effect.Effect<unknown, E, R>) => {
+      const then = ({ to }: Context) => Effect.as(effect, to.Book())
+      if (place === "join") return waiting.join(Join.all, then)
+      if (place === "catch") return failing.join(Join.all, book).catch(then)
+      return waiting
+        .join(Join.all, ({ to }) => Effect.as(Effect.andThen(Effect.yieldNow, Effect.fail("down")), to.Book()))
+        .catch(then)
+    }
 
-  it.effect("forks fibers that end with the run, and has the scope of its visit", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const note = (what: string) => Effect.sync(() => log.push(what))
-      const child = Effect.forkChild(Effect.ensuring(Effect.never, note("child ended")), { startImmediately: true })
-      const Ask = handlerOf(
-        Effect.andThen(
-          child,
-          Effect.addFinalizer(() => note("released"))
+    it.effect("the handler's finalizers run when the step ends, but its forked fibers live until the run ends", () =>
+      Effect.gen(function* () {
+        const log: Array<string> = []
+        const note = (what: string) => Effect.sync(() => log.push(what))
+        const child = Effect.forkChild(Effect.ensuring(Effect.never, note("child ended")), { startImmediately: true })
+        const Ask = handlerOf(
+          Effect.andThen(
+            child,
+            Effect.addFinalizer(() => note("released"))
+          )
         )
-      )
-      yield* Quote.implement({ Ask, Book: ({ to }) => Effect.as(note("booked"), to.Done()) }).run()
-      expect(log).toEqual(["released", "booked", "child ended"])
-    })
-  )
+        yield* Quote.implement({ Ask, Book: ({ to }) => Effect.as(note("booked"), to.Done()) }).run()
+        expect(log).toEqual(["released", "booked", "child ended"])
+      })
+    )
 
-  it.effect("has its position in a failure once", () =>
-    Effect.gen(function* () {
-      const Ask = handlerOf(Effect.andThen(Effect.yieldNow, Effect.die("boom")))
-      const cause = yield* Effect.flip(Effect.sandbox(Quote.implement({ Ask, Book: ({ to }) => to.Done() }).run()))
-      expect(Option.getOrThrow(Workflow.failureContext(cause)).state).toBe("Ask")
-      expect(Cause.pretty(cause).match(/Quote\.Ask/g)).toHaveLength(1)
-    })
-  )
-})
+    it.effect("a defect in the handler names the failed state exactly once in the printed cause", () =>
+      Effect.gen(function* () {
+        const Ask = handlerOf(Effect.andThen(Effect.yieldNow, Effect.die("boom")))
+        const cause = yield* Effect.flip(Effect.sandbox(Quote.implement({ Ask, Book: ({ to }) => to.Done() }).run()))
+        expect(Option.getOrThrow(Workflow.failureContext(cause)).state).toBe("Ask")
+        expect(Cause.pretty(cause).match(/Quote\.Ask/g)).toHaveLength(1)
+      })
+    )
+  }
+)
 
-it.effect("a branch logs with its run, and the caller without it", () =>
+it.effect("a branch's logs are annotated with its state, and the annotation does not leak to logs after the run", () =>
   Effect.gen(function* () {
     const states: Array<unknown> = []
     const logger = Logger.make(({ fiber }) => {
@@ -65,7 +71,7 @@ it.effect("a branch logs with its run, and the caller without it", () =>
   })
 )
 
-it.effect("a join has only the time that its branches have left", () =>
+it.effect("the branches and the join handler share one timeout, so the handler gets only the remaining time", () =>
   Effect.gen(function* () {
     const Ask = Quote.split("Ask", { a: () => Effect.sleep(60) })
       .join(Join.all, ({ to }) => Effect.as(Effect.sleep(60), to.Book()))
@@ -78,7 +84,7 @@ it.effect("a join has only the time that its branches have left", () =>
   })
 )
 
-describe("with the real clock", () => {
+describe("split timeouts on the real clock", () => {
   const timers = () => process.getActiveResourcesInfo().filter((resource) => resource === "Timeout").length
   const quoteOf = (branch: Effect.Effect<unknown>, millis: number) =>
     Quote.implement({
@@ -88,7 +94,7 @@ describe("with the real clock", () => {
       Book: ({ to }) => to.Done()
     }).run()
 
-  it.live("a timeout stops the branches, and waits for their resources", () =>
+  it.live("a timeout interrupts the branches and waits for their finalizers", () =>
     Effect.gen(function* () {
       const released = yield* Deferred.make<void>()
       const release = Effect.andThen(Effect.yieldNow, Deferred.succeed(released, undefined))
@@ -98,7 +104,7 @@ describe("with the real clock", () => {
     })
   )
 
-  it("no timer outlasts the split, whether it ends or is interrupted", () => {
+  it("a split clears its timers when it completes or is interrupted", () => {
     const [gate, before] = [Deferred.makeUnsafe<void>(), timers()]
     const ending = Effect.runFork(quoteOf(Deferred.await(gate), 3_600_000))
     const interrupted = Effect.runFork(quoteOf(Effect.never, 3_600_000))

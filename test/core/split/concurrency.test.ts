@@ -1,4 +1,4 @@
-/** The bulkhead: how many branches run at once, and what happens to those that wait. */
+/** The `concurrency` option: how many branches run at the same time, and what happens to the queued ones. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import { TestClock } from "effect/testing"
@@ -8,8 +8,8 @@ import { Fan, implement } from "../../support/fan.ts"
 import { defectsOf, dieAfter, failAfter, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Timeline } from "../../support/timeline.ts"
 
-describe("without a limit", () => {
-  it.effect("all branches start at once", () =>
+describe("a split without a concurrency limit", () => {
+  it.effect("all 500 items of a `forEach` start immediately", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -25,17 +25,17 @@ describe("without a limit", () => {
   )
 })
 
-describe("with a limit", () => {
+describe("a split with a concurrency limit", () => {
   it.effect.each([{ concurrency: 1 }, { concurrency: 2 }, { concurrency: 3 }, { concurrency: 20 }])(
-    "at most $concurrency branches run at once, and as many as that",
+    "a `forEach` runs as many items in parallel as its limit of $concurrency allows, and no more",
     ({ concurrency }) =>
       Effect.gen(function* () {
         let running = 0
-        let most = 0
+        let maxRunning = 0
         const each = (millis: number) =>
           Effect.acquireUseRelease(
             Effect.sync(() => {
-              most = Math.max(most, ++running)
+              maxRunning = Math.max(maxRunning, ++running)
             }),
             () => succeedAfter(millis, millis),
             () => Effect.sync(() => running--)
@@ -49,12 +49,12 @@ describe("with a limit", () => {
           ).join(Join.all, ({ results, to }) => to.Done(results))
         )
         expect((yield* valueOf(workflow.run())).payload).toEqual([50, 10, 30, 20, 40, 10])
-        expect(most).toBe(Math.min(concurrency, 6))
+        expect(maxRunning).toBe(Math.min(concurrency, 6))
         expect(running).toBe(0)
       })
   )
 
-  it.effect("a branch starts as soon as another has ended, in order", () =>
+  it.effect("queued branches start in declaration order, as soon as a running branch ends", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -79,7 +79,7 @@ describe("with a limit", () => {
     })
   )
 
-  it.effect("no branch starts before the finalizers of the one it waits for have run", () =>
+  it.effect("a queued branch does not start until the previous branch's finalizers have run", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -110,26 +110,28 @@ describe("with a limit", () => {
     { name: "all, failing at once", strategy: Join.all, first: () => Effect.fail("bad") }
   ] satisfies ReadonlyArray<{ name: string; strategy: Strategy; first: () => Effect.Effect<number, unknown> }>
 
-  it.effect.each(ends)("a queued branch never starts once the join has decided: $name", ({ strategy, first }) =>
-    Effect.gen(function* () {
-      const started: Array<number> = []
-      // The second branch takes its time to stop, so that a place is free while the join waits for it.
-      const each = (item: number): Effect.Effect<number, unknown> => {
-        started.push(item)
-        return item === 0 ? first() : Effect.ensuring(succeedAfter(1_000, item), Effect.sleep(100))
-      }
-      const workflow = implement(
-        Fan.forEach(
-          "Work",
-          () => [0, 1, 2, 3, 4],
-          ({ item }) => Effect.suspend(() => each(item)),
-          { concurrency: 2 }
-        ).join(strategy as Strategy, ({ to }) => to.Done("joined"))
-      )
-      yield* settle(workflow.run())
-      expect(started).toContain(0)
-      expect(started.filter((item) => item > 2)).toEqual([])
-    })
+  it.effect.each(ends)(
+    "queued branches never start once the outcome of the join is known (join rule $name)",
+    ({ strategy, first }) =>
+      Effect.gen(function* () {
+        const started: Array<number> = []
+        // The second branch is slow to stop, so a slot is free while the join waits for that branch.
+        const each = (item: number): Effect.Effect<number, unknown> => {
+          started.push(item)
+          return item === 0 ? first() : Effect.ensuring(succeedAfter(1_000, item), Effect.sleep(100))
+        }
+        const workflow = implement(
+          Fan.forEach(
+            "Work",
+            () => [0, 1, 2, 3, 4],
+            ({ item }) => Effect.suspend(() => each(item)),
+            { concurrency: 2 }
+          ).join(strategy as Strategy, ({ to }) => to.Done("joined"))
+        )
+        yield* settle(workflow.run())
+        expect(started).toContain(0)
+        expect(started.filter((item) => item > 2)).toEqual([])
+      })
   )
 
   it.effect("a queued branch never starts once the run is interrupted", () =>
@@ -151,7 +153,7 @@ describe("with a limit", () => {
     })
   )
 
-  it.effect("a branch that is queued for long can still be the one that decides", () =>
+  it.effect("the last queued item can still win `Join.any` if all earlier items fail", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -165,7 +167,7 @@ describe("with a limit", () => {
     })
   )
 
-  it.effect("a defect of a queued branch fails the run", () =>
+  it.effect("a defect in an item that had to wait in the queue ends the run", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -179,7 +181,7 @@ describe("with a limit", () => {
     })
   )
 
-  it.effect("thousands of branches that end at once do not grow the stack", () =>
+  it.effect("20,000 items that complete synchronously do not overflow the stack", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(

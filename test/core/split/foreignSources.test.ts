@@ -1,4 +1,4 @@
-/** Sources and items as other libraries make them. */
+/** A `forEach` over sources and items that come from other libraries. */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -11,7 +11,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { expect, it, onTestFinished } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
-it("reads a pager that is also the Promise of its first page", async () => {
+it("`forEach` reads every page from a paginator that is both an AsyncIterable and a Promise of its first page", async () => {
   const list = () =>
     Object.assign(Promise.resolve([1]), {
       async *[Symbol.asyncIterator]() {
@@ -22,7 +22,7 @@ it("reads a pager that is also the Promise of its first page", async () => {
   expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: [2, 4], warnings: [] })
 })
 
-it("has the lines that come while the deadline of the join is written", async () => {
+it("a durable `forEach` over `readline` loses no lines that arrive while the join's deadline is being stored", async () => {
   const input = new PassThrough()
   const lines = () => {
     const reader = createInterface({ input })
@@ -49,20 +49,23 @@ it.each([
   ["dcab", "abdc"],
   ["bd", "abd"],
   ["aabc", "abac"]
-])("gives no item the key of another with the same JSON: the retry has '%s'", async (again, paid) => {
-  const bank = new Map<string, string>()
-  const Work = Job.forEach(
-    "Work",
-    ({ attempt }) => Array.from(attempt === 1 ? "abc" : again, (iban) => ({ iban: Redacted.make(iban) })),
-    async ({ attempt, item, run }) => {
-      const iban = Redacted.value(item.iban)
-      if (attempt === 1 && iban === "c") throw new Error("busy")
-      if (!bank.has(run.idempotencyKey)) bank.set(run.idempotencyKey, iban)
-    }
-  )
-    .join(Join.all, done)
-    .retry({ times: 2 })
-    .catch(({ to }) => to.Done("hidden"))
-  await play(Job.implement({ Work }).run(0))
-  expect([...bank.values()].join("")).toBe(paid)
-})
+])(
+  "items that differ only in a redacted field never take each other's idempotency key when items 'abc' are retried as '%s'",
+  async (again, paid) => {
+    const bank = new Map<string, string>()
+    const Work = Job.forEach(
+      "Work",
+      ({ attempt }) => Array.from(attempt === 1 ? "abc" : again, (iban) => ({ iban: Redacted.make(iban) })),
+      async ({ attempt, item, run }) => {
+        const iban = Redacted.value(item.iban)
+        if (attempt === 1 && iban === "c") throw new Error("busy")
+        if (!bank.has(run.idempotencyKey)) bank.set(run.idempotencyKey, iban)
+      }
+    )
+      .join(Join.all, done)
+      .retry({ times: 2 })
+      .catch(({ to }) => to.Done("hidden"))
+    await play(Job.implement({ Work }).run(0))
+    expect([...bank.values()].join("")).toBe(paid)
+  }
+)

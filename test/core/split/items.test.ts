@@ -1,4 +1,7 @@
-/** Items that are pulled as there is room for them: how far ahead, until when, and what closes where they come from. */
+/**
+ * A `forEach` pulls items lazily, as slots become free. These tests cover how far it reads ahead, when it stops, and
+ * how it closes the source.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Deferred, Effect, Fiber, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -22,7 +25,7 @@ const boom = new Error("boom")
 
 type Source = Iterable<number> | AsyncIterable<number> | Stream.Stream<number>
 
-/** Numbers from 0, of which it is known how many were pulled, how many were done with, and how often they were closed. */
+/** A source of numbers from 0 that counts the items pulled, the items finished, and how often it was closed. */
 class Numbers {
   pulled = 0
   done = 0
@@ -60,7 +63,7 @@ class Numbers {
     )
   }
 
-  /** Finishes with an item. */
+  /** Runs an item's Effect, and then counts the item as finished. */
   finish<A, E>(work: Effect.Effect<A, E>): Effect.Effect<A, E> {
     return Effect.ensuring(
       work,
@@ -75,28 +78,30 @@ const sources: ReadonlyArray<{ readonly name: string; readonly from: (numbers: N
   { name: "a Stream", from: (numbers) => numbers.stream() }
 ]
 
-describe.each(sources)("$name of items", ({ from }) => {
-  it.live.each(everyStrategy)("gives what an array of them gives: $name", ({ strategy }) =>
-    Effect.gen(function* () {
-      for (const concurrency of [1, 2, "unbounded"] as const) {
-        const outcome = (items: () => Source) =>
-          implement(
-            Fan.forEach(
-              "Work",
-              items,
-              ({ item }) => Effect.andThen(Effect.yieldNow, item === 1 ? Effect.fail("one") : Effect.succeed(item)),
-              { concurrency }
-            )
-              .join(strategy, ({ results, to }) => to.Done(results))
-              .catch(({ error, to }) => to.Done(error))
-          ).run()
-        expect(yield* outcome(() => from(new Numbers(2)))).toEqual(yield* outcome(() => [0, 1]))
-        expect(yield* outcome(() => from(new Numbers(0)))).toEqual(yield* outcome(() => []))
-      }
-    })
+describe.each(sources)("`forEach` over $name", ({ from }) => {
+  it.live.each(everyStrategy)(
+    "the result is the same as for an array of the same items (join rule $name)",
+    ({ strategy }) =>
+      Effect.gen(function* () {
+        for (const concurrency of [1, 2, "unbounded"] as const) {
+          const outcome = (items: () => Source) =>
+            implement(
+              Fan.forEach(
+                "Work",
+                items,
+                ({ item }) => Effect.andThen(Effect.yieldNow, item === 1 ? Effect.fail("one") : Effect.succeed(item)),
+                { concurrency }
+              )
+                .join(strategy, ({ results, to }) => to.Done(results))
+                .catch(({ error, to }) => to.Done(error))
+            ).run()
+          expect(yield* outcome(() => from(new Numbers(2)))).toEqual(yield* outcome(() => [0, 1]))
+          expect(yield* outcome(() => from(new Numbers(0)))).toEqual(yield* outcome(() => []))
+        }
+      })
   )
 
-  it.live.each([1, 3])("is never ahead of %s branches", (concurrency) =>
+  it.live.each([1, 3])("with concurrency %s, an item is pulled only when a slot is free", (concurrency) =>
     Effect.gen(function* () {
       const numbers = new Numbers(5_000)
       const workflow = implement(
@@ -112,7 +117,7 @@ describe.each(sources)("$name of items", ({ from }) => {
     })
   )
 
-  it.live("is pulled until the strategy has decided, and closed then", () =>
+  it.live("an infinite source is closed as soon as the join rule is met", () =>
     Effect.gen(function* () {
       for (const [strategy, most] of [
         [Join.any, 3],
@@ -136,7 +141,7 @@ describe.each(sources)("$name of items", ({ from }) => {
     })
   )
 
-  it.live("is pulled until one fails too many, and closed then", () =>
+  it.live("an infinite source is closed as soon as more items fail than the join rule allows", () =>
     Effect.gen(function* () {
       for (const [strategy, most] of [
         [Join.all, 4],
@@ -159,7 +164,7 @@ describe.each(sources)("$name of items", ({ from }) => {
     })
   )
 
-  it.live("is closed when the run is interrupted", () =>
+  it.live("the source is closed when the run is interrupted", () =>
     Effect.gen(function* () {
       const numbers = new Numbers()
       const begun = Deferred.makeUnsafe<void>()
@@ -179,7 +184,7 @@ describe.each(sources)("$name of items", ({ from }) => {
     })
   )
 
-  it.live("that ends too early fails what needs more, at its end", () =>
+  it.live("`Join.atLeast` fails when the source ends without enough successful items", () =>
     Effect.gen(function* () {
       const numbers = new Numbers(4)
       const workflow = implement(
@@ -194,7 +199,7 @@ describe.each(sources)("$name of items", ({ from }) => {
     })
   )
 
-  it.live("has what was begun as interrupted, and nothing else", () =>
+  it.live("`results.interrupted` lists only the items that had started, not the rest of the source", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -215,7 +220,7 @@ describe.each(sources)("$name of items", ({ from }) => {
     })
   )
 
-  it.live("is pulled again when the state is retried", () =>
+  it.live("a retry of the state opens a new source and processes its items from the start", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -232,8 +237,8 @@ describe.each(sources)("$name of items", ({ from }) => {
   )
 })
 
-describe("a strategy that needs their number", () => {
-  it.effect("decides when the source has ended", () =>
+describe("join rules that depend on the number of items", () => {
+  it.effect("a join rule with a percentage waits for the Stream of items to end before it decides", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(Stream.take(4))
@@ -263,7 +268,7 @@ describe("a strategy that needs their number", () => {
     })
   )
 
-  it.effect("of those that are known does not wait for more to fail", () =>
+  it.effect("`Join.atLeast(3)` fails immediately if an array, Set or Map has fewer than three items", () =>
     Effect.gen(function* () {
       for (const items of [["a", "b"], new Set(["a", "b"]), new Map([["a", "b"]])]) {
         const workflow = implement(
@@ -279,87 +284,96 @@ describe("a strategy that needs their number", () => {
   )
 })
 
-describe("a time limit", () => {
-  it.effect("proceeds with what has settled of items that never end, and stops the stream", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(
-        Stream.onExit(() => Effect.andThen(Effect.sleep(7), time.mark("stream ends")))
-      )
-      const workflow = implement(
-        Fan.forEach(
-          "Work",
-          () => items,
-          ({ index }) => (index === 1 ? Effect.never : index)
-        ).join(Join.allSettled({ within: 35 }), function* ({ results, to }) {
-          yield* time.mark("joined")
-          return to.Done(results)
-        })
-      )
-      expect((yield* valueOf(workflow.run())).payload).toEqual({
-        successes: [0, 2].map((index) => ({ index, item: "item", value: index })),
-        failures: [],
-        interrupted: [{ index: 1, item: "item" }]
-      })
-      expect(time.entries).toEqual(["42 stream ends", "42 joined"])
-    })
-  )
-})
-
-describe("items that fail to come", () => {
-  it.effect.each(everyStrategy)("fail the state with the error of the Stream: $name", ({ strategy }) =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.forEach(
-          "Work",
-          () => Stream.concat(Stream.make(1), Stream.fromEffect(Effect.delay(Effect.fail(new Boom({ id: "s" })), 10))),
-          () => time.track("item", Effect.never)
-        ).join(strategy, ({ to }) => to.Done("joined"))
-      )
-      expect(errorOf(yield* settle(workflow.run()))).toEqual(new Boom({ id: "s" }))
-      expect(time.entries).toEqual(["0 item starts", "10 item interrupted"])
-    })
-  )
-
-  it.effect.each(everyStrategy)("are a defect where they are thrown: $name", ({ strategy }) =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      function* thrown() {
-        yield 1
-        throw boom
-      }
-      for (const items of [thrown, () => Stream.concat(Stream.make(1), Stream.die(boom))]) {
+describe("a join deadline with an infinite source", () => {
+  it.effect(
+    "`Join.allSettled({ within })` stops the Stream at the deadline and continues with the items that have settled",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(
+          Stream.onExit(() => Effect.andThen(Effect.sleep(7), time.mark("stream ends")))
+        )
         const workflow = implement(
           Fan.forEach(
             "Work",
-            (): Source => items(),
+            () => items,
+            ({ index }) => (index === 1 ? Effect.never : index)
+          ).join(Join.allSettled({ within: 35 }), function* ({ results, to }) {
+            yield* time.mark("joined")
+            return to.Done(results)
+          })
+        )
+        expect((yield* valueOf(workflow.run())).payload).toEqual({
+          successes: [0, 2].map((index) => ({ index, item: "item", value: index })),
+          failures: [],
+          interrupted: [{ index: 1, item: "item" }]
+        })
+        expect(time.entries).toEqual(["42 stream ends", "42 joined"])
+      })
+  )
+})
+
+describe("errors in the source of a `forEach`", () => {
+  it.effect.each(everyStrategy)(
+    "a failing Stream interrupts the running items and fails the state with its error (join rule $name)",
+    ({ strategy }) =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.forEach(
+            "Work",
+            () =>
+              Stream.concat(Stream.make(1), Stream.fromEffect(Effect.delay(Effect.fail(new Boom({ id: "s" })), 10))),
             () => time.track("item", Effect.never)
           ).join(strategy, ({ to }) => to.Done("joined"))
         )
-        const fiber = yield* Effect.forkChild(workflow.run())
-        const exit = yield* Fiber.await(fiber)
-        expect(defectsOf(exit)).toEqual([boom])
-      }
-      expect(time.entries.filter((entry) => entry.endsWith("interrupted"))).toHaveLength(2)
-    })
+        expect(errorOf(yield* settle(workflow.run()))).toEqual(new Boom({ id: "s" }))
+        expect(time.entries).toEqual(["0 item starts", "10 item interrupted"])
+      })
   )
 
-  it.effect.each(everyStrategy)("are a failure where they are rejected: $name", ({ strategy }) =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      async function* rejected() {
-        yield 1
-        throw boom
-      }
-      const work = Fan.forEach("Work", rejected, () => time.track("item", Effect.never))
-      const exit = yield* Effect.exit(implement(work.join(strategy, ({ to }) => to.Done("joined"))).run())
-      expect(errorOf(exit)).toMatchObject({ _tag: "Rejected", cause: boom })
-      expect(time.entries).toEqual(["0 item starts", "0 item interrupted"])
-    })
+  it.effect.each(everyStrategy)(
+    "a generator that throws or a Stream that dies ends the run with a defect (join rule $name)",
+    ({ strategy }) =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        function* thrown() {
+          yield 1
+          throw boom
+        }
+        for (const items of [thrown, () => Stream.concat(Stream.make(1), Stream.die(boom))]) {
+          const workflow = implement(
+            Fan.forEach(
+              "Work",
+              (): Source => items(),
+              () => time.track("item", Effect.never)
+            ).join(strategy, ({ to }) => to.Done("joined"))
+          )
+          const fiber = yield* Effect.forkChild(workflow.run())
+          const exit = yield* Fiber.await(fiber)
+          expect(defectsOf(exit)).toEqual([boom])
+        }
+        expect(time.entries.filter((entry) => entry.endsWith("interrupted"))).toHaveLength(2)
+      })
   )
 
-  it.effect("are caught with the failures of the items", () =>
+  it.effect.each(everyStrategy)(
+    "an async generator that throws fails the state with `Rejected` (join rule $name)",
+    ({ strategy }) =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        async function* rejected() {
+          yield 1
+          throw boom
+        }
+        const work = Fan.forEach("Work", rejected, () => time.track("item", Effect.never))
+        const exit = yield* Effect.exit(implement(work.join(strategy, ({ to }) => to.Done("joined"))).run())
+        expect(errorOf(exit)).toMatchObject({ _tag: "Rejected", cause: boom })
+        expect(time.entries).toEqual(["0 item starts", "0 item interrupted"])
+      })
+  )
+
+  it.effect("the state's `catchTag` can catch an error from the Stream of items", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -374,7 +388,7 @@ describe("items that fail to come", () => {
     })
   )
 
-  it.effect("have what was completed undone", () =>
+  it.effect("items that have already completed are undone when the Stream fails", () =>
     Effect.gen(function* () {
       const undone: Array<number> = []
       const workflow = implement(
@@ -392,10 +406,10 @@ describe("items that fail to come", () => {
   )
 })
 
-describe("where items come from", () => {
+describe("the source of a `forEach`", () => {
   class Rate extends Context.Service<Rate, number>()("test/items/Rate") {}
 
-  it.effect("may need services, and acquire in a scope that closes before the join", () =>
+  it.effect("a Stream of items may use services, and its resources are released before the join handler runs", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -413,7 +427,7 @@ describe("where items come from", () => {
     })
   )
 
-  it.effect("may bring the end of a branch while it is asked", () =>
+  it.effect("the join is still correct if pulling the next item causes a running item to complete", () =>
     Effect.gen(function* () {
       let gate = Deferred.makeUnsafe<number>()
       let begun: Array<number> = []
@@ -452,7 +466,7 @@ describe("where items come from", () => {
     })
   )
 
-  it.effect("ends the run with what it throws when it is closed", () =>
+  it.effect("a generator that throws while it is being closed ends the run with a defect", () =>
     Effect.gen(function* () {
       function* items() {
         try {
@@ -470,27 +484,29 @@ describe("where items come from", () => {
     })
   )
 
-  it.effect("is refused where it is none: text, an Effect, a Promise, a number", () =>
-    Effect.gen(function* () {
-      for (const given of ["text", Effect.succeed([1]), Promise.resolve([1]), 1, null, undefined, {}]) {
-        const workflow = implement(
-          Fan.forEach(
-            "Work",
-            // What a caller without types may give.
-            () => given as unknown as Iterable<number>,
-            ({ item }) => item
-          ).join(Join.allSettled, ({ to }) => to.Done("joined"))
-        )
-        expect(defectsOf(yield* settle(workflow.run()))).toMatchObject([
-          { _tag: "InvalidResult", state: "Work", giver: "`items`" }
-        ])
-      }
-    })
+  it.effect(
+    "an `items` function that returns a string, Effect, Promise or other invalid source causes an `InvalidResult` defect",
+    () =>
+      Effect.gen(function* () {
+        for (const given of ["text", Effect.succeed([1]), Promise.resolve([1]), 1, null, undefined, {}]) {
+          const workflow = implement(
+            Fan.forEach(
+              "Work",
+              // Plain JavaScript could return any of these values.
+              () => given as unknown as Iterable<number>,
+              ({ item }) => item
+            ).join(Join.allSettled, ({ to }) => to.Done("joined"))
+          )
+          expect(defectsOf(yield* settle(workflow.run()))).toMatchObject([
+            { _tag: "InvalidResult", state: "Work", giver: "`items`" }
+          ])
+        }
+      })
   )
 })
 
-describe("many items that are finished at once", () => {
-  it.effect("let other fibers have their turn", () =>
+describe("a `forEach` of many synchronous items", () => {
+  it.effect("other fibers get to run while 20,000 synchronous items are processed", () =>
     Effect.gen(function* () {
       let turns = 0
       const other = yield* Effect.forkChild(
@@ -518,7 +534,7 @@ describe("many items that are finished at once", () => {
     })
   )
 
-  it.effect("can be interrupted between them", () =>
+  it.effect("a timeout can interrupt an infinite sequence of synchronous items, and the source is closed", () =>
     Effect.gen(function* () {
       const numbers = new Numbers()
       const workflow = implement(

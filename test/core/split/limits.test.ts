@@ -1,4 +1,4 @@
-/** Limits, counts and shares that a function of the context gives: each run has its own. */
+/** Timeouts, counts and percentages that are computed from the context, and so can differ between runs. */
 import { describe, expect, it } from "@effect/vitest"
 import { DateTime, Duration, Effect, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,7 +24,7 @@ const branches = Sized.split("Work", {
 const workflowOf = (strategy: Strategy<Context>) =>
   Sized.implement({ Work: branches.join(strategy, ({ results, to }) => to.Done(results)) })
 
-describe("a strategy", () => {
+describe("join rules with a computed argument", () => {
   it.effect.each<{
     strategy: Strategy<Context>
     sizes: ReadonlyArray<readonly [size: number, same: Strategy]>
@@ -64,26 +64,28 @@ describe("a strategy", () => {
         [35, Join.partialTimeout(35)]
       ]
     }
-  ])("decides for each run by what its function gives: $strategy._tag", ({ sizes, strategy }) =>
-    Effect.gen(function* () {
-      const workflow = workflowOf(strategy)
-      const outcomes = yield* Effect.forEach(sizes, ([size]) => Effect.result(valueOf(workflow.run(size))))
-      const expected = yield* Effect.forEach(sizes, ([size, same]) =>
-        Effect.result(valueOf(workflowOf(same).run(size)))
-      )
-      expect(outcomes).toEqual(expected)
-      expect(outcomes[0]).not.toEqual(outcomes[1])
-    })
+  ])(
+    "the join rule $strategy._tag behaves the same with a value computed for each run as with a constant",
+    ({ sizes, strategy }) =>
+      Effect.gen(function* () {
+        const workflow = workflowOf(strategy)
+        const outcomes = yield* Effect.forEach(sizes, ([size]) => Effect.result(valueOf(workflow.run(size))))
+        const expected = yield* Effect.forEach(sizes, ([size, same]) =>
+          Effect.result(valueOf(workflowOf(same).run(size)))
+        )
+        expect(outcomes).toEqual(expected)
+        expect(outcomes[0]).not.toEqual(outcomes[1])
+      })
   )
 
-  it.effect("fails as soon as it is known that a computed quorum cannot be reached, as that of a forEach", () =>
+  it.effect("a computed quorum larger than the number of branches fails immediately with `QuorumNotReached`", () =>
     Effect.gen(function* () {
       const error = yield* failureOf(workflowOf(Join.quorum(({ payload }: Context) => payload)).run(5))
       expect(error).toMatchObject({ _tag: "QuorumNotReached", required: 5, successes: [], failures: [] })
     })
   )
 
-  it.effect("ends at a point in time, whenever it began", () =>
+  it.effect("`Join.partialTimeout` accepts a computed `DateTime` as an absolute deadline", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust(100)
       const workflow = workflowOf(Join.partialTimeout(({ payload }: Context) => DateTime.makeUnsafe(payload)))
@@ -95,7 +97,7 @@ describe("a strategy", () => {
   )
 })
 
-it.effect("as many branches run at once as the function says", () =>
+it.effect("a `concurrency` function sets how many items run in parallel for each run", () =>
   Effect.gen(function* () {
     const time = new Timeline()
     const Work = Sized.forEach(
@@ -119,10 +121,10 @@ it.effect("as many branches run at once as the function says", () =>
   })
 )
 
-describe("a timeout", () => {
+describe("computed timeouts", () => {
   const task = Sized.task("Work", ({ to }) => Effect.as(Effect.never, to.Done("never")))
 
-  it.effect("is as long as the function says, for a task and for a join", () =>
+  it.effect("a task or a join times out after the duration that its timeout function returns", () =>
     Effect.gen(function* () {
       const alone = Sized.implement({ Work: task.timeout(({ input }) => input) })
       const joined = Sized.implement({
@@ -136,7 +138,7 @@ describe("a timeout", () => {
     })
   )
 
-  it.effect("ends at a point in time; what has passed leaves no time at all", () =>
+  it.effect("a timeout function may return a `DateTime`, and a time in the past expires immediately", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust(100)
       const workflow = Sized.implement({ Work: task.timeout(({ input }) => DateTime.makeUnsafe(input)) })
@@ -147,7 +149,7 @@ describe("a timeout", () => {
     })
   )
 
-  it.effect("may be longer for each attempt", () =>
+  it.effect("a timeout function can give each retry more time than the previous attempt", () =>
     Effect.gen(function* () {
       const Work = Sized.task("Work", ({ attempt, to }) => succeedAfter(25, to.Done(attempt)))
         .timeout(({ attempt }) => attempt * 10)
@@ -156,7 +158,7 @@ describe("a timeout", () => {
     })
   )
 
-  it.effect("may be one for all states", () =>
+  it.effect("a workflow-wide `policy` can compute its timeout from the run's input", () =>
     Effect.gen(function* () {
       const workflow = Sized.implement({ Work: task }, { policy: (step) => step.timeout(({ input }) => input) })
       expect(yield* failureOf(workflow.run(20))).toEqual(
@@ -166,7 +168,7 @@ describe("a timeout", () => {
   )
 })
 
-describe("what a function gives that is no limit", () => {
+describe("invalid computed limits", () => {
   it.effect.each<readonly [problem: string, workflow: Workflow.Workflow<typeof Sized, unknown, never>]>([
     ["quorum must be a whole number of at least 1, not 0", workflowOf(Join.quorum(() => 0))],
     ["partialResults must be a whole number of at least 1, not 1.5", workflowOf(Join.partialResults(() => 1.5))],
@@ -185,7 +187,7 @@ describe("what a function gives that is no limit", () => {
         )
       })
     ]
-  ])("ends the run by a defect that says where: %s", ([problem, workflow]) =>
+  ])("the run dies with an `InvalidLimit` that names the state and the problem: %s", ([problem, workflow]) =>
     Effect.gen(function* () {
       const [defect, ...others] = defectsOf(yield* settle(workflow.run(1)))
       expect(defect).toEqual(new InvalidLimit({ workflow: "Sized", state: "Work", problem }))

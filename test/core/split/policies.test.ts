@@ -1,4 +1,4 @@
-/** Policies of single branches, and names of items. */
+/** Policies on individual branches, and names for the items of a `forEach`. */
 import { describe, expect, it } from "@effect/vitest"
 import { Duration, Effect, Exit } from "effect"
 import { AllBranchesFailed, BranchTimeout, InvalidLimit, Join } from "sluice"
@@ -7,8 +7,8 @@ import { Fan, implement } from "../../support/fan.ts"
 import { Boom, defectsOf, failAfter, failureOf, inTurn, settle, succeedAfter, valueOf } from "../../support/runs.ts"
 import { Ledger, Round, round } from "../../support/saga.ts"
 
-describe("the policies of a branch", () => {
-  it.effect("leave the other branches alone", () =>
+describe("policies on a single branch", () => {
+  it.effect("a branch's timeout and retry do not affect the other branches", () =>
     Effect.gen(function* () {
       const calls: Array<string> = []
       const score = inTurn(failAfter(10, "busy"), Effect.never, succeedAfter(10, 0.5))
@@ -31,7 +31,7 @@ describe("the policies of a branch", () => {
     })
   )
 
-  it.effect("stand around each other in their order, those of a second call around the first", () =>
+  it.effect("each policy wraps the ones before it, even across separate `.policy` calls", () =>
     Effect.gen(function* () {
       const split = Fan.split("Work", { slow: () => Effect.never })
       const each = split.policy({ slow: (branch) => branch.timeout(10) })
@@ -45,7 +45,7 @@ describe("the policies of a branch", () => {
     })
   )
 
-  it.effect("give a failure that names the branch, and that the join of the state is told of", () =>
+  it.effect("a branch that times out fails with a `BranchTimeout` that names the branch and reaches the join", () =>
     Effect.gen(function* () {
       const split = Fan.split("Work", { slow: () => Effect.never }).policy({ slow: (branch) => branch.timeout(10) })
       const all = split.join(Join.all, ({ results, to }) => to.Done(results))
@@ -59,7 +59,7 @@ describe("the policies of a branch", () => {
     })
   )
 
-  it.effect("give a value in place of a failure, of all or of one tag", () =>
+  it.effect("a branch's `catch` or `catchTag` replaces its failure with a fallback value", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", { a: () => failAfter(10, "a"), b: () => failAfter(10, "b"), c: () => Effect.never })
@@ -78,7 +78,7 @@ describe("the policies of a branch", () => {
     })
   )
 
-  it.effect("know their item", () =>
+  it.effect("the policies of a `forEach` item receive the item and its index", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -95,40 +95,44 @@ describe("the policies of a branch", () => {
     })
   )
 
-  it.effect("guard each attempt, or all of them", () =>
-    Effect.gen(function* () {
-      let admitted = 0
-      const admit = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
-        Effect.suspend(() => {
-          admitted++
-          return effect
-        })
-      const ask = inTurn(failAfter(10, "busy"), succeedAfter(10, 1))
-      const workflow = implement(
-        Fan.split("Work", { ask: () => ask })
-          .policy({ ask: (branch) => branch.guard(admit).retry({ times: 1 }).guard(admit) })
-          .join(Join.all, ({ results, to }) => to.Done(results))
-      )
-      expect((yield* valueOf(workflow.run())).payload).toEqual({ ask: 1 })
-      expect(admitted).toBe(3)
-    })
+  it.effect(
+    "a guard before `.retry` wraps each attempt of the branch, and a guard after `.retry` wraps all attempts once",
+    () =>
+      Effect.gen(function* () {
+        let admitted = 0
+        const admit = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+          Effect.suspend(() => {
+            admitted++
+            return effect
+          })
+        const ask = inTurn(failAfter(10, "busy"), succeedAfter(10, 1))
+        const workflow = implement(
+          Fan.split("Work", { ask: () => ask })
+            .policy({ ask: (branch) => branch.guard(admit).retry({ times: 1 }).guard(admit) })
+            .join(Join.all, ({ results, to }) => to.Done(results))
+        )
+        expect((yield* valueOf(workflow.run())).payload).toEqual({ ask: 1 })
+        expect(admitted).toBe(3)
+      })
   )
 
-  it.effect("have what came too late undone, and leave what a catch gives", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const work = Round.split("Work", { late: () => succeedAfter(20, "late"), good: () => succeedAfter(5, "good") })
-        .policy({ late: (branch) => branch.timeout(10).catch(() => "nothing") })
-        .compensate({ late: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
-        .compensate({ good: ({ value }) => ledger.undo(value) })
-        .join(Join.all, ({ results, to }) => to.After([results.late, ...ledger.undone]))
-      const exit = yield* settle(round(ledger, work, Effect.die("later")).run("x"))
-      expect(defectsOf(exit)).toEqual(["later"])
-      expect(ledger.undone).toEqual(["late", "good", "before"])
-    })
+  it.effect(
+    "a result that arrives after the branch's timeout is undone, but the fallback value from `catch` is not",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const work = Round.split("Work", { late: () => succeedAfter(20, "late"), good: () => succeedAfter(5, "good") })
+          .policy({ late: (branch) => branch.timeout(10).catch(() => "nothing") })
+          .compensate({ late: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
+          .compensate({ good: ({ value }) => ledger.undo(value) })
+          .join(Join.all, ({ results, to }) => to.After([results.late, ...ledger.undone]))
+        const exit = yield* settle(round(ledger, work, Effect.die("later")).run("x"))
+        expect(defectsOf(exit)).toEqual(["later"])
+        expect(ledger.undone).toEqual(["late", "good", "before"])
+      })
   )
 
-  it.effect("are no part of what a test replaces", () =>
+  it.effect("a branch's timeout and retry still apply when a test stubs the branch", () =>
     Effect.gen(function* () {
       const Work = Fan.split("Work", { score: () => failAfter(10, "real") })
         .policy({ score: (branch) => branch.timeout("1 second").retry({ times: 2 }) })
@@ -145,7 +149,7 @@ describe("the policies of a branch", () => {
     })
   )
 
-  it.effect("end the run with a limit that is none", () =>
+  it.effect("an item timeout computed as `NaN` ends the run with an `InvalidLimit` defect", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -164,7 +168,7 @@ describe("the policies of a branch", () => {
   )
 })
 
-describe("the names of items", () => {
+describe("naming the items of a `forEach`", () => {
   const named = (names: ReadonlyArray<string>) =>
     Fan.forEach(
       "Work",
@@ -173,7 +177,7 @@ describe("the names of items", () => {
       { name: ({ index, item }) => `${item} ${index}` }
     )
 
-  it.effect("are in results and in messages of errors", () =>
+  it.effect("item names appear in the join's results and in error messages", () =>
     Effect.gen(function* () {
       const settled = implement(named(["north", "south"]).join(Join.settled, ({ results, to }) => to.Done(results)))
       expect((yield* valueOf(settled.run())).payload).toEqual({
@@ -187,7 +191,7 @@ describe("the names of items", () => {
     })
   )
 
-  it.effect("end the run where one is none", () =>
+  it.effect("a `name` function that returns a number instead of a string causes an `InvalidResult` defect", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(

@@ -1,4 +1,7 @@
-/** A run in memory retries a forEach, whose list has changed. Its first item was paid, and its second one has failed. */
+/**
+ * An in-memory run retries a `forEach` whose list has changed. In the first attempt, the first item was paid and the
+ * second item failed.
+ */
 import { Effect, Redacted } from "effect"
 import { Join } from "sluice"
 import { expect, it } from "vitest"
@@ -9,41 +12,44 @@ const [paid, fifty] = [{ id: "a", isPaid: true }, { cents: 50 }]
 const secrets = (texts: string, row = {}) => Array.from(texts, (text) => ({ ...row, secret: Redacted.make(text) }))
 
 it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean]>([
-  ["the paid row has changed", [a, b], [{ ...a, at: 1 }, b], 3, true],
-  ["an equal number has left", [50, 7, 50], [50, 7], 2, true],
-  ["an equal object has left", [fifty, b, fifty], [fifty, b], 2, true],
-  ["the paid row has changed, and is skipped", [a, b], [paid, b], 2, true],
-  ["a skipped row has changed", [paid, b], [a, b], 2, true],
-  ["the failed row has changed", [a, b], [a, { ...b, card: 2 }], 2, true],
-  ["the paid row has left, and another has come", [a, b], [b, c], 3, true],
-  ["two rows have one id", [a, { ...a, month: 2 }], [{ ...a, month: 2 }], 2, true],
-  ["an equal number has come", [50, 50], [50, 50, 50], 3, false],
-  ["an unpaid equal number has left", [7, 50, 50], [50], 2, true],
-  ["an equal number has left, and another number has come", [50, 7, 50], [7, 50, 9], 3, true],
-  ["an equal object has left, and another object has come", [fifty, b, fifty], [b, fifty, c], 3, true],
-  ["the paid row has a renewed secret", [...secrets("x", a), b], [...secrets("y", a), b], 2, false],
-  ["all rows with the same JSON have renewed secrets", secrets("ab"), secrets("xy"), 2, false],
-  ["of rows with the same JSON, only one is left that has not started", secrets("abc"), secrets("c"), 2, true]
-])("%s", async (_, first, later, payments, warns) => {
-  const keys = new Set<string>()
-  const Work = Job.forEach(
-    "Work",
-    ({ attempt }) => (attempt === 1 ? first : later),
-    function* ({ attempt, index, item, run }) {
-      if (attempt === 1 && index === 1) yield* Effect.fail("busy")
-      if (item !== paid) keys.add(run.idempotencyKey)
-    }
-  )
-    .join(Join.all, ({ to }) => to.Done("done"))
-    .retry({ times: 1 })
-  expect(await play(Job.implement({ Work }).run(0))).toEqual({
-    result: "done",
-    warnings: warns ? [expect.stringContaining(leftList)] : []
-  })
-  expect(keys.size).toBe(payments)
-})
+  ["an already paid item has changed", [a, b], [{ ...a, at: 1 }, b], 3, true],
+  ["one of two equal numbers was removed from the list", [50, 7, 50], [50, 7], 2, true],
+  ["one of two equal objects was removed from the list", [fifty, b, fifty], [fifty, b], 2, true],
+  ["an already paid item has changed and is now skipped", [a, b], [paid, b], 2, true],
+  ["a previously skipped item has changed", [paid, b], [a, b], 2, true],
+  ["the item that failed has changed", [a, b], [a, { ...b, card: 2 }], 2, true],
+  ["the paid item was removed and a new item was added", [a, b], [b, c], 3, true],
+  ["the first of two items with the same id was removed", [a, { ...a, month: 2 }], [{ ...a, month: 2 }], 2, true],
+  ["another copy of the same number was added", [50, 50], [50, 50, 50], 3, false],
+  ["one of two equal, unpaid numbers was removed", [7, 50, 50], [50], 2, true],
+  ["a duplicate number was removed and a new number was added", [50, 7, 50], [7, 50, 9], 3, true],
+  ["a duplicate object was removed and a new object was added", [fifty, b, fifty], [b, fifty, c], 3, true],
+  ["only a redacted field of the paid item has changed", [...secrets("x", a), b], [...secrets("y", a), b], 2, false],
+  ["all items have the same JSON and new redacted values", secrets("ab"), secrets("xy"), 2, false],
+  ["all items have the same JSON and only an unstarted item remains", secrets("abc"), secrets("c"), 2, true]
+])(
+  "a retried `forEach` makes the expected number of payments and warnings when %s",
+  async (_, first, later, payments, warns) => {
+    const keys = new Set<string>()
+    const Work = Job.forEach(
+      "Work",
+      ({ attempt }) => (attempt === 1 ? first : later),
+      function* ({ attempt, index, item, run }) {
+        if (attempt === 1 && index === 1) yield* Effect.fail("busy")
+        if (item !== paid) keys.add(run.idempotencyKey)
+      }
+    )
+      .join(Join.all, ({ to }) => to.Done("done"))
+      .retry({ times: 1 })
+    expect(await play(Job.implement({ Work }).run(0))).toEqual({
+      result: "done",
+      warnings: warns ? [expect.stringContaining(leftList)] : []
+    })
+    expect(keys.size).toBe(payments)
+  }
+)
 
-it("names an item before its work changes it", async () => {
+it("an item keeps its idempotency key on a retry even if its handler mutated the item", async () => {
   const keys = new Set<string>()
   const Work = Job.forEach(
     "Work",
@@ -59,7 +65,7 @@ it("names an item before its work changes it", async () => {
   expect((await play(Job.implement({ Work }).run(0))).result).toBe(1)
 })
 
-it("gives keys to fewer items with one name, whose requests add an id to the key", async () => {
+it("items that share a name still get idempotency keys when the retry has fewer items", async () => {
   const sent = new Map<string, string>()
   const Work = Job.forEach(
     "Work",
@@ -75,7 +81,7 @@ it("gives keys to fewer items with one name, whose requests add an id to the key
   expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
 })
 
-it("compares items of any type that need no key", async () => {
+it("a retried `forEach` accepts items that cannot be serialized, if their handler reads no idempotency key", async () => {
   const items = [undefined, null, 1n, Symbol("a"), Number.NaN, { toJSON: () => expect.unreachable() }]
   const Work = Job.forEach(
     "Work",

@@ -1,4 +1,7 @@
-/** The join rules with a number, a share or a time: when they continue, what the join is given, and with what they fail. */
+/**
+ * Join rules that take a count, a percentage or a duration: when they continue, what the join handler receives, and how
+ * they fail.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { InvalidLimit, Join, QuorumNotReached, ToleranceExceeded, Workflow, WorkflowDefinitionError } from "sluice"
@@ -28,7 +31,7 @@ const slow = { branch: "slow", value: "slow" }
 const joinedBy = (rule: Strategy<Context>) =>
   Sized.implement({ Work: split.join(rule, ({ results, to }) => to.Done(results)) })
 
-/** What the join is given, or the failure of the run, and when that was. */
+/** Returns the elapsed milliseconds, and either the join's results or the run's error. */
 const ending = (rule: Strategy<Context>, size = 0) =>
   Effect.gen(function* () {
     time.entries.length = 0
@@ -37,7 +40,7 @@ const ending = (rule: Strategy<Context>, size = 0) =>
     return [last! - began!, ended._tag === "Success" ? ended.success.payload : ended.failure]
   })
 
-describe("atLeast", () => {
+describe("`Join.atLeast`", () => {
   it.effect.each<{ rule: Strategy<Context>; size?: number; after: number; results: object }>([
     {
       rule: Join.atLeast(1),
@@ -63,13 +66,15 @@ describe("atLeast", () => {
       after: 30,
       results: { successes: [slow, fast], failures: [bad], interrupted: [] }
     }
-  ])("continues with so many successes: %#", ({ after, results, rule, size }) =>
-    Effect.gen(function* () {
-      expect(yield* ending(rule, size)).toEqual([after, results])
-    })
+  ])(
+    "the join continues as soon as the required count or percentage of branches has succeeded (case %#)",
+    ({ after, results, rule, size }) =>
+      Effect.gen(function* () {
+        expect(yield* ending(rule, size)).toEqual([after, results])
+      })
   )
 
-  it.effect("fails as soon as so many cannot be reached any more", () =>
+  it.effect("the join fails with `QuorumNotReached` as soon as too few branches can still succeed", () =>
     Effect.gen(function* () {
       const failure = { state: "Work", required: 3, successes: [fast], failures: [bad] }
       expect(yield* ending(Join.atLeast(3))).toEqual([20, new QuorumNotReached(failure)])
@@ -78,10 +83,10 @@ describe("atLeast", () => {
   )
 })
 
-describe("allSettled", () => {
+describe("`Join.allSettled`", () => {
   const all = { successes: [slow, fast], failures: [bad], interrupted: [] }
 
-  it.effect("continues when all have ended", () =>
+  it.effect("without options, the join waits until every branch has succeeded or failed", () =>
     Effect.gen(function* () {
       expect(yield* ending(Join.allSettled)).toEqual([30, all])
       expect(yield* ending(Join.allSettled({}))).toEqual([30, all])
@@ -89,26 +94,28 @@ describe("allSettled", () => {
     })
   )
 
-  it.effect("continues after its time with what has ended, and with nothing", () =>
-    Effect.gen(function* () {
-      const given = { successes: [fast], failures: [], interrupted: [{ branch: "slow" }, { branch: "bad" }] }
-      expect(yield* ending(Join.allSettled({ within: 15 }))).toEqual([15, given])
-      expect(yield* ending(Join.allSettled({ within: ({ payload }: Context) => payload }), 15)).toEqual([15, given])
-      const nothing = {
-        successes: [],
-        failures: [],
-        interrupted: ["slow", "bad", "fast"].map((branch) => ({ branch }))
-      }
-      expect(yield* ending(Join.allSettled({ within: "5 millis" }))).toEqual([5, nothing])
-      expect(yield* ending(Join.allSettled({ within: "1 minute" }))).toEqual([30, all])
-    })
+  it.effect(
+    "with `within`, the join continues at the deadline with the branches that have settled, even if there are none",
+    () =>
+      Effect.gen(function* () {
+        const given = { successes: [fast], failures: [], interrupted: [{ branch: "slow" }, { branch: "bad" }] }
+        expect(yield* ending(Join.allSettled({ within: 15 }))).toEqual([15, given])
+        expect(yield* ending(Join.allSettled({ within: ({ payload }: Context) => payload }), 15)).toEqual([15, given])
+        const nothing = {
+          successes: [],
+          failures: [],
+          interrupted: ["slow", "bad", "fast"].map((branch) => ({ branch }))
+        }
+        expect(yield* ending(Join.allSettled({ within: "5 millis" }))).toEqual([5, nothing])
+        expect(yield* ending(Join.allSettled({ within: "1 minute" }))).toEqual([30, all])
+      })
   )
 
-  it.effect("fails as soon as more have failed than may", () =>
+  it.effect("with `failures`, the join fails with `ToleranceExceeded` as soon as too many branches have failed", () =>
     Effect.gen(function* () {
       const failure = new ToleranceExceeded({ state: "Work", tolerated: 0, failures: [bad] })
       expect(yield* ending(Join.allSettled({ failures: 0 }))).toEqual([20, failure])
-      // A third of three is one, less of it is none.
+      // Percentages round down: 34% of three branches allows one failure, and 33% allows none.
       expect(yield* ending(Join.allSettled({ failures: "33%" }))).toEqual([20, failure])
       expect(yield* ending(Join.allSettled({ failures: "34%" }))).toEqual([30, all])
       expect(yield* ending(Join.allSettled({ failures: ({ payload }: Context) => payload }), 1)).toEqual([30, all])
@@ -119,7 +126,7 @@ describe("allSettled", () => {
     })
   )
 
-  it.effect("continues at once without any branch", () =>
+  it.effect("a split with no branches continues immediately with empty results", () =>
     Effect.gen(function* () {
       for (const rule of [Join.allSettled, Join.allSettled({ within: 5 }), Join.allSettled({ failures: 0 })]) {
         const workflow = Sized.implement({
@@ -131,7 +138,7 @@ describe("allSettled", () => {
   )
 })
 
-describe("a number, share or time that is none", () => {
+describe("invalid arguments to a join rule", () => {
   const cases: ReadonlyArray<
     readonly [problem: string, make: (value: () => unknown) => Strategy<Context>, value: unknown]
   > = [
@@ -143,27 +150,29 @@ describe("a number, share or time that is none", () => {
     ["within is less than zero: -5", (within) => Join.allSettled({ within } as never), -5]
   ]
 
-  it.each(cases)("is refused by `implement`: %s", (problem, make, value) => {
+  it.each(cases)("`implement` throws for an invalid constant: %s", (problem, make, value) => {
     expect(() => joinedBy(make(value as never))).toThrow(
       new WorkflowDefinitionError({ workflow: "Sized", problems: [`state 'Work': ${problem}`] })
     )
   })
 
-  it.effect.each(cases)("ends the run if a function gives it: %s", ([problem, make, value]) =>
-    Effect.gen(function* () {
-      expect(defectsOf(yield* settle(joinedBy(make(() => value)).run(0)))).toEqual([
-        new InvalidLimit({ workflow: "Sized", state: "Work", problem })
-      ])
-    })
+  it.effect.each(cases)(
+    "an invalid computed value ends the run with an `InvalidLimit` defect: %s",
+    ([problem, make, value]) =>
+      Effect.gen(function* () {
+        expect(defectsOf(yield* settle(joinedBy(make(() => value)).run(0)))).toEqual([
+          new InvalidLimit({ workflow: "Sized", state: "Work", problem })
+        ])
+      })
   )
 
-  it("is refused if the split has fewer branches", () => {
+  it("`implement` throws if `Join.atLeast` requires more successes than the split has branches", () => {
     const five: number = 5
     expect(() => joinedBy(Join.atLeast(five))).toThrow("atLeast(5) can never be reached: the split has 3 branches")
   })
 })
 
-describe("the name of a rule", () => {
+describe("displaying a join rule", () => {
   const naming: ReadonlyArray<readonly [rule: Strategy<Context>, event: string, picture: string]> = [
     [Join.atLeast(1), "atLeast", "join atLeast 1"],
     [Join.atLeast("60%"), "atLeast", "join atLeast 60%"],
@@ -181,14 +190,14 @@ describe("the name of a rule", () => {
   const workflowOf = (rule: Strategy<Context>) =>
     Sized.implement({ Work: Sized.split("Work", { a: () => 1 }).join(rule, ({ to }) => to.Done(1)) })
 
-  it.effect.each(naming)("is in events: %#", ([rule, name]) =>
+  it.effect.each(naming)("the `Joined` event contains the name of the join rule (case %#)", ([rule, name]) =>
     Effect.gen(function* () {
       const events = yield* eventsOf(workflowOf(rule).run(0))
       expect(events.flatMap((event) => (event._tag === "Joined" ? [event.strategy] : []))).toEqual([name])
     })
   )
 
-  it.each(naming)("is in pictures: %#", (rule, _, text) => {
+  it.each(naming)("a Mermaid diagram labels the state with its join rule (case %#)", (rule, _, text) => {
     expect(Diagram.mermaid(workflowOf(rule))).toContain(text.replace("%", "#37;"))
   })
 })

@@ -1,4 +1,7 @@
-/** The function `items`: what it returns in a second attempt, and what it can do with its context. */
+/**
+ * The `items` function of a `forEach`: what happens if it returns different items on a retry, and how it can use its
+ * context.
+ */
 import { Readable } from "node:stream"
 import { Effect, Stream } from "effect"
 import { Join, Workflow } from "sluice"
@@ -24,14 +27,14 @@ function* numbers() {
   yield* [1, 2, 3]
 }
 
-describe("a forEach that is retried", () => {
+describe("retrying a `forEach`", () => {
   it.each<[string, () => Items]>([
     ["a generator", numbers],
     ["an async generator", () => Readable.from(numbers())[Symbol.asyncIterator]()],
     ["the values of a Set", () => new Set(numbers()).values()],
     ["a stream of Node", () => Readable.from(numbers())],
     ["a web stream", () => Readable.toWeb(Readable.from(numbers()))]
-  ])("does not silently read %s twice", async (kind, open) => {
+  ])("a retry warns or fails if it reuses %s that the first attempt consumed", async (kind, open) => {
     const reading = (items: () => Items) =>
       Job.implement({
         Work: Job.forEach("Work", items, ({ attempt, item }) =>
@@ -47,7 +50,7 @@ describe("a forEach that is retried", () => {
     expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
   })
 
-  it("continues with a used source if it needs none of the earlier items", async () => {
+  it("a retry with a consumed iterator succeeds, with a warning under `Join.all` but none under `Join.any`", async () => {
     const [rows, mirrors] = [numbers(), [1, 2].values()]
     const commit = ({ attempt, to }: Workflow.Context<typeof Job, "Work">) =>
       attempt === 1 ? Effect.fail("busy") : Effect.succeed(to.Done(attempt))
@@ -68,7 +71,7 @@ describe("a forEach that is retried", () => {
     expect(await play(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({ result: 2, warnings: [] })
   })
 
-  it("continues with a subscription that delivers a failed message again", async () => {
+  it("a retry can reuse a subscription that redelivers the failed message, and continues from that message", async () => {
     const queue = ["a", "b", "c"]
     const subscription = Object.assign(queue.values(), { next: () => ({ done: queue.length === 0, value: queue[0] }) })
     const Work = Job.forEach(
@@ -82,7 +85,7 @@ describe("a forEach that is retried", () => {
     expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
   })
 
-  it("warns of a used source, also if its rule need not wait for all items", async () => {
+  it("a retry with a consumed generator logs a warning even under `Join.atLeast`", async () => {
     const source = numbers()
     const Work = Job.forEach(
       "Work",
@@ -94,18 +97,21 @@ describe("a forEach that is retried", () => {
     expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
   })
 
-  it.each(["up", "down"])("warns if an item without a key leaves: '%s'", async (gone) => {
-    const Work = Job.forEach(
-      "Work",
-      ({ attempt }) => ["up", "down"].filter((host) => attempt === 1 || host !== gone),
-      ({ attempt, item }) => (attempt === 1 && item === "down" ? Effect.fail("busy") : Effect.succeed(item))
-    )
-      .join(Join.allSettled({ failures: 0 }), done)
-      .retry({ times: 1 })
-    expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
-  })
+  it.each(["up", "down"])(
+    "a retry warns that the item '%s' is missing from the list, even though no item used an idempotency key",
+    async (gone) => {
+      const Work = Job.forEach(
+        "Work",
+        ({ attempt }) => ["up", "down"].filter((host) => attempt === 1 || host !== gone),
+        ({ attempt, item }) => (attempt === 1 && item === "down" ? Effect.fail("busy") : Effect.succeed(item))
+      )
+        .join(Join.allSettled({ failures: 0 }), done)
+        .retry({ times: 1 })
+      expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
+    }
+  )
 
-  describe.each(["by itself", "by its parent"])("%s", (by) => {
+  describe.each(["by itself", "by its parent"])("when the workflow is retried %s", (by) => {
     class Parent extends Workflow.define("Parent")
       .state("Call", Workflow.type<void>(), ["Done"])
       .exit("Done")
@@ -120,7 +126,7 @@ describe("a forEach that is retried", () => {
         .warnings
     }
 
-    it("warns of a source that has become empty", async () => {
+    it("a warning about skipped work is logged if the source is empty on the retry", async () => {
       const source = numbers()
       expect(await warningsOf(flaky(() => source))).toEqual([expect.stringContaining("may have skipped work")])
     })
@@ -128,14 +134,14 @@ describe("a forEach that is retried", () => {
     it.each([
       ["a", "b", "c"],
       [{ id: 1 }, { id: 2 }, { id: 3 }]
-    ])("warns if a finished item has left the list: %j", async (...rows) => {
+    ])("a warning is logged if a completed item is missing from the list on the retry: %j", async (...rows) => {
       let reads = 0
       expect(await warningsOf(flaky(() => rows.slice(reads++)))).toEqual([
         expect.stringMatching(/may have (lost results|repeated work)/)
       ])
     })
 
-    it("notices if an item gets the key of an equal one that has left the list", async () => {
+    it("a warning is logged if an item inherits the idempotency key of an equal item that was removed from the list", async () => {
       let [reads, calls] = [0, 0]
       const Work = Job.forEach(
         "Work",
@@ -145,7 +151,7 @@ describe("a forEach that is retried", () => {
       expect(await warningsOf(Work)).toEqual([expect.stringContaining(leftList)])
     })
 
-    it("keeps the keys of equal items, also if the first one does not read its key again", async () => {
+    it("equal items keep distinct idempotency keys, even if the first item does not read its key on the retry", async () => {
       const keys: Array<string> = []
       let calls = 0
       const Work = Job.forEach(
@@ -161,7 +167,7 @@ describe("a forEach that is retried", () => {
       expect(new Set(keys).size).toBe(2)
     })
 
-    it("warns of rows without a name whose content has changed", async () => {
+    it("a warning about new idempotency keys is logged if items change between attempts, unless they have a `name`", async () => {
       let reads = 0
       const rows = () => [1, 2, 3].map((id) => ({ id, readAt: reads++ }))
       expect(await warningsOf(flaky(rows))).toEqual([expect.stringContaining("under a new idempotency key")])
@@ -171,7 +177,7 @@ describe("a forEach that is retried", () => {
   })
 })
 
-it("gives an item its own key, also if its name looks like that of a second equal item", async () => {
+it("every item gets a distinct idempotency key, even if a name like `a~2` matches the suffix used for duplicates", async () => {
   const Work = Job.forEach(
     "Work",
     () => ["a", "a", "a~2", "b~2", "b", "b"],
@@ -180,7 +186,7 @@ it("gives an item its own key, also if its name looks like that of a second equa
   expect((await play(Job.implement({ Work }).run(0))).result).toBe(6)
 })
 
-describe("an async generator of items", () => {
+describe("an async generator as the source of a `forEach`", () => {
   const counting = (key: "sum" | "unset") =>
     Job.implement({
       Work: Job.forEach(
@@ -194,31 +200,34 @@ describe("an async generator of items", () => {
       ).join(Join.all, done)
     }).run(0)
 
-  it("changes the store with or without await", async () => {
+  it("store operations in the generator take effect whether or not they are awaited", async () => {
     expect((await play(counting("sum"))).result).toEqual([11])
     await expect(play(counting("unset"))).rejects.toMatchObject({ cause: { _tag: "StoreKeyMissing" } })
   })
 
-  it.each([true, false])("is aborted only if it is closed before its end: %s", async (hangs) => {
-    let signal: AbortSignal | undefined
-    const Work = Job.forEach(
-      "Work",
-      async function* ({ abortSignal }) {
-        signal = abortSignal
-        yield 1
-        if (hangs) await new Promise(() => {})
-      },
-      () => new Promise<void>((resolve) => setImmediate(resolve))
-    ).join(
-      Join.atLeast(() => (hangs ? 1 : "100%")),
-      done
-    )
-    await play(Job.implement({ Work }).run(0))
-    expect(signal?.aborted).toBe(hangs)
-  })
+  it.each([true, false])(
+    "the generator's `abortSignal` fires only if the join closes the generator early (closed early: %s)",
+    async (hangs) => {
+      let signal: AbortSignal | undefined
+      const Work = Job.forEach(
+        "Work",
+        async function* ({ abortSignal }) {
+          signal = abortSignal
+          yield 1
+          if (hangs) await new Promise(() => {})
+        },
+        () => new Promise<void>((resolve) => setImmediate(resolve))
+      ).join(
+        Join.atLeast(() => (hangs ? 1 : "100%")),
+        done
+      )
+      await play(Job.implement({ Work }).run(0))
+      expect(signal?.aborted).toBe(hangs)
+    }
+  )
 })
 
-it("executes only the operations of the store that a Stream of items reaches", async () => {
+it("a store update that the `items` function creates is not applied unless its Stream executes the update", async () => {
   const Work = Job.forEach(
     "Work",
     ({ store }) => {

@@ -1,4 +1,7 @@
-/** Interruption of branches: by a decision, a defect, an interruption or a timeout. */
+/**
+ * How branches are interrupted: because the join's outcome is known, by a defect, by an interruption of the run, or by
+ * a timeout.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Deferred, Duration, Effect, Exit, Fiber, Scheduler } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,32 +27,34 @@ import { Timeline } from "../../support/timeline.ts"
 const boom = new Error("boom")
 const finalizerDied = new Error("a finalizer died")
 
-describe("a decision", () => {
-  it.effect("stops the losers and waits for their finalizers before it goes on", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          quick: () => time.track("quick", Effect.never),
-          winner: () => time.track("winner", succeedAfter(10, "won")),
-          slow: () => time.track("slow", Effect.never, 500)
-        }).join(Join.any, function* ({ results, to }) {
-          yield* time.mark("joined")
-          return to.Done(results)
-        })
-      )
-      const outcome = yield* valueOf(workflow.run())
-      expect(outcome.payload).toEqual({ branch: "winner", value: "won" })
-      expect(time.entries.slice(3)).toEqual([
-        "10 winner done",
-        "10 quick interrupted",
-        "510 slow interrupted",
-        "510 joined"
-      ])
-    })
+describe("stopping branches that the join no longer needs", () => {
+  it.effect(
+    "`Join.any` interrupts the losing branches and waits for their finalizers before the join handler runs",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            quick: () => time.track("quick", Effect.never),
+            winner: () => time.track("winner", succeedAfter(10, "won")),
+            slow: () => time.track("slow", Effect.never, 500)
+          }).join(Join.any, function* ({ results, to }) {
+            yield* time.mark("joined")
+            return to.Done(results)
+          })
+        )
+        const outcome = yield* valueOf(workflow.run())
+        expect(outcome.payload).toEqual({ branch: "winner", value: "won" })
+        expect(time.entries.slice(3)).toEqual([
+          "10 winner done",
+          "10 quick interrupted",
+          "510 slow interrupted",
+          "510 joined"
+        ])
+      })
   )
 
-  it.effect("to fail waits for the finalizers too", () =>
+  it.effect("a failed join waits for the other branches' finalizers before the catch handler runs", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -69,7 +74,7 @@ describe("a decision", () => {
     })
   )
 
-  it.effect("by the time that is up waits for the finalizers too", () =>
+  it.effect("a join that reaches its `within` deadline waits for the finalizers of the interrupted branches", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -87,29 +92,31 @@ describe("a decision", () => {
     })
   )
 
-  it.effect("waits for a loser that cannot be interrupted, and ignores what it gives", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          stubborn: () => Effect.uninterruptible(time.track("stubborn", succeedAfter(100, "late"))),
-          winner: () => succeedAfter(10, "won")
-        }).join(Join.atLeast(1), function* ({ results, to }) {
-          yield* time.mark("joined")
-          return to.Done(results)
+  it.effect(
+    "the join waits for an uninterruptible losing branch, and reports the branch as interrupted despite its late result",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            stubborn: () => Effect.uninterruptible(time.track("stubborn", succeedAfter(100, "late"))),
+            winner: () => succeedAfter(10, "won")
+          }).join(Join.atLeast(1), function* ({ results, to }) {
+            yield* time.mark("joined")
+            return to.Done(results)
+          })
+        )
+        const outcome = yield* valueOf(workflow.run())
+        expect(outcome.payload).toEqual({
+          successes: [{ branch: "winner", value: "won" }],
+          failures: [],
+          interrupted: [{ branch: "stubborn" }]
         })
-      )
-      const outcome = yield* valueOf(workflow.run())
-      expect(outcome.payload).toEqual({
-        successes: [{ branch: "winner", value: "won" }],
-        failures: [],
-        interrupted: [{ branch: "stubborn" }]
+        expect(time.entries).toEqual(["0 stubborn starts", "100 stubborn done", "100 joined"])
       })
-      expect(time.entries).toEqual(["0 stubborn starts", "100 stubborn done", "100 joined"])
-    })
   )
 
-  it.effect("ignores a typed failure of a loser's finalizing", () =>
+  it.effect("a typed failure in the finalizer of a losing branch is ignored", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -122,31 +129,33 @@ describe("a decision", () => {
     })
   )
 
-  it.effect.each(everyStrategy)("of $name lets every finalizer run exactly once, before the join", ({ strategy }) =>
-    Effect.gen(function* () {
-      const finalized: Array<string> = []
-      const counted = <A, E>(name: string, effect: Effect.Effect<A, E>) =>
-        Effect.ensuring(
-          effect,
-          Effect.sync(() => finalized.push(name))
+  it.effect.each(everyStrategy)(
+    "every branch's finalizer runs exactly once before the join handler (join rule $name)",
+    ({ strategy }) =>
+      Effect.gen(function* () {
+        const finalized: Array<string> = []
+        const counted = <A, E>(name: string, effect: Effect.Effect<A, E>) =>
+          Effect.ensuring(
+            effect,
+            Effect.sync(() => finalized.push(name))
+          )
+        const workflow = implement(
+          Fan.split("Work", {
+            a: () => counted("a", succeedAfter(10, "a")),
+            b: () => counted("b", succeedAfter(20, "b")),
+            c: () => counted("c", succeedAfter(2_000_000, "c")),
+            d: () => counted("d", succeedAfter(100_000, "d"))
+          }).join(strategy, ({ to }) => to.Done([...finalized].sort()))
         )
-      const workflow = implement(
-        Fan.split("Work", {
-          a: () => counted("a", succeedAfter(10, "a")),
-          b: () => counted("b", succeedAfter(20, "b")),
-          c: () => counted("c", succeedAfter(2_000_000, "c")),
-          d: () => counted("d", succeedAfter(100_000, "d"))
-        }).join(strategy, ({ to }) => to.Done([...finalized].sort()))
-      )
-      const outcome = yield* valueOf(workflow.run())
-      expect(outcome.payload).toEqual(["a", "b", "c", "d"])
-      expect(finalized).toHaveLength(4)
-    })
+        const outcome = yield* valueOf(workflow.run())
+        expect(outcome.payload).toEqual(["a", "b", "c", "d"])
+        expect(finalized).toHaveLength(4)
+      })
   )
 })
 
-describe("a branch that has not released yet what it acquired", () => {
-  it.effect("has not settled", () =>
+describe("a branch that is still releasing its resources", () => {
+  it.effect("a branch does not count as settled until its resources are released", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const branches = {
@@ -167,7 +176,7 @@ describe("a branch that has not released yet what it acquired", () => {
     })
   )
 
-  it.effect("is a defect when the release dies, whatever the branch gave", () =>
+  it.effect("a defect in a branch's finalizer ends the run, whether the branch succeeded or failed", () =>
     Effect.gen(function* () {
       const dying = Effect.addFinalizer(() => Effect.die(finalizerDied))
       for (const ending of [succeedAfter(10, "value"), Effect.succeed("value")]) {
@@ -188,7 +197,7 @@ describe("a branch that has not released yet what it acquired", () => {
     })
   )
 
-  it.effect("keeps its place under a limit of concurrency", () =>
+  it.effect("a branch holds its concurrency slot until its resources are released", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -205,8 +214,8 @@ describe("a branch that has not released yet what it acquired", () => {
   )
 })
 
-describe("a branch that decides while another is starting", () => {
-  /** The first branch waits for the second to let it go, which happens within the second's first step. */
+describe("a branch that decides the join while another branch is starting", () => {
+  /** The first branch waits on a Deferred, which the second branch completes synchronously as it starts. */
   const letGo = <E>(first: Effect.Effect<string, E>, time: Timeline) => {
     const gate = Deferred.makeUnsafe<void>()
     return Fan.split("Work", {
@@ -215,7 +224,7 @@ describe("a branch that decides while another is starting", () => {
     })
   }
 
-  it.effect("stops the other", () =>
+  it.effect("the starting branch is interrupted when the other branch wins `Join.any`", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -226,7 +235,7 @@ describe("a branch that decides while another is starting", () => {
     })
   )
 
-  it.effect("stops the other when it fails, and when it dies", () =>
+  it.effect("the run ends with the deciding branch's error or defect instead of waiting for the starting branch", () =>
     Effect.gen(function* () {
       const failing = letGo(Effect.fail("bad"), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
       expect(yield* failureOf(implement(failing).run())).toBe("bad")
@@ -235,7 +244,7 @@ describe("a branch that decides while another is starting", () => {
     })
   )
 
-  it.effect("stops one that comes from the queue, before the join goes on", () =>
+  it.effect("an item that is just leaving the queue is stopped before the join handler runs", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const gate = yield* Deferred.make<void>()
@@ -256,13 +265,13 @@ describe("a branch that decides while another is starting", () => {
         })
       )
       expect((yield* valueOf(workflow.run())).payload).toBe("waiting")
-      // It may be stopped before or after its first step; the join waits for it in either case.
+      // The queued item may be interrupted before or after it starts. The join waits for it in either case.
       expect([["10 joined"], ["10 queued starts", "60 queued interrupted", "60 joined"]]).toContainEqual(time.entries)
     })
   )
 })
 
-describe("a loser whose finalizer dies", () => {
+describe("defects in the finalizer of a losing branch", () => {
   const deciding = [
     { name: "any", strategy: Join.any, winner: succeedAfter(10, "won") },
     { name: "quorum", strategy: Join.quorum(1), winner: succeedAfter(10, "won") },
@@ -272,20 +281,22 @@ describe("a loser whose finalizer dies", () => {
     { name: "partialTimeout", strategy: Join.partialTimeout("50 millis"), winner: succeedAfter(10, "won") }
   ] satisfies ReadonlyArray<{ name: string; strategy: Strategy; winner: Effect.Effect<string, Boom> }>
 
-  it.effect.each(deciding)("fails the run with that defect and nothing else: $name", ({ strategy, winner }) =>
-    Effect.gen(function* () {
-      const workflow = implement(
-        Fan.split("Work", {
-          winner: (): Effect.Effect<string, Boom> => winner,
-          loser: () => Effect.ensuring(Effect.never, Effect.die(finalizerDied))
-        }).join(strategy as Strategy, ({ results, to }) => to.Done(results))
-      )
-      const exit = yield* settle(workflow.run())
-      expect(defectsOf(exit)).toEqual([finalizerDied])
-    })
+  it.effect.each(deciding)(
+    "the run dies with the finalizer's defect and no other defect (join rule $name)",
+    ({ strategy, winner }) =>
+      Effect.gen(function* () {
+        const workflow = implement(
+          Fan.split("Work", {
+            winner: (): Effect.Effect<string, Boom> => winner,
+            loser: () => Effect.ensuring(Effect.never, Effect.die(finalizerDied))
+          }).join(strategy as Strategy, ({ results, to }) => to.Done(results))
+        )
+        const exit = yield* settle(workflow.run())
+        expect(defectsOf(exit)).toEqual([finalizerDied])
+      })
   )
 
-  it.effect("fails the run when the finalizer is in the scope of the branch", () =>
+  it.effect("the run dies if the losing branch registered the faulty finalizer with `Effect.addFinalizer`", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -301,7 +312,7 @@ describe("a loser whose finalizer dies", () => {
     })
   )
 
-  it.effect("fails the run with the defects of several", () =>
+  it.effect("the run reports every defect if the finalizers of several losing branches die", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -316,27 +327,29 @@ describe("a loser whose finalizer dies", () => {
   )
 })
 
-describe("a defect of a branch", () => {
-  it.effect.each(everyStrategy)("stops the others and fails the run with itself: $name", ({ strategy }) =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          other: () => time.track("other", Effect.never, 100),
-          dying: () => dieAfter(10, boom),
-          another: () => time.track("another", Effect.never)
-        })
-          .join(strategy, ({ to }) => to.Done("joined"))
-          .catch(({ to }) => to.Done("caught"))
-      )
-      const exit = yield* settle(workflow.run())
-      expect(defectsOf(exit)).toEqual([boom])
-      expect(Cause.hasFails(causeOf(exit))).toBe(false)
-      expect(time.entries.slice(2)).toEqual(["10 another interrupted", "110 other interrupted"])
-    })
+describe("a defect in a branch", () => {
+  it.effect.each(everyStrategy)(
+    "the other branches are interrupted and the run dies with the defect, bypassing `catch` (join rule $name)",
+    ({ strategy }) =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            other: () => time.track("other", Effect.never, 100),
+            dying: () => dieAfter(10, boom),
+            another: () => time.track("another", Effect.never)
+          })
+            .join(strategy, ({ to }) => to.Done("joined"))
+            .catch(({ to }) => to.Done("caught"))
+        )
+        const exit = yield* settle(workflow.run())
+        expect(defectsOf(exit)).toEqual([boom])
+        expect(Cause.hasFails(causeOf(exit))).toBe(false)
+        expect(time.entries.slice(2)).toEqual(["10 another interrupted", "110 other interrupted"])
+      })
   )
 
-  it.effect("is one too when it happens in an item of a forEach", () =>
+  it.effect("a defect in a `forEach` item ends the run even under `Join.allSettled`", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -349,7 +362,7 @@ describe("a defect of a branch", () => {
     })
   )
 
-  it.effect("is not outweighed by a success that ends while the others are stopped", () =>
+  it.effect("the run still dies if another branch succeeds while it is being interrupted", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -361,7 +374,7 @@ describe("a defect of a branch", () => {
     })
   )
 
-  it.effect("is the only one in a run that cannot be interrupted", () =>
+  it.effect("an uninterruptible run reports only the branch's defect", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -373,7 +386,7 @@ describe("a defect of a branch", () => {
     })
   )
 
-  it.effect("counts as a defect beside a typed failure of the same branch", () =>
+  it.effect("a branch with both a typed failure and a defect ends the run with the defect", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -385,7 +398,7 @@ describe("a defect of a branch", () => {
     })
   )
 
-  it.effect("is not retried", () =>
+  it.effect("the state's `retry` does not retry a branch that died", () =>
     Effect.gen(function* () {
       let started = 0
       const workflow = implement(
@@ -400,26 +413,28 @@ describe("a defect of a branch", () => {
   )
 })
 
-describe("a branch that is interrupted by itself", () => {
-  it.effect.each(everyStrategy)("stops the others and interrupts the run: $name", ({ strategy }) =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          other: () => time.track("other", Effect.never, 100),
-          gone: () => Effect.andThen(Effect.sleep(10), Effect.interrupt),
-          another: () => time.track("another", Effect.never)
-        })
-          .join(strategy, ({ to }) => to.Done("joined"))
-          .retry({ times: 1 })
-          .catch(({ to }) => to.Done("caught"))
-      )
-      expect(isInterrupted(yield* settle(workflow.run()))).toBe(true)
-      expect(time.entries.slice(2)).toEqual(["10 another interrupted", "110 other interrupted"])
-    })
+describe("a branch that interrupts itself", () => {
+  it.effect.each(everyStrategy)(
+    "the other branches and the run are interrupted, bypassing `retry` and `catch` (join rule $name)",
+    ({ strategy }) =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            other: () => time.track("other", Effect.never, 100),
+            gone: () => Effect.andThen(Effect.sleep(10), Effect.interrupt),
+            another: () => time.track("another", Effect.never)
+          })
+            .join(strategy, ({ to }) => to.Done("joined"))
+            .retry({ times: 1 })
+            .catch(({ to }) => to.Done("caught"))
+        )
+        expect(isInterrupted(yield* settle(workflow.run()))).toBe(true)
+        expect(time.entries.slice(2)).toEqual(["10 another interrupted", "110 other interrupted"])
+      })
   )
 
-  it.effect("does so in a forEach with one branch at a time", () =>
+  it.effect("in a sequential `forEach`, the run is interrupted and later items never start", () =>
     Effect.gen(function* () {
       const started: Array<number> = []
       const workflow = implement(
@@ -440,37 +455,39 @@ describe("a branch that is interrupted by itself", () => {
   )
 })
 
-describe("an interruption of the run", () => {
-  it.effect.each(everyStrategy)("interrupts every branch and waits for their finalizers: $name", ({ strategy }) =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          quick: () => time.track("quick", Effect.never),
-          slow: () => time.track("slow", Effect.never, 500),
-          plain: () => time.track("plain", Effect.never)
-        })
-          .join(strategy, ({ to }) => to.Done("joined"))
-          .retry({ times: 1 })
-          .catch(({ to }) => to.Done("caught"))
-      )
-      const fiber = yield* Effect.forkChild(workflow.run())
-      yield* TestClock.adjust(20)
-      const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
-      yield* TestClock.adjust(400)
-      expect(interrupting.pollUnsafe()).toBeUndefined()
-      yield* TestClock.adjust(100)
-      expect(Exit.isSuccess(ended(interrupting))).toBe(true)
-      expect(isInterrupted(ended(fiber))).toBe(true)
-      expect(time.entries.slice(3)).toEqual(["20 quick interrupted", "20 plain interrupted", "520 slow interrupted"])
-    })
+describe("interrupting a run during a split", () => {
+  it.effect.each(everyStrategy)(
+    "every branch is interrupted, and the interruption waits for their finalizers (join rule $name)",
+    ({ strategy }) =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            quick: () => time.track("quick", Effect.never),
+            slow: () => time.track("slow", Effect.never, 500),
+            plain: () => time.track("plain", Effect.never)
+          })
+            .join(strategy, ({ to }) => to.Done("joined"))
+            .retry({ times: 1 })
+            .catch(({ to }) => to.Done("caught"))
+        )
+        const fiber = yield* Effect.forkChild(workflow.run())
+        yield* TestClock.adjust(20)
+        const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
+        yield* TestClock.adjust(400)
+        expect(interrupting.pollUnsafe()).toBeUndefined()
+        yield* TestClock.adjust(100)
+        expect(Exit.isSuccess(ended(interrupting))).toBe(true)
+        expect(isInterrupted(ended(fiber))).toBe(true)
+        expect(time.entries.slice(3)).toEqual(["20 quick interrupted", "20 plain interrupted", "520 slow interrupted"])
+      })
   )
 
   it.effect.each([
     { name: "all", strategy: Join.all },
     { name: "partialTimeout", strategy: Join.partialTimeout("1 hour") }
   ] satisfies ReadonlyArray<{ name: string; strategy: Strategy }>)(
-    "waits for what the branches release: $name",
+    "the interruption waits until the branches have released their resources (join rule $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -496,7 +513,7 @@ describe("an interruption of the run", () => {
       })
   )
 
-  it.effect("that comes while a branch releases what it has acquired waits for it", () =>
+  it.effect("the interruption waits for a completed branch that is already releasing its resources", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -519,7 +536,7 @@ describe("an interruption of the run", () => {
     })
   )
 
-  it.effect("that comes from a branch, in its first step, stops the others as well", () =>
+  it.effect("a branch that interrupts the run as soon as it starts causes the other branches to be interrupted", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const interruptRun = Effect.sync(() => fiber.interruptUnsafe())
@@ -536,9 +553,9 @@ describe("an interruption of the run", () => {
     })
   )
 
-  it.effect("that comes at any moment leaves no branch running", () =>
+  it.effect("no branch is left running, no matter when the run is interrupted", () =>
     Effect.gen(function* () {
-      // The run yields to others after every few operations, so that every moment is one it can be interrupted at.
+      // The run yields after every few operations, so that it can be interrupted at every point.
       const moments = [2, 3, 4, 5].flatMap((operations) =>
         Array.from({ length: 40 }, (_, turns) => ({ operations, turns }))
       )
@@ -562,7 +579,7 @@ describe("an interruption of the run", () => {
     })
   )
 
-  it.effect("interrupts the function of the join", () =>
+  it.effect("a running join handler is interrupted along with the run", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -578,8 +595,8 @@ describe("an interruption of the run", () => {
   )
 })
 
-describe("a timeout after the join", () => {
-  it.effect("fails with JoinTimeout once the branches are stopped", () =>
+describe("a timeout on a join", () => {
+  it.effect("the state fails with `JoinTimeout` only after its branches have stopped", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -600,7 +617,7 @@ describe("a timeout after the join", () => {
     })
   )
 
-  it.effect("bounds a forEach as well", () =>
+  it.effect("a `forEach` with a slow item fails with `JoinTimeout`", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -617,7 +634,7 @@ describe("a timeout after the join", () => {
     })
   )
 
-  it.effect("bounds the function of the join as well", () =>
+  it.effect("the time spent in the join handler counts toward the timeout", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", { a: () => succeedAfter(60, "a") })
@@ -630,7 +647,7 @@ describe("a timeout after the join", () => {
     })
   )
 
-  it.effect("does nothing to branches that are in time", () =>
+  it.effect("a split that finishes before the timeout returns its results normally", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", { a: () => succeedAfter(60, "a") })

@@ -1,4 +1,4 @@
-/** Every strategy: when it proceeds, what it gives the join, when it fails and with what. */
+/** For each join rule: when it continues, what the join handler receives, and when and how it fails. */
 import { describe, expect, it } from "@effect/vitest"
 import { Duration, Effect } from "effect"
 import { AllBranchesFailed, Join, NoBranchCompleted, QuorumNotReached, ToleranceExceeded, type Workflow } from "sluice"
@@ -8,13 +8,13 @@ import { Timeline } from "../../support/timeline.ts"
 
 type Runs<E> = Workflow.Workflow<typeof Fan, E, never>
 
-/** What the join was given. */
+/** Runs the workflow, and returns the results that its join handler received. */
 const results = <E>(workflow: Runs<E>) => Effect.map(valueOf(workflow.run()), (outcome) => outcome.payload)
 
 const failure = <E>(workflow: Runs<E>) => failureOf(workflow.run())
 
-describe("all", () => {
-  it.effect("gives every value of a split under the name of its branch", () =>
+describe("`Join.all`", () => {
+  it.effect("the join handler receives each branch's result under the branch's name", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -31,7 +31,7 @@ describe("all", () => {
     })
   )
 
-  it.effect("gives the values of a forEach in item order, whatever ends first", () =>
+  it.effect("the results of a `forEach` are in item order, regardless of which item finishes first", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -44,23 +44,29 @@ describe("all", () => {
     })
   )
 
-  it.effect("fails with the error of the first branch that fails, itself, and stops the others", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const first = new Boom({ id: "first" })
-      const workflow = implement(
-        Fan.split("Work", {
-          later: () => time.track("later", failAfter(20, "later")),
-          first: () => time.track("first", Effect.andThen(Effect.sleep(10), Effect.fail(first))),
-          never: () => time.track("never", Effect.never)
-        }).join(Join.all, ({ results, to }) => to.Done(results))
-      )
-      expect(yield* failure(workflow)).toBe(first)
-      expect(time.entries.slice(3).sort()).toEqual(["10 first failed", "10 later interrupted", "10 never interrupted"])
-    })
+  it.effect(
+    "the join fails with the unwrapped error of the first branch to fail, and interrupts the other branches",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const first = new Boom({ id: "first" })
+        const workflow = implement(
+          Fan.split("Work", {
+            later: () => time.track("later", failAfter(20, "later")),
+            first: () => time.track("first", Effect.andThen(Effect.sleep(10), Effect.fail(first))),
+            never: () => time.track("never", Effect.never)
+          }).join(Join.all, ({ results, to }) => to.Done(results))
+        )
+        expect(yield* failure(workflow)).toBe(first)
+        expect(time.entries.slice(3).sort()).toEqual([
+          "10 first failed",
+          "10 later interrupted",
+          "10 never interrupted"
+        ])
+      })
   )
 
-  it.effect("fails with the error of an item", () =>
+  it.effect("a `forEach` fails with the error of the first item to fail", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -74,8 +80,8 @@ describe("all", () => {
   )
 })
 
-describe("any", () => {
-  it.effect("proceeds with the first success of a split and names its branch", () =>
+describe("`Join.any`", () => {
+  it.effect("the join handler receives the name and result of the first branch to succeed", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -90,7 +96,7 @@ describe("any", () => {
     })
   )
 
-  it.effect("proceeds with the first success of a forEach and names its item", () =>
+  it.effect("in a `forEach`, the join handler receives the index, item and result of the first item to succeed", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -103,7 +109,7 @@ describe("any", () => {
     })
   )
 
-  it.effect("fails with every typed error, in branch order, once the last branch has failed", () =>
+  it.effect("when every branch has failed, `AllBranchesFailed` lists their errors in declaration order", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -128,7 +134,7 @@ describe("any", () => {
     })
   )
 
-  it.effect("fails with the errors of all items, in item order", () =>
+  it.effect("when every item has failed, `AllBranchesFailed` lists their errors in item order", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -150,32 +156,34 @@ describe("any", () => {
   )
 })
 
-describe("quorum", () => {
-  it.effect("proceeds with so many successes, in completion order, and stops the others", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          third: () => time.track("third", succeedAfter(30, 3)),
-          second: () => time.track("second", succeedAfter(20, "2")),
-          failing: () => time.track("failing", failAfter(15, "failing")),
-          first: () => time.track("first", succeedAfter(10, true))
-        }).join(Join.quorum(2), ({ results, to }) => to.Done(results))
-      )
-      expect(yield* results(workflow)).toEqual([
-        { branch: "first", value: true },
-        { branch: "second", value: "2" }
-      ])
-      expect(time.entries.slice(4)).toEqual([
-        "10 first done",
-        "15 failing failed",
-        "20 second done",
-        "20 third interrupted"
-      ])
-    })
+describe("`Join.quorum`", () => {
+  it.effect(
+    "the join continues with the required number of successes, in completion order, and interrupts the remaining branches",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            third: () => time.track("third", succeedAfter(30, 3)),
+            second: () => time.track("second", succeedAfter(20, "2")),
+            failing: () => time.track("failing", failAfter(15, "failing")),
+            first: () => time.track("first", succeedAfter(10, true))
+          }).join(Join.quorum(2), ({ results, to }) => to.Done(results))
+        )
+        expect(yield* results(workflow)).toEqual([
+          { branch: "first", value: true },
+          { branch: "second", value: "2" }
+        ])
+        expect(time.entries.slice(4)).toEqual([
+          "10 first done",
+          "15 failing failed",
+          "20 second done",
+          "20 third interrupted"
+        ])
+      })
   )
 
-  it.effect("gives the successes of a forEach in completion order", () =>
+  it.effect("the results of a `forEach` are in completion order", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -191,23 +199,25 @@ describe("quorum", () => {
     })
   )
 
-  it.effect("gives no more than was required, even if more end in the same instant", () =>
-    Effect.gen(function* () {
-      const workflow = implement(
-        Fan.forEach(
-          "Work",
-          () => [1, 2, 3, 4],
-          ({ item }) => succeedAfter(10, item)
-        ).join(Join.quorum(2), ({ results, to }) => to.Done(results))
-      )
-      expect(yield* results(workflow)).toEqual([
-        { index: 0, item: 1, value: 1 },
-        { index: 1, item: 2, value: 2 }
-      ])
-    })
+  it.effect(
+    "the join handler receives only the required number of results, even if more items finish at the same instant",
+    () =>
+      Effect.gen(function* () {
+        const workflow = implement(
+          Fan.forEach(
+            "Work",
+            () => [1, 2, 3, 4],
+            ({ item }) => succeedAfter(10, item)
+          ).join(Join.quorum(2), ({ results, to }) => to.Done(results))
+        )
+        expect(yield* results(workflow)).toEqual([
+          { index: 0, item: 1, value: 1 },
+          { index: 1, item: 2, value: 2 }
+        ])
+      })
   )
 
-  it.effect("fails as soon as the number can no longer be reached, and stops the others", () =>
+  it.effect("the join fails as soon as the quorum becomes unreachable, and interrupts the remaining branches", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -233,7 +243,7 @@ describe("quorum", () => {
     })
   )
 
-  it.effect("fails at once when there are fewer items than required, and starts none", () =>
+  it.effect("a `forEach` with fewer items than the quorum fails immediately, without starting any item", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -251,8 +261,8 @@ describe("quorum", () => {
   )
 })
 
-describe("percentage", () => {
-  it.effect("proceeds with the share of the branches, rounded up, in completion order", () =>
+describe("`Join.percentage`", () => {
+  it.effect("the join continues once the given fraction of branches, rounded up, has succeeded", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -279,7 +289,7 @@ describe("percentage", () => {
     { share: 0.501, items: 2, required: 2 },
     { share: 1, items: 5, required: 5 },
     { share: 1e-9, items: 5, required: 1 }
-  ])("of $items items, $share are $required", ({ share, items, required }) =>
+  ])("with $items items, a fraction of $share requires $required successes", ({ share, items, required }) =>
     Effect.gen(function* () {
       const every = Array.from({ length: items }, (_, index) => index)
       const join = <A, E>(each: (index: number) => Effect.Effect<A, E>) =>
@@ -297,7 +307,7 @@ describe("percentage", () => {
     })
   )
 
-  it.effect("fails with QuorumNotReached as soon as the share can no longer be reached", () =>
+  it.effect("the join fails with `QuorumNotReached` as soon as the required fraction becomes unreachable", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", { a: () => succeedAfter(1_000, "a"), b: () => failAfter(10, "b") }).join(
@@ -317,36 +327,38 @@ describe("percentage", () => {
   )
 })
 
-describe("partialResults", () => {
-  it.effect("keeps what else was known by then, each list in branch order", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          slow: () => time.track("slow", succeedAfter(100, "slow")),
-          second: () => succeedAfter(30, 2),
-          bad: () => failAfter(20, "bad"),
-          worse: () => failAfter(10, "worse"),
-          first: () => succeedAfter(5, 1),
-          slower: () => time.track("slower", succeedAfter(200, "slower"))
-        }).join(Join.partialResults(2), ({ results, to }) => to.Done(results))
-      )
-      expect(yield* results(workflow)).toEqual({
-        successes: [
-          { branch: "second", value: 2 },
-          { branch: "first", value: 1 }
-        ],
-        failures: [
-          { branch: "bad", error: new Boom({ id: "bad" }) },
-          { branch: "worse", error: new Boom({ id: "worse" }) }
-        ],
-        interrupted: [{ branch: "slow" }, { branch: "slower" }]
+describe("`Join.partialResults`", () => {
+  it.effect(
+    "once enough branches succeed, the join handler receives the successful, failed and interrupted branches, in declaration order",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            slow: () => time.track("slow", succeedAfter(100, "slow")),
+            second: () => succeedAfter(30, 2),
+            bad: () => failAfter(20, "bad"),
+            worse: () => failAfter(10, "worse"),
+            first: () => succeedAfter(5, 1),
+            slower: () => time.track("slower", succeedAfter(200, "slower"))
+          }).join(Join.partialResults(2), ({ results, to }) => to.Done(results))
+        )
+        expect(yield* results(workflow)).toEqual({
+          successes: [
+            { branch: "second", value: 2 },
+            { branch: "first", value: 1 }
+          ],
+          failures: [
+            { branch: "bad", error: new Boom({ id: "bad" }) },
+            { branch: "worse", error: new Boom({ id: "worse" }) }
+          ],
+          interrupted: [{ branch: "slow" }, { branch: "slower" }]
+        })
+        expect(time.entries.slice(2).sort()).toEqual(["30 slow interrupted", "30 slower interrupted"])
       })
-      expect(time.entries.slice(2).sort()).toEqual(["30 slow interrupted", "30 slower interrupted"])
-    })
   )
 
-  it.effect("names the items of a forEach", () =>
+  it.effect("in a `forEach`, each success, failure and interruption includes the item and its index", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -363,7 +375,7 @@ describe("partialResults", () => {
     })
   )
 
-  it.effect("fails as soon as the minimum can no longer be reached", () =>
+  it.effect("the join fails with `QuorumNotReached` as soon as too few branches can still succeed", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -384,8 +396,8 @@ describe("partialResults", () => {
   )
 })
 
-describe("tolerate", () => {
-  it.effect("waits for every branch while no more fail than are tolerated", () =>
+describe("`Join.tolerate`", () => {
+  it.effect("the join waits for every branch as long as the failures stay within the limit", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -406,31 +418,33 @@ describe("tolerate", () => {
     })
   )
 
-  it.effect("fails as soon as one too many has failed, and stops the others", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          b: () => failAfter(20, "b"),
-          slow: () => time.track("slow", succeedAfter(100, "slow")),
-          a: () => failAfter(10, "a")
-        }).join(Join.tolerate({ failures: 1 }), ({ results, to }) => to.Done(results))
-      )
-      expect(yield* failure(workflow)).toEqual(
-        new ToleranceExceeded({
-          state: "Work",
-          tolerated: 1,
-          failures: [
-            { branch: "b", error: new Boom({ id: "b" }) },
-            { branch: "a", error: new Boom({ id: "a" }) }
-          ]
-        })
-      )
-      expect(time.entries).toEqual(["0 slow starts", "20 slow interrupted"])
-    })
+  it.effect(
+    "the join fails with `ToleranceExceeded` as soon as the limit is exceeded, and interrupts the remaining branches",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            b: () => failAfter(20, "b"),
+            slow: () => time.track("slow", succeedAfter(100, "slow")),
+            a: () => failAfter(10, "a")
+          }).join(Join.tolerate({ failures: 1 }), ({ results, to }) => to.Done(results))
+        )
+        expect(yield* failure(workflow)).toEqual(
+          new ToleranceExceeded({
+            state: "Work",
+            tolerated: 1,
+            failures: [
+              { branch: "b", error: new Boom({ id: "b" }) },
+              { branch: "a", error: new Boom({ id: "a" }) }
+            ]
+          })
+        )
+        expect(time.entries).toEqual(["0 slow starts", "20 slow interrupted"])
+      })
   )
 
-  it.effect("tolerates no failure when told so", () =>
+  it.effect("with `failures: 0`, the first failed branch fails the join", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", { bad: () => failAfter(10, "bad"), slow: () => succeedAfter(100, "slow") }).join(
@@ -455,7 +469,7 @@ describe("tolerate", () => {
     { rate: 0.29, items: 100, tolerated: 29 },
     { rate: 0.1, items: 9, tolerated: 0 },
     { rate: 0.999, items: 3, tolerated: 2 }
-  ])("a rate of $rate tolerates $tolerated failures of $items", ({ rate, items, tolerated }) =>
+  ])("a rate of $rate tolerates $tolerated failures among $items items", ({ rate, items, tolerated }) =>
     Effect.gen(function* () {
       const join = (failing: number) =>
         implement(
@@ -472,7 +486,7 @@ describe("tolerate", () => {
     })
   )
 
-  it.effect("a rate of 1 lets every branch fail", () =>
+  it.effect("with a rate of 1, the join continues even if every item fails", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -492,8 +506,8 @@ describe("tolerate", () => {
   )
 })
 
-describe("settled", () => {
-  it.effect("waits for every branch and never fails", () =>
+describe("`Join.settled`", () => {
+  it.effect("the join waits for every branch, and passes both successes and failures to its handler", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -518,7 +532,7 @@ describe("settled", () => {
     })
   )
 
-  it.effect("proceeds when every item has failed", () =>
+  it.effect("the join continues even if every item has failed", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -538,8 +552,8 @@ describe("settled", () => {
   )
 })
 
-describe("partialTimeout", () => {
-  it.effect("proceeds with what has settled when the time is up, and stops the others", () =>
+describe("`Join.partialTimeout`", () => {
+  it.effect("at the deadline, the join interrupts the running branches and continues with the settled ones", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -562,7 +576,7 @@ describe("partialTimeout", () => {
     })
   )
 
-  it.effect("proceeds when all that settled has failed", () =>
+  it.effect("the join continues at the deadline even if the only settled item has failed", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -579,7 +593,7 @@ describe("partialTimeout", () => {
     })
   )
 
-  it.effect("does not wait for the time when every branch has settled", () =>
+  it.effect("the join continues before the deadline if every branch has already settled", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -600,7 +614,7 @@ describe("partialTimeout", () => {
     })
   )
 
-  it.effect("fails when nothing has settled in time", () =>
+  it.effect("the join fails with `NoBranchCompleted` if no branch has settled by the deadline", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -614,7 +628,7 @@ describe("partialTimeout", () => {
     })
   )
 
-  it.effect("counts a queued branch among the interrupted", () =>
+  it.effect("an item that is still queued at the deadline is reported as interrupted", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -638,8 +652,8 @@ describe("partialTimeout", () => {
   )
 })
 
-describe("the messages of the failures", () => {
-  it.effect("name the state, count the branches, and say why they failed", () =>
+describe("error messages of failed joins", () => {
+  it.effect("the message names the state, counts the failed branches, and lists their errors", () =>
     Effect.gen(function* () {
       const branches = { a: () => failAfter(1, "a"), b: () => failAfter(2, "b") }
       const split = Fan.split("Work", branches)
@@ -660,7 +674,7 @@ describe("the messages of the failures", () => {
     })
   )
 
-  it.effect("say of many branches why the first few failed, and how many more did", () =>
+  it.effect("with 1,000 failed items, the message lists the first three errors and counts the rest", () =>
     Effect.gen(function* () {
       const items = Array.from({ length: 1_000 }, (_, index) => index)
       const forEach = Fan.forEach(

@@ -1,4 +1,4 @@
-/** A join decides before all items have started, or refuses what they have returned. */
+/** Edge cases of a join: items that were read but never started, and invalid results from a branch. */
 import { Effect, Layer, Queue, Stream } from "effect"
 import { Join } from "sluice"
 import * as Durable from "sluice/durable"
@@ -6,44 +6,50 @@ import * as MemoryJournal from "sluice/durable/memory"
 import { expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
-it.each(["in memory", "durable"])("a join gets each item that a queue has given away: %s", async (how) => {
-  const queue = Effect.runSync(Queue.unbounded<number>())
-  Queue.offerAllUnsafe(queue, [1, 2, 3, 4, 5, 6])
-  const job = Job.implement({
-    Work: Job.forEach(
-      "Work",
-      () => Stream.fromQueue(queue),
-      ({ item }) => (item === 1 ? Effect.never : Effect.void),
-      { concurrency: 2 }
-    ).join(Join.atLeast(2), ({ results, to }) => to.Done(results.interrupted))
-  })
-  const durable = Effect.provide(
-    Effect.flatMap(Durable.start(Job, 0), (id) => Durable.wait(Job, id)),
-    Layer.provide(Durable.layer(job), MemoryJournal.layer)
-  )
-  const { result } = await play(how === "durable" ? durable : job.run(0))
-  expect(result).toEqual([1, 4, 5, 6].map((item) => ({ item, index: item - 1 })))
-})
-
-it.each(["generator", "async generator"])("async items of a %s leave the event loop its turn", async (source) => {
-  let hasTurned = false
-  function* numbers() {
-    setImmediate(() => {
-      hasTurned = true
+it.each(["in memory", "durable"])(
+  "items taken from a queue but never started are listed in `results.interrupted`, so none are lost (%s)",
+  async (how) => {
+    const queue = Effect.runSync(Queue.unbounded<number>())
+    Queue.offerAllUnsafe(queue, [1, 2, 3, 4, 5, 6])
+    const job = Job.implement({
+      Work: Job.forEach(
+        "Work",
+        () => Stream.fromQueue(queue),
+        ({ item }) => (item === 1 ? Effect.never : Effect.void),
+        { concurrency: 2 }
+      ).join(Join.atLeast(2), ({ results, to }) => to.Done(results.interrupted))
     })
-    for (let n = 0; n < 10_000 && !hasTurned; n++) yield n
+    const durable = Effect.provide(
+      Effect.flatMap(Durable.start(Job, 0), (id) => Durable.wait(Job, id)),
+      Layer.provide(Durable.layer(job), MemoryJournal.layer)
+    )
+    const { result } = await play(how === "durable" ? durable : job.run(0))
+    expect(result).toEqual([1, 4, 5, 6].map((item) => ({ item, index: item - 1 })))
   }
-  async function* later() {
-    yield* numbers()
-  }
-  const items: () => Iterable<number> | AsyncIterable<number> = source === "generator" ? numbers : later
-  const Work = Job.forEach("Work", items, async () => 1, { concurrency: 2 }).join(Join.all, ({ to }) =>
-    to.Done(hasTurned)
-  )
-  expect((await play(Job.implement({ Work }).run(0))).result).toBe(true)
-})
+)
 
-it("a list of Promises is named, and their rejections do not end the process", async () => {
+it.each(["generator", "async generator"])(
+  "a `forEach` of async handlers yields to the event loop while it reads a long %s",
+  async (source) => {
+    let hasTurned = false
+    function* numbers() {
+      setImmediate(() => {
+        hasTurned = true
+      })
+      for (let n = 0; n < 10_000 && !hasTurned; n++) yield n
+    }
+    async function* later() {
+      yield* numbers()
+    }
+    const items: () => Iterable<number> | AsyncIterable<number> = source === "generator" ? numbers : later
+    const Work = Job.forEach("Work", items, async () => 1, { concurrency: 2 }).join(Join.all, ({ to }) =>
+      to.Done(hasTurned)
+    )
+    expect((await play(Job.implement({ Work }).run(0))).result).toBe(true)
+  }
+)
+
+it("a branch that returns an array of Promises fails with a hint to use `Promise.all`, without an unhandled rejection", async () => {
   const Work = Job.split("Work", { pay: (): unknown => [Promise.resolve(), Promise.reject("declined")] }).join(
     Join.all,
     done
@@ -51,7 +57,7 @@ it("a list of Promises is named, and their rejections do not end the process", a
   await expect(play(Job.implement({ Work }).run(0))).rejects.toThrow("use `Promise.all`")
 })
 
-it("does not fail for an item that was read ahead, and cannot be named", async () => {
+it("a `forEach` does not fail if its `name` function throws for an item that was read ahead but never started", async () => {
   const Work = Job.forEach(
     "Work",
     () => Stream.make('"a"', "{"),

@@ -1,4 +1,4 @@
-/** No branches at all: some strategies are content with nothing, the others fail at once. */
+/** Splits without any branches: some join rules continue with empty results, and the others fail immediately. */
 import { describe, expect, it } from "@effect/vitest"
 import { Duration, Effect } from "effect"
 import { AllBranchesFailed, Join, NoBranchCompleted, QuorumNotReached } from "sluice"
@@ -11,29 +11,31 @@ const none = () =>
     ({ item }) => Effect.succeed(item)
   )
 
-describe("a forEach of no items", () => {
-  it.effect("proceeds at once under all, settled, tolerate and percentage", () =>
-    Effect.gen(function* () {
-      const payload = <E>(handler: ReturnType<typeof implement<E, never>>) =>
-        Effect.map(handler.run(), (outcome) => outcome.payload)
-      expect(yield* payload(implement(none().join(Join.all, ({ results, to }) => to.Done(results))))).toEqual([])
-      expect(yield* payload(implement(none().join(Join.settled, ({ results, to }) => to.Done(results))))).toEqual({
-        successes: [],
-        failures: []
+describe("a `forEach` with no items", () => {
+  it.effect(
+    "the join rules `all`, `settled`, `tolerate` and `percentage` continue immediately with empty results",
+    () =>
+      Effect.gen(function* () {
+        const payload = <E>(handler: ReturnType<typeof implement<E, never>>) =>
+          Effect.map(handler.run(), (outcome) => outcome.payload)
+        expect(yield* payload(implement(none().join(Join.all, ({ results, to }) => to.Done(results))))).toEqual([])
+        expect(yield* payload(implement(none().join(Join.settled, ({ results, to }) => to.Done(results))))).toEqual({
+          successes: [],
+          failures: []
+        })
+        expect(
+          yield* payload(implement(none().join(Join.tolerate({ failures: 0 }), ({ results, to }) => to.Done(results))))
+        ).toEqual({ successes: [], failures: [] })
+        expect(
+          yield* payload(implement(none().join(Join.tolerate({ rate: 0.5 }), ({ results, to }) => to.Done(results))))
+        ).toEqual({ successes: [], failures: [] })
+        expect(
+          yield* payload(implement(none().join(Join.percentage(1), ({ results, to }) => to.Done(results))))
+        ).toEqual([])
       })
-      expect(
-        yield* payload(implement(none().join(Join.tolerate({ failures: 0 }), ({ results, to }) => to.Done(results))))
-      ).toEqual({ successes: [], failures: [] })
-      expect(
-        yield* payload(implement(none().join(Join.tolerate({ rate: 0.5 }), ({ results, to }) => to.Done(results))))
-      ).toEqual({ successes: [], failures: [] })
-      expect(yield* payload(implement(none().join(Join.percentage(1), ({ results, to }) => to.Done(results))))).toEqual(
-        []
-      )
-    })
   )
 
-  it.effect("fails at once under any, quorum, partialResults and partialTimeout", () =>
+  it.effect("the join rules `any`, `quorum`, `partialResults` and `partialTimeout` fail immediately", () =>
     Effect.gen(function* () {
       const error = <E>(handler: ReturnType<typeof implement<E, never>>) => Effect.flip(handler.run())
       expect(yield* error(implement(none().join(Join.any, ({ results, to }) => to.Done(results))))).toEqual(
@@ -45,7 +47,7 @@ describe("a forEach of no items", () => {
       expect(
         yield* error(implement(none().join(Join.partialResults(1), ({ results, to }) => to.Done(results))))
       ).toEqual(new QuorumNotReached({ state: "Work", required: 1, successes: [], failures: [] }))
-      // Without a branch there is nothing to wait for: the clock of the test stands still.
+      // The test clock never advances, which shows that the join does not wait for its deadline.
       expect(
         yield* error(implement(none().join(Join.partialTimeout("1 hour"), ({ results, to }) => to.Done(results))))
       ).toEqual(new NoBranchCompleted({ state: "Work", duration: Duration.hours(1) }))
@@ -53,8 +55,8 @@ describe("a forEach of no items", () => {
   )
 })
 
-describe("a forEach of fewer items than a quorum needs", () => {
-  it.effect("fails at once, and none of them begins", () =>
+describe("a `forEach` with fewer items than the quorum", () => {
+  it.effect("the join fails immediately with `QuorumNotReached`, and no item starts", () =>
     Effect.gen(function* () {
       let began = 0
       const work = Fan.forEach(
@@ -70,23 +72,29 @@ describe("a forEach of fewer items than a quorum needs", () => {
   )
 })
 
-describe("a split of no branches", () => {
-  it.effect("does as a forEach of no items", () =>
-    Effect.gen(function* () {
-      const split = Fan.split("Work", {})
-      expect((yield* implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run()).payload).toEqual({})
-      expect((yield* implement(split.join(Join.settled, ({ results, to }) => to.Done(results))).run()).payload).toEqual(
-        { successes: [], failures: [] }
-      )
-      expect(
-        (yield* implement(split.join(Join.percentage(1), ({ results, to }) => to.Done(results))).run()).payload
-      ).toEqual([])
-      expect(yield* Effect.flip(implement(split.join(Join.any, ({ results, to }) => to.Done(results))).run())).toEqual(
-        new AllBranchesFailed({ state: "Work", failures: [] })
-      )
-      expect(
-        yield* Effect.flip(implement(split.join(Join.partialTimeout(10), ({ results, to }) => to.Done(results))).run())
-      ).toEqual(new NoBranchCompleted({ state: "Work", duration: Duration.millis(10) }))
-    })
+describe("a split with no branches", () => {
+  it.effect(
+    "the join rules `all`, `settled` and `percentage` continue with empty results, while `any` and `partialTimeout` fail",
+    () =>
+      Effect.gen(function* () {
+        const split = Fan.split("Work", {})
+        expect((yield* implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run()).payload).toEqual(
+          {}
+        )
+        expect(
+          (yield* implement(split.join(Join.settled, ({ results, to }) => to.Done(results))).run()).payload
+        ).toEqual({ successes: [], failures: [] })
+        expect(
+          (yield* implement(split.join(Join.percentage(1), ({ results, to }) => to.Done(results))).run()).payload
+        ).toEqual([])
+        expect(
+          yield* Effect.flip(implement(split.join(Join.any, ({ results, to }) => to.Done(results))).run())
+        ).toEqual(new AllBranchesFailed({ state: "Work", failures: [] }))
+        expect(
+          yield* Effect.flip(
+            implement(split.join(Join.partialTimeout(10), ({ results, to }) => to.Done(results))).run()
+          )
+        ).toEqual(new NoBranchCompleted({ state: "Work", duration: Duration.millis(10) }))
+      })
   )
 })
