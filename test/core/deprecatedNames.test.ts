@@ -120,14 +120,14 @@ describe("deprecated store and context APIs", () => {
 
   it.effect("`mirrored` applies an update to both stores and reads from the first", () =>
     Effect.gen(function* () {
-      class Lend extends Workflow.define("Lend")
+      class ExposeStore extends Workflow.define("Lend")
         .store({ total: Schema.Int }, { total: 0 })
         .state("Give", Schema.Void, ["Done"])
         .exit("Done", Schema.Unknown)
         .start("Give") {}
-      const lend = Lend.implement({ Give: ({ store, to }) => to.Done(store) })
+      const exposeStore = ExposeStore.implement({ Give: ({ store, to }) => to.Done(store) })
       // The exit's payload is the store of its run.
-      const newStore = Effect.map(lend.run(), ({ payload }) => payload as AnyStore)
+      const newStore = Effect.map(exposeStore.run(), ({ payload }) => payload as AnyStore)
       const first = yield* newStore
       const second = yield* newStore
       yield* second.set("total", 10)
