@@ -1,4 +1,7 @@
-/** Resources belong to the step and not to the attempt, as in `Effect.scoped(Effect.retry(…))`. These programs rely on that. */
+/**
+ * Resources belong to the whole step rather than to one attempt, as in `Effect.scoped(Effect.retry(…))`. Each example
+ * below relies on that, and runs both in memory and with a journal.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Layer, Schedule, Schema, Semaphore } from "effect"
 import { Join, Rejected, StateTimeout, Workflow } from "sluice"
@@ -23,7 +26,7 @@ const resource = (log: Log, name: string) =>
     (_, exit) => Effect.sync(() => log.push(`${name} released: ${exit._tag}`))
   )
 
-/** Takes a lock in the first attempt, so that nobody can get between two attempts. */
+/** Takes a lock in the first attempt only, so that nobody else can take it between two attempts. */
 const lockOnce = Effect.fnUntraced(function* (log: Log, attempt: number) {
   if (attempt === 1) yield* resource(log, "lock")
   log.push(`attempt ${attempt}`)
@@ -33,7 +36,7 @@ const underLock = ["lock", "attempt 1", "attempt 2", "lock released: Success"]
 
 const programs: ReadonlyArray<readonly [name: string, expected: Log, make: (log: Log) => JobWorkflow]> = [
   [
-    "a task keeps its lock across attempts",
+    "a lock that a task acquires in its first attempt stays held through the retry",
     underLock,
     (log) =>
       Job.implement({
@@ -41,7 +44,7 @@ const programs: ReadonlyArray<readonly [name: string, expected: Log, make: (log:
       })
   ],
   [
-    "a branch keeps its lock across attempts",
+    "a lock that a branch acquires in its first attempt stays held through the retry",
     underLock,
     (log) =>
       Job.implement({
@@ -55,7 +58,7 @@ const programs: ReadonlyArray<readonly [name: string, expected: Log, make: (log:
       })
   ],
   [
-    "a lock outlives the timeout of an attempt",
+    "a lock stays held for the retry after the attempt that acquired it times out",
     underLock,
     (log) =>
       Job.implement({
@@ -70,7 +73,7 @@ const programs: ReadonlyArray<readonly [name: string, expected: Log, make: (log:
       })
   ],
   [
-    "a heartbeat from `forkScoped` runs through all attempts",
+    "a fiber started with `forkScoped` in the first attempt keeps running until the last attempt ends",
     ["attempt 1", "attempt 2", "heartbeat ends"],
     (log) =>
       Job.implement({
@@ -83,7 +86,7 @@ const programs: ReadonlyArray<readonly [name: string, expected: Log, make: (log:
       })
   ],
   [
-    "a catch commits in the transaction of the failed work",
+    "a `catch` handler runs before the failed task's resources are released, and they are released with success",
     ["transaction", "caught", "transaction released: Success"],
     (log) =>
       Job.implement({
@@ -96,7 +99,7 @@ const programs: ReadonlyArray<readonly [name: string, expected: Log, make: (log:
       })
   ],
   [
-    "each call of a poll has its own scope",
+    "each call of a poll releases its resources before the next call starts",
     ["1", "1 released: Failure", "2", "2 released: Success"],
     (log) => {
       let calls = 0
@@ -112,7 +115,7 @@ const programs: ReadonlyArray<readonly [name: string, expected: Log, make: (log:
     }
   ],
   [
-    "`Effect.scoped` releases each failed attempt, so three attempts need only one connection and commit once",
+    "with `Effect.scoped`, each attempt releases its connection, so three attempts share a pool of one and commit once",
     ["debit", "credit"],
     (table) => {
       const pool = Semaphore.makeUnsafe(1)
@@ -142,7 +145,7 @@ describe.each([
     "in a journal",
     (job: JobWorkflow) => Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
   ]
-] as const)("%s", (_, run) => {
+] as const)("resources of a step, %s", (_, run) => {
   it.live.each(programs)("%s", ([, expected, make]) =>
     Effect.gen(function* () {
       const log: Log = []

@@ -3,7 +3,10 @@ import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp, passing } from "../../support/processes.ts"
 
-/** Runs a scenario beside a journal in memory. `up` keeps a process up for its scope, and returns what kills the present one. */
+/**
+ * Runs a scenario as a client of an in-memory journal. `up` keeps a worker process running until its scope closes, and
+ * returns a function that kills the current process.
+ */
 export const beside = <D, A, E>(
   client: Layer.Layer<D, never, Durable.Journal>,
   layer: Layer.Layer<D, unknown, Durable.Journal>,
@@ -17,7 +20,9 @@ export const beside = <D, A, E>(
   return passing(Effect.provide(scenario(keepUp(memory, layer), memory), [outside, Logger.layer([])]))
 }
 
-/** Starts a process that shuts down in order when its scope closes. That of `up` dies then. */
+/**
+ * Starts a worker process that shuts down gracefully when its scope closes, whereas a process started by `up` crashes.
+ */
 export const upUntilStop = <D>(
   layer: Layer.Layer<D, unknown, Durable.Journal>,
   memory: MemoryDatabase

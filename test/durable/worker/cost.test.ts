@@ -1,4 +1,7 @@
-/** Number of calls that durable runs make to their journal: none while they wait, and the same for each step. Their work for a unit does not grow. */
+/**
+ * Counts the calls that durable runs make to their journal. Waiting runs must make none, and the cost of a step or item
+ * must not grow with the size of the run.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Array, Effect, Exit, Layer, Logger, Option, Schema, Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -17,25 +20,28 @@ class Count extends Workflow.define("Count")
   .exit("Done", Schema.Int)
   .start("Step") {}
 
-/** Processes over one memory, with what they have asked of their journal since they were asked last, and how many steps were done. */
+/**
+ * Sets up processes that share one in-memory journal. `takeAsked` returns and clears the list of journal calls, and
+ * `steps` counts the executed steps.
+ */
 const setUp = () => {
   const memory = new MemoryDatabase()
-  const asked: Array<string> = []
+  const calls: Array<string> = []
   let steps = 0
   const journal = Layer.sync(Durable.Journal, () => {
     const stamps = (runs: ReadonlyArray<number>) => Effect.succeed(new Map(runs.map((run) => [run, "as before"])))
     const journal = { ...make(memory), stamps }
-    const noting = Object.entries(journal).map(([name, ask]) => [
+    const recordingEntries = Object.entries(journal).map(([name, method]) => [
       name,
-      typeof ask !== "function"
-        ? ask
-        : (...given: ReadonlyArray<unknown>) => {
-            asked.push(name)
-            return Reflect.apply(ask, journal, given)
+      typeof method !== "function"
+        ? method
+        : (...args: ReadonlyArray<unknown>) => {
+            calls.push(name)
+            return Reflect.apply(method, journal, args)
           }
     ])
-    // Each is what it was.
-    return Object.fromEntries(noting) as Durable.Journal
+    // The cast is sound because each wrapper has the signature of the method that it wraps.
+    return Object.fromEntries(recordingEntries) as Durable.Journal
   })
   const count = Count.implement({
     Step: ({ payload, to }) => {
@@ -45,18 +51,18 @@ const setUp = () => {
     Wait: Count.wait("Wait", { Go: ({ payload, to }) => to.Done(payload) })
   })
   const live = Layer.fresh(Layer.provide(Durable.layer(count), journal))
-  return { journal, memory, live, takeAsked: () => asked.splice(0), steps: () => steps }
+  return { journal, memory, live, takeAsked: () => calls.splice(0), steps: () => steps }
 }
 
-/** Waits for something that takes no time. */
-const until = <E, R>(isSo: Effect.Effect<boolean, E, R>) =>
-  Effect.repeat(Effect.andThen(Effect.yieldNow, isSo), { until: (isSo) => isSo, times: 100_000 }).pipe(
-    Effect.map((isSo) => assert.isTrue(isSo))
+/** Yields until a condition holds, without advancing the clock. */
+const until = <E, R>(condition: Effect.Effect<boolean, E, R>) =>
+  Effect.repeat(Effect.andThen(Effect.yieldNow, condition), { until: (condition) => condition, times: 100_000 }).pipe(
+    Effect.map((condition) => assert.isTrue(condition))
   )
 
 const waits = Effect.map(Durable.get(Count, "c"), ({ status }) => status === "waiting")
 
-it.effect("a process whose runs all wait asks nothing", () => {
+it.effect("a process makes no journal calls while all of its runs are waiting", () => {
   const { live, takeAsked } = setUp()
   return Effect.gen(function* () {
     yield* Effect.forEach(Array.range(1, 1000), () => Durable.start(Count, 0), { concurrency: "unbounded" })
@@ -68,7 +74,7 @@ it.effect("a process whose runs all wait asks nothing", () => {
   }).pipe(Effect.provide(live))
 })
 
-it.effect("those who follow runs that wait ask for all of them at once", () => {
+it.effect("500 `follow` streams on waiting runs share one periodic journal query", () => {
   const { live, takeAsked } = setUp()
   return Effect.gen(function* () {
     for (const id of ["c", "d"]) yield* Durable.start(Count, 0, { id })
@@ -78,13 +84,13 @@ it.effect("those who follow runs that wait ask for all of them at once", () => {
     yield* TestClock.adjust("1 minute")
     takeAsked()
     yield* TestClock.adjust("10 seconds")
-    const asked = takeAsked()
-    assert.deepStrictEqual(new Set(asked), new Set(["stamps"]))
-    assert.isAtMost(asked.length, 20)
+    const calls = takeAsked()
+    assert.deepStrictEqual(new Set(calls), new Set(["stamps"]))
+    assert.isAtMost(calls.length, 20)
   }).pipe(Effect.provide(live))
 })
 
-it.effect.each([1, 2000])("a run goes on after %i steps without looking at them", (before) => {
+it.effect.each([1, 2000])("a run with %i earlier steps resumes without reading or repeating any of them", (before) => {
   const { live, steps, takeAsked } = setUp()
   return Effect.gen(function* () {
     yield* Effect.gen(function* () {
@@ -106,8 +112,11 @@ it.effect.each([1, 2000])("a run goes on after %i steps without looking at them"
   })
 })
 
-describe("with many workflows in one process", () => {
-  /** Workflows whose runs wait for a signal in the journal, and then for another one in their process. */
+describe("many workflows in one process", () => {
+  /**
+   * Workflows whose runs first park until one signal arrives, and then stay in their process until a second signal
+   * arrives.
+   */
   const many = Array.makeBy(21, (n) => {
     const Many = Workflow.define(`Many${n}` as "Many")
       .signal("Go")
@@ -123,8 +132,11 @@ describe("with many workflows in one process", () => {
     return { Many, workflow }
   })
 
-  /** Returns the searches and reads of a process for a signal from another process, while a run of each workflow executes. */
-  const askedWith = (count: number) => {
+  /**
+   * Returns the journal queries that a process makes to handle signals from another process, while it executes one run
+   * of each workflow.
+   */
+  const journalCallsWith = (count: number) => {
     const { journal, memory, takeAsked } = setUp()
     const other = Layer.succeed(Durable.Journal, make(memory))
     const some = many.slice(0, count)
@@ -148,16 +160,16 @@ describe("with many workflows in one process", () => {
     }).pipe(Effect.provide(Layer.provide(Layer.mergeAll(workers[0]!, ...workers.slice(1)), journal)))
   }
 
-  it.effect("a signal from another process costs as many calls as with one workflow", () =>
+  it.effect("a signal from another process costs as many journal calls with 21 workflows as with one", () =>
     Effect.gen(function* () {
-      const alone = yield* askedWith(1)
+      const alone = yield* journalCallsWith(1)
       assert.include(alone, "take")
       assert.include(alone, "messagesSince")
-      assert.deepStrictEqual(yield* askedWith(21), alone)
+      assert.deepStrictEqual(yield* journalCallsWith(21), alone)
     })
   )
 
-  it.effect("a workflow with little room takes no more runs than that, and does not slow down the others", () => {
+  it.effect("a workflow with a low `concurrency` stays within its limit without slowing down another workflow", () => {
     const { journal, memory, takeAsked } = setUp()
     const [narrow, wide] = [many[0]!, many[1]!]
     const other = Layer.succeed(Durable.Journal, make(memory))
@@ -183,7 +195,7 @@ describe("with many workflows in one process", () => {
     })
   })
 
-  it.effect("a busy one does not put off the search for runs of the others, of which no notification has come", () => {
+  it.effect("a busy workflow does not postpone the periodic check for another workflow's due runs", () => {
     const [busy, quiet] = [many[0]!, many[1]!]
     const journal = make(new MemoryDatabase())
     const silent = Layer.succeed(Durable.Journal, { ...journal, own: () => journal.own(() => {}) })
@@ -201,7 +213,7 @@ describe("with many workflows in one process", () => {
     }).pipe(Effect.provide(Layer.provide(Layer.merge(workers[0]!, workers[1]!), silent)))
   })
 
-  it.effect("the others continue when the first one stops", () => {
+  it.effect("a workflow keeps executing runs after the Layer of the first workflow is closed", () => {
     const { journal } = setUp()
     const [first, second] = [many[0]!, many[1]!]
     return Effect.gen(function* () {
@@ -219,16 +231,16 @@ describe("with many workflows in one process", () => {
   })
 })
 
-describe("at ten times the size", () => {
+describe("cost when a run is ten times as large", () => {
   it.effect.each(Object.entries(growingWork).map(([name, work]) => ({ name, ...work })))(
-    "$name need no more JSON and load no more parts for each unit",
+    "the JSON processed and the journal rows loaded per element stay roughly constant (workload: $name)",
     ({ layer, run }) =>
       Effect.gen(function* () {
         const costOf = Effect.fnUntraced(function* (size: number) {
           const real = make(new MemoryDatabase())
           let parts = 0
-          const take: Durable.Journal["take"] = (...given) =>
-            Effect.tap(real.take(...given), (runs) =>
+          const take: Durable.Journal["take"] = (...args) =>
+            Effect.tap(real.take(...args), (runs) =>
               Effect.sync(() => (parts += runs.flatMap((one) => one.parts).length))
             )
           const [stringify, parse] = [vi.spyOn(JSON, "stringify"), vi.spyOn(JSON, "parse")]
@@ -245,30 +257,33 @@ describe("at ten times the size", () => {
       }).pipe(Effect.provide(Logger.layer([])))
   )
 
-  it.each(["update", "blind"] as const)("the write of a branch looks at no more changes of the kind %s", (kind) => {
-    const looksOf = (size: number) => {
-      const key = new UnwrittenKey(Option.some(0))
-      const authors = Array.makeBy(size, () => new ChangeAuthor(Object.assign(new Map(), { changing: () => key })))
-      let looks = 0
-      const counted = (author: ChangeAuthor) => ({
-        kind,
-        apply: Option.map(Number),
-        get by() {
-          looks++
-          return author
-        }
-      })
-      for (const author of authors) key.add(counted(author))
-      for (const author of authors) key.write(author, Option.some(0))
-      assert.isTrue(key.isWritten)
-      return looks / size
+  it.each(["update", "blind"] as const)(
+    "saving one branch's store change of kind %s does not get more expensive with more branches",
+    (kind) => {
+      const readsPerBranch = (size: number) => {
+        const key = new UnwrittenKey(Option.some(0))
+        const authors = Array.makeBy(size, () => new ChangeAuthor(Object.assign(new Map(), { changing: () => key })))
+        let reads = 0
+        const counted = (author: ChangeAuthor) => ({
+          kind,
+          apply: Option.map(Number),
+          get by() {
+            reads++
+            return author
+          }
+        })
+        for (const author of authors) key.add(counted(author))
+        for (const author of authors) key.write(author, Option.some(0))
+        assert.isTrue(key.isWritten)
+        return reads / size
+      }
+      assert.isBelow(readsPerBranch(300), 1.5 * readsPerBranch(30))
     }
-    assert.isBelow(looksOf(300), 1.5 * looksOf(30))
-  })
+  )
 })
 
 it.effect.each(["its join", "a later state"])(
-  "a retry behind 40 signals of branches frees all ids, after a restart and a failure in %s",
+  "after a restart and a failure in %s, retrying a run lets all 40 signal ids that its branches consumed be sent again",
   (where) => {
     class Collect extends Workflow.define("Collect")
       .failure(Schema.Unknown)

@@ -1,4 +1,7 @@
-/** The three discouraged forms keep working. A state warns of them once, and `sluice check` remarks on what a module shows. */
+/**
+ * Three patterns are discouraged but keep working. A state logs one warning when it uses such a pattern, and
+ * `sluice check` reports the cases that it can detect without running the workflow.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Function, Layer, Logger, Option, Schema, Stream } from "effect"
 import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
@@ -71,7 +74,7 @@ const remarksOn = (workflow: { readonly graph: Graph }, ...others: ReadonlyArray
   )
 }
 
-describe("a forEach", () => {
+describe("item names in a durable `forEach`", () => {
   type Given = { readonly payload: typeof Batch.Type; readonly input: typeof Batch.Type }
   const over = <Item>(
     items: (context: Given) => ReadonlyArray<Item> | Stream.Stream<Item>,
@@ -85,12 +88,17 @@ describe("a forEach", () => {
     })
 
   it.effect.each([
-    ["objects", over(({ payload }) => payload.rows), "without a `name`", 1],
-    ["some objects", over((context) => context.input.rows.filter(({ id }) => id.length > 0)), "without a `name`", 1],
-    ["instances", over(({ payload: { order } }) => order.lines), "without a `name`", 1],
-    ["streamed objects", over(({ payload }) => Stream.fromIterable(payload.rows)), "without a `name`", 0],
+    ["unnamed objects", over(({ payload }) => payload.rows), "without a `name`", 1],
     [
-      "objects of one name",
+      "a filtered list of unnamed objects",
+      over((context) => context.input.rows.filter(({ id }) => id.length > 0)),
+      "without a `name`",
+      1
+    ],
+    ["unnamed class instances", over(({ payload: { order } }) => order.lines), "without a `name`", 1],
+    ["a stream of unnamed objects", over(({ payload }) => Stream.fromIterable(payload.rows)), "without a `name`", 0],
+    [
+      "objects that share a name",
       over(
         ({ payload }) => payload.rows,
         ({ bank }) => bank
@@ -98,7 +106,7 @@ describe("a forEach", () => {
       "with the same `name`",
       0
     ]
-  ] as const)("warns once of %s, but not in memory", ([_, pay, what, remarks]) =>
+  ] as const)("a `forEach` over %s warns once in a durable run, and never in memory", ([_, pay, what, remarks]) =>
     Effect.gen(function* () {
       expect(yield* warningsOf(pay, reading, [])).toEqual([])
       expect(yield* warningsOf(pay)).toEqual([
@@ -109,7 +117,7 @@ describe("a forEach", () => {
   )
 
   it.effect.each([
-    ["texts", over(({ payload }) => payload.ids)],
+    ["strings", over(({ payload }) => payload.ids)],
     ["numbers", over(({ payload }) => payload.amounts)],
     ["the ids of objects", over(({ payload }) => payload.rows.filter(({ id }) => id !== "").map(({ id }) => id))],
     [
@@ -119,11 +127,11 @@ describe("a forEach", () => {
         ({ id }) => id
       )
     ]
-  ] as const)("says nothing of %s", ([_, pay]) =>
+  ] as const)("a `forEach` over %s causes no warning", ([_, pay]) =>
     Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 
-  it("is checked with Zod, too, and its function is not called if it may do something", () => {
+  it("`sluice check` reports unnamed objects in a Zod payload, and never calls an item function that may have side effects", () => {
     const Rows = Workflow.define("Rows")
       .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
       .exit("Done")
@@ -151,7 +159,7 @@ const compensated = Child.implement({
   Act: Child.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
 })
 
-describe("a child in memory under a durable parent", () => {
+describe("an in-memory child of a durable parent", () => {
   it.effect.each([
     ["has steps to undo", compensated],
     [
@@ -167,7 +175,7 @@ describe("a child in memory under a durable parent", () => {
             .then(() => to.Done())
       })
     ]
-  ] as const)("warns once if it %s, unless both or none are durable", ([effect, child]) =>
+  ] as const)("the parent warns once if the child %s, but not when both or neither are durable", ([effect, child]) =>
     Effect.gen(function* () {
       const pay = Pay.implement({ Work: calling() })
       for (const durable of [[], ["Pay", "Child"]]) expect(yield* warningsOf(pay, child, durable)).toEqual([])
@@ -178,11 +186,11 @@ describe("a child in memory under a durable parent", () => {
     })
   )
 
-  it.effect("says nothing if it shows no effect", () =>
+  it.effect("the parent does not warn if the child has no compensation and uses no idempotency key", () =>
     Effect.map(warningsOf(Pay.implement({ Work: calling() })), (warnings) => expect(warnings).toEqual([]))
   )
 
-  it("gets a remark if it has compensations, and cannot be durable", () => {
+  it("`sluice check` reports a child that has compensations and whose payload cannot be stored", () => {
     const Local = Workflow.define("Local").state("Act", Workflow.type<number>(), ["Done"]).exit("Done").start("Act")
     const local = Local.implement({
       Act: Local.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
@@ -192,7 +200,7 @@ describe("a child in memory under a durable parent", () => {
   })
 })
 
-describe("a guard", () => {
+describe("guards that repeat work which has a compensation", () => {
   const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
   const again = <A, E, R>(work: Effect.Effect<A, E, R>) => work.pipe(Effect.repeat({ times: 2 }))
   const slow = () => Effect.sleep("5 seconds")
@@ -203,17 +211,20 @@ describe("a guard", () => {
     .journal({ charge: Schema.Void })
 
   it.effect.each([
-    ["hedges a task", Pay.implement({ Work: paying.guard(hedge) })],
-    ["repeats a task", Pay.implement({ Work: paying.guard(again) })],
-    ["is shared", Pay.implement({ Work: paying }, { policy: (step) => step.guard(again) })],
-    ["repeats a child", Pay.implement({ Work: calling().guard(again) })],
+    ["races two copies of a compensated task", Pay.implement({ Work: paying.guard(hedge) })],
+    ["repeats a compensated task", Pay.implement({ Work: paying.guard(again) })],
     [
-      "hedges a branch",
+      "is shared by all states and repeats a compensated task",
+      Pay.implement({ Work: paying }, { policy: (step) => step.guard(again) })
+    ],
+    ["repeats a child workflow with compensations", Pay.implement({ Work: calling().guard(again) })],
+    [
+      "races two copies of a compensated branch",
       Pay.implement({
         Work: split.policy({ charge: (branch) => branch.guard(hedge) }).join(Join.all, ({ to }) => to.Done())
       })
     ]
-  ] as const)("warns once if it %s with a compensation", ([_, pay]) =>
+  ] as const)("a guard that %s causes one warning, and is reported by `sluice check`", ([_, pay]) =>
     Effect.gen(function* () {
       expect(yield* warningsOf(pay, compensated, [])).toEqual([
         expect.stringContaining("A guard of state 'Work' in workflow 'Pay' starts work again that has a compensation")
@@ -230,21 +241,21 @@ describe("a guard", () => {
   ).compensate({ Done: Function.constVoid })
 
   it.effect.each([
-    ["hedges work without a compensation", Pay.implement({ Work: task.guard(hedge) })],
+    ["races two copies of a task without a compensation", Pay.implement({ Work: task.guard(hedge) })],
     [
-      "hedges a branch beside a compensated one",
+      "races two copies of a branch while only another branch is compensated",
       Pay.implement({
         Work: split.policy({ look: (branch) => branch.guard(hedge) }).join(Join.all, ({ to }) => to.Done())
       })
     ],
     [
-      "chooses how it starts the work once",
+      "starts the task only once, in either of two ways",
       Pay.implement({
         Work: paying.guard((work, { payload }) => (payload.ids.length > 0 ? work : Effect.delay(work, 1)))
       })
     ],
     [
-      "is one of `sluice/guard` within a retry",
+      "comes from `sluice/guard` and is wrapped in a retry",
       Pay.implement({
         Work: flaky
           .guard(Guard.circuitBreaker({ key: "bank" }))
@@ -253,7 +264,7 @@ describe("a guard", () => {
           .guard((work) => Effect.orDie(Effect.provide(work, Guard.layer())))
       })
     ]
-  ] as const)("says nothing if it %s", ([_, pay]) =>
+  ] as const)("a guard that %s causes no warning", ([_, pay]) =>
     Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 })

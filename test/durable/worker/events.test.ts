@@ -1,4 +1,7 @@
-/** Events of durable runs, in each process: every run begins once, ends once, and says why it waits. */
+/**
+ * The events that observers of a durable run receive, across processes: every run starts once, finishes once, and
+ * reports why it is waiting.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { DateTime, Effect, Exit, Layer, Logger, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,23 +27,29 @@ const orderOf = (work: Effect.Effect<void>) =>
     Pay: Order.wait("Pay", { Paid: ({ to }) => to.Shipped() })
   })
 
-/** Processes over one memory that tell a list what happens; each has a Layer of its own. */
-const setUp = (work: Effect.Effect<void> = Effect.void, instead: (journal: Durable.Journal) => object = () => ({})) => {
+/**
+ * Sets up processes that share one in-memory journal and collect their events in one list. Each process has its own
+ * Layer.
+ */
+const setUp = (
+  work: Effect.Effect<void> = Effect.void,
+  overrides: (journal: Durable.Journal) => object = () => ({})
+) => {
   const memory = new MemoryDatabase()
   const events: Array<RunEvent> = []
   const logged: Array<unknown> = []
   const journal = Layer.sync(Durable.Journal, () => {
     const journal = make(memory)
-    return { ...journal, ...instead(journal) }
+    return { ...journal, ...overrides(journal) }
   })
   const logger = Logger.layer([Logger.make(({ message }) => void logged.push(...[message].flat()))])
   const process = Durable.layer(orderOf(work), { shutdownTimeout: "5 seconds" }).pipe(
     Layer.provide([collecting(events), logger])
   )
-  const told = () =>
+  const takeEvents = () =>
     events.splice(0).map((event) => ("reason" in event ? `${step(event)} ${event.reason}` : step(event)))
   const outside = Layer.provide(Durable.client(Order), journal)
-  return { memory, told, logged, process, live: Layer.fresh(Layer.provide(process, journal)), outside }
+  return { memory, told: takeEvents, logged, process, live: Layer.fresh(Layer.provide(process, journal)), outside }
 }
 
 const start = Durable.start(Order, undefined, { id: "o" })
@@ -51,47 +60,50 @@ const waits = ["StateEntered", "AttemptStarted 1", "Waiting signal", "RunParked"
 const paid = ["StateEntered", "AttemptStarted 1", "TransitionTaken", "RunFinished"]
 const undone = ["Compensating Reserve", "Compensated Reserve", "RunFinished"]
 
-describe("who watches a durable run hears", () => {
-  it.effect("that it waits in its journal, and why it goes on", () => {
-    const { live, outside, told } = setUp()
-    return Effect.gen(function* () {
-      yield* Effect.provide(Effect.andThen(start, hour), live)
-      assert.deepStrictEqual(told(), [...reserved, ...waits])
-      yield* Effect.provide(Order.signal("o", "Paid"), outside)
-      yield* Effect.provide(hour, live)
-      assert.deepStrictEqual(told(), ["RunResumed message", "Signalled", ...paid])
-    })
-  })
+describe("observer events of a durable run", () => {
+  it.effect(
+    "a run emits `RunParked` when it waits for a signal, and `RunResumed` with a reason when the signal arrives",
+    () => {
+      const { live, outside, told: takeEvents } = setUp()
+      return Effect.gen(function* () {
+        yield* Effect.provide(Effect.andThen(start, hour), live)
+        assert.deepStrictEqual(takeEvents(), [...reserved, ...waits])
+        yield* Effect.provide(Order.signal("o", "Paid"), outside)
+        yield* Effect.provide(hour, live)
+        assert.deepStrictEqual(takeEvents(), ["RunResumed message", "Signalled", ...paid])
+      })
+    }
+  )
 
-  it.effect("that one is undone which was cancelled while it waited, and that it has ended", () => {
-    const { live, outside, told } = setUp()
+  it.effect("a run that is cancelled while parked emits its compensation events and then `RunFinished`", () => {
+    const { live, outside, told: takeEvents } = setUp()
     return Effect.gen(function* () {
       yield* Effect.provide(Effect.andThen(start, hour), live)
-      told()
+      takeEvents()
       yield* Effect.provide(Durable.cancel(Order, "o"), outside)
       yield* Effect.provide(hour, live)
-      assert.deepStrictEqual(told(), ["RunResumed message", ...undone])
+      assert.deepStrictEqual(takeEvents(), ["RunResumed message", ...undone])
     })
   })
 
-  it.effect("that it begins when its time has come", () => {
-    const { live, told } = setUp()
+  it.effect("a run scheduled for later emits `RunStarted` only when its start time arrives", () => {
+    const { live, told: takeEvents } = setUp()
     return Effect.gen(function* () {
       yield* Durable.start(Order, undefined, { id: "o", at: DateTime.makeUnsafe(60_000) })
-      assert.deepStrictEqual(told(), [])
+      assert.deepStrictEqual(takeEvents(), [])
       yield* hour
-      assert.deepStrictEqual(told(), [...reserved, ...waits])
+      assert.deepStrictEqual(takeEvents(), [...reserved, ...waits])
     }).pipe(Effect.provide(live))
   })
 
-  it.effect("that it is left to the next process, which begins its state again", () => {
-    const { live, logged, told } = setUp(Effect.sleep("1 minute"))
+  it.effect("a run interrupted by a shutdown emits `RunParked`, and enters its state again in the next process", () => {
+    const { live, logged, told: takeEvents } = setUp(Effect.sleep("1 minute"))
     return Effect.gen(function* () {
       const scope = yield* Scope.make()
       yield* Effect.provide(start, yield* Layer.buildWithScope(live, scope))
       yield* Effect.forkChild(Scope.close(scope, Exit.void), { startImmediately: true })
       yield* TestClock.adjust("10 seconds")
-      assert.deepStrictEqual(told(), [
+      assert.deepStrictEqual(takeEvents(), [
         "RunStarted",
         "StateEntered",
         "AttemptStarted 1",
@@ -102,11 +114,11 @@ describe("who watches a durable run hears", () => {
         "Workflow 'Order' stopped with 1 run in progress. The next process restarts the current step of each"
       ])
       yield* Effect.provide(hour, live)
-      assert.deepStrictEqual(told(), ["RunResumed time", ...reserved.slice(1), ...waits])
+      assert.deepStrictEqual(takeEvents(), ["RunResumed time", ...reserved.slice(1), ...waits])
     })
   })
 
-  it.effect("that its process has died", () => {
+  it.effect("a run whose process crashed emits `RunResumed` with the reason `recovery`", () => {
     let kill = () => {}
     const dyingOnce = Effect.suspend(() => {
       const killOnce = kill
@@ -114,30 +126,35 @@ describe("who watches a durable run hears", () => {
       killOnce()
       return Effect.yieldNow
     })
-    const { memory, outside, process, told } = setUp(dyingOnce)
+    const { memory, outside, process, told: takeEvents } = setUp(dyingOnce)
     return Effect.gen(function* () {
       kill = yield* keepUp(memory, process)
       yield* Effect.provide(Effect.andThen(start, hour), outside)
-      assert.deepStrictEqual(told().slice(3), ["RunResumed recovery", ...reserved.slice(1), ...waits])
+      assert.deepStrictEqual(takeEvents().slice(3), ["RunResumed recovery", ...reserved.slice(1), ...waits])
     })
   })
 
-  it.effect("that its journal is away, and it waits for that", () => {
-    let isAway = false
-    const { live, told } = setUp(Effect.sleep("1 second"), (journal) => ({
+  it.effect("a run emits `RunStalled` while its journal is unavailable, and continues when the journal is back", () => {
+    let isUnavailable = false
+    const { live, told: takeEvents } = setUp(Effect.sleep("1 second"), (journal) => ({
       commit: (change: Parameters<Durable.Journal["commit"]>[0]) =>
         Effect.suspend(() =>
-          isAway ? new Durable.JournalUnavailable({ reason: "the disk is full" }) : journal.commit(change)
+          isUnavailable ? new Durable.JournalUnavailable({ reason: "the disk is full" }) : journal.commit(change)
         )
     }))
     return Effect.gen(function* () {
       yield* start
-      isAway = true
+      isUnavailable = true
       yield* hour
-      assert.deepStrictEqual(told(), ["RunStarted", "StateEntered", "AttemptStarted 1", "RunStalled the disk is full"])
-      isAway = false
+      assert.deepStrictEqual(takeEvents(), [
+        "RunStarted",
+        "StateEntered",
+        "AttemptStarted 1",
+        "RunStalled the disk is full"
+      ])
+      isUnavailable = false
       yield* hour
-      assert.deepStrictEqual(told(), ["TransitionTaken", ...waits])
+      assert.deepStrictEqual(takeEvents(), ["TransitionTaken", ...waits])
     }).pipe(Effect.provide(live))
   })
 })

@@ -1,4 +1,7 @@
-/** The log line with the runs that a worker has found, while the program starts new ones. */
+/**
+ * At start-up, a worker logs how many runs it found in the journal. Runs that the application starts in the meantime
+ * must not be counted.
+ */
 import { expect, it } from "@effect/vitest"
 import { DateTime, Effect, Latch, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,35 +27,37 @@ const cases = ["start", "late answer", "client", "signal"].flatMap((way) =>
   ["own", "list"].flatMap((slow) => [0, 2].map((earlier) => ({ way, slow, earlier })))
 )
 
-it.effect.each(cases)("has $earlier runs, and no new one: $way, with a slow $slow", ({ earlier, slow, way }) =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    const client = Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))
-    const later = Durable.start(Job, 0, { at: DateTime.makeUnsafe("2200-01-01") })
-    yield* Effect.provide(Effect.replicateEffect(later, earlier), client)
+it.effect.each(cases)(
+  "the start-up log counts the $earlier existing runs but not a concurrently started run (variant: $way, slow journal method: $slow)",
+  ({ earlier, slow, way }) =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const client = Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))
+      const later = Durable.start(Job, 0, { at: DateTime.makeUnsafe("2200-01-01") })
+      yield* Effect.provide(Effect.replicateEffect(later, earlier), client)
 
-    const [inner, started] = [make(memory), Latch.makeUnsafe()]
-    const before = (name: string) => (name === slow ? started.await : Effect.void)
-    const journal = Layer.succeed(Durable.Journal, {
-      ...inner,
-      own: (...given) => Effect.andThen(before("own"), inner.own(...given)),
-      list: (...given) => Effect.andThen(before("list"), inner.list(...given)),
-      create: (run) => Effect.tap(inner.create(run), way === "late answer" ? Effect.sleep(100) : Effect.void)
+      const [inner, started] = [make(memory), Latch.makeUnsafe()]
+      const before = (name: string) => (name === slow ? started.await : Effect.void)
+      const journal = Layer.succeed(Durable.Journal, {
+        ...inner,
+        own: (...given) => Effect.andThen(before("own"), inner.own(...given)),
+        list: (...given) => Effect.andThen(before("list"), inner.list(...given)),
+        create: (run) => Effect.tap(inner.create(run), way === "late answer" ? Effect.sleep(100) : Effect.void)
+      })
+      const start = Effect.gen(function* () {
+        if (way === "signal") yield* Durable.signal(Job, "new", { signal: "Go", payload: "", start: { input: 0 } })
+        else if (way === "client") yield* Effect.provide(Durable.start(Job, 0), client)
+        else yield* Durable.start(Job, 0)
+      })
+      const { lines, logger } = logsOf("Info")
+      yield* Effect.gen(function* () {
+        if (slow === "list") yield* TestClock.adjust(1)
+        yield* Effect.forkChild(start, { startImmediately: true })
+        yield* TestClock.adjust(1)
+        yield* started.open
+        yield* TestClock.adjust(1000)
+        expect(yield* Durable.list(Job)).toHaveLength(earlier + 1)
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(job), [journal, logger])))
+      expect(lines).toEqual(earlier === 0 ? [] : ["Workflow 'Job' started with runs in its journal: 2 waiting"])
     })
-    const start = Effect.gen(function* () {
-      if (way === "signal") yield* Durable.signal(Job, "new", { signal: "Go", payload: "", start: { input: 0 } })
-      else if (way === "client") yield* Effect.provide(Durable.start(Job, 0), client)
-      else yield* Durable.start(Job, 0)
-    })
-    const { lines, logger } = logsOf("Info")
-    yield* Effect.gen(function* () {
-      if (slow === "list") yield* TestClock.adjust(1)
-      yield* Effect.forkChild(start, { startImmediately: true })
-      yield* TestClock.adjust(1)
-      yield* started.open
-      yield* TestClock.adjust(1000)
-      expect(yield* Durable.list(Job)).toHaveLength(earlier + 1)
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(job), [journal, logger])))
-    expect(lines).toEqual(earlier === 0 ? [] : ["Workflow 'Job' started with runs in its journal: 2 waiting"])
-  })
 )

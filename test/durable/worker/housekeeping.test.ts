@@ -1,4 +1,7 @@
-/** Housekeeping of a Layer for durable runs, and the options that it refuses. */
+/**
+ * The options of `Durable.layer` for retention, payload limits and reading payloads back, along with its validation,
+ * start-up log and metrics.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, DateTime, Effect, Exit, Layer, Logger, Metric, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -17,11 +20,11 @@ const note = Note.implement({
   Write: ({ payload, to }) => (payload === "" ? Effect.fail("nothing to write") : Effect.succeed(to.Done(payload)))
 })
 
-/** A process over a memory. */
+/** A new process's connection to an in-memory journal. */
 const over = (memory: MemoryDatabase) => Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
 
-describe("keep", () => {
-  it.effect("deletes runs when their time has come, by how they have ended", () =>
+describe("retention with `keep`", () => {
+  it.effect("`keep.done` deletes a completed run after the given time, but not a failed run", () =>
     Effect.gen(function* () {
       yield* Note.run("a", { id: "done" })
       yield* Effect.flip(Note.run("", { id: "failed" }))
@@ -36,7 +39,7 @@ describe("keep", () => {
   )
 })
 
-/** A desk that answers for years. What it was opened with has to be undone. */
+/** A help desk that answers requests indefinitely. Its first step has a compensation. */
 class Desk extends Workflow.define("Desk")
   .failure(Errors.CompensationFailed)
   .signal("Ask", Schema.Int, { reply: Schema.Int })
@@ -51,14 +54,14 @@ const deskWith = (undone: Array<string>) =>
     Wait: Desk.wait("Wait", {
       Ask: ({ payload, signal, store, to }) =>
         Effect.as(
-          Effect.flatMap(store.get("asked"), (asked) => store.set("asked", asked + 1)),
+          Effect.flatMap(store.get("asked"), (operation) => store.set("asked", operation + 1)),
           to.Wait(payload + 1).reply(signal * 2)
         )
     })
   })
 
-describe("keep.visits", () => {
-  it.effect("leaves a request its id and its reply for 7 days", () =>
+describe("trimming history with `keep.visits`", () => {
+  it.effect("a repeated request id gets the original reply for 7 days, even after its step has been trimmed", () =>
     Effect.gen(function* () {
       const live = Durable.layer(deskWith([]), { keep: { visits: 2 } }).pipe(Layer.provide(over(new MemoryDatabase())))
       const askAfterTrim = (payload: number) =>
@@ -76,46 +79,48 @@ describe("keep.visits", () => {
     })
   )
 
-  it.effect("leaves a run its last steps, all that may have to be undone, its store and its id", () =>
-    Effect.gen(function* () {
-      const undone: Array<string> = []
-      const live = Durable.layer(deskWith(undone), { keep: { visits: 5 } }).pipe(
-        Layer.provide(over(new MemoryDatabase()))
-      )
-      yield* Effect.gen(function* () {
-        const id = yield* Durable.start(Desk, "room 7", { id: "desk" })
-        for (let n = 0; n < 30; n++) assert.strictEqual(yield* Desk.signal(id, "Ask", n), 2 * n)
-        yield* TestClock.adjust("20 seconds")
-        const numbers = () => Effect.map(Durable.history(Desk, id), (visits) => visits.map(({ seq }) => seq))
-        assert.deepStrictEqual(yield* numbers(), [0, 27, 28, 29, 30, 31])
-        // Who follows it from the start sees what is left.
-        const followed = Stream.runCollect(Stream.take(Durable.follow(Desk, id), 6))
-        assert.deepStrictEqual(
-          (yield* followed).map(({ seq }) => seq),
-          yield* numbers()
+  it.effect(
+    "a trimmed run keeps its latest steps and those with compensations, and can still be forked, cancelled and retried",
+    () =>
+      Effect.gen(function* () {
+        const undone: Array<string> = []
+        const live = Durable.layer(deskWith(undone), { keep: { visits: 5 } }).pipe(
+          Layer.provide(over(new MemoryDatabase()))
         )
+        yield* Effect.gen(function* () {
+          const id = yield* Durable.start(Desk, "room 7", { id: "desk" })
+          for (let n = 0; n < 30; n++) assert.strictEqual(yield* Desk.signal(id, "Ask", n), 2 * n)
+          yield* TestClock.adjust("20 seconds")
+          const numbers = () => Effect.map(Durable.history(Desk, id), (visits) => visits.map(({ seq }) => seq))
+          assert.deepStrictEqual(yield* numbers(), [0, 27, 28, 29, 30, 31])
+          // `follow` starts with the steps that remain.
+          const followed = Stream.runCollect(Stream.take(Durable.follow(Desk, id), 6))
+          assert.deepStrictEqual(
+            (yield* followed).map(({ seq }) => seq),
+            yield* numbers()
+          )
 
-        yield* Durable.fork(Desk, id, { from: 28, id: "copy" })
-        for (const gone of [1, 26]) {
-          const error = yield* Effect.flip(Durable.fork(Desk, id, { from: gone }))
-          assert.strictEqual(error._tag, "VisitNotFound")
-        }
-        yield* TestClock.adjust(1)
-        assert.strictEqual(yield* Desk.signal(id, "Ask", 7), 14)
+          yield* Durable.fork(Desk, id, { from: 28, id: "copy" })
+          for (const gone of [1, 26]) {
+            const error = yield* Effect.flip(Durable.fork(Desk, id, { from: gone }))
+            assert.strictEqual(error._tag, "VisitNotFound")
+          }
+          yield* TestClock.adjust(1)
+          assert.strictEqual(yield* Desk.signal(id, "Ask", 7), 14)
 
-        yield* Durable.cancel(Desk, id)
-        yield* Effect.exit(Durable.wait(Desk, id))
-        assert.deepStrictEqual(undone, ["room 7"])
-        yield* TestClock.adjust("1 minute")
-        yield* Durable.retry(Desk, id)
-        yield* TestClock.adjust(1)
-        assert.strictEqual((yield* Durable.get(Desk, id)).state, "Wait")
-      }).pipe(Effect.provide(live))
-    })
+          yield* Durable.cancel(Desk, id)
+          yield* Effect.exit(Durable.wait(Desk, id))
+          assert.deepStrictEqual(undone, ["room 7"])
+          yield* TestClock.adjust("1 minute")
+          yield* Durable.retry(Desk, id)
+          yield* TestClock.adjust(1)
+          assert.strictEqual((yield* Durable.get(Desk, id)).state, "Wait")
+        }).pipe(Effect.provide(live))
+      })
   )
 })
 
-/** Claims whose scans are doubled: on the way to the exit, or in the store. */
+/** A workflow that doubles the string in a signal, and puts the result in either the exit's payload or the store. */
 class Claim extends Workflow.define("Claim")
   .signal("Scan", Schema.String)
   .store({ scans: Schema.String })
@@ -130,41 +135,41 @@ const claim = Claim.implement({
   })
 })
 
-describe("payloadLimit", () => {
+describe("`payloadLimit`", () => {
   const claimsOver = (memory: MemoryDatabase, payloadLimit: number) =>
     Durable.layer(claim, { payloadLimit }).pipe(Layer.provide(over(memory)))
   const clientOver = (memory: MemoryDatabase) => Layer.provide(Durable.client(Claim), over(memory))
-  /** What somebody is told who gives a run too much. */
-  const refusal = <R>(asked: Effect.Effect<unknown, unknown, R>) =>
-    Effect.map(Effect.exit(asked), (exit) => {
+  /** Returns the part of the `PayloadTooLarge` message that names the oversized value and its size. */
+  const sizeError = <R>(operation: Effect.Effect<unknown, unknown, R>) =>
+    Effect.map(Effect.exit(operation), (exit) => {
       const defect = Exit.isFailure(exit) && Cause.squash(exit.cause)
       return /PayloadTooLarge: (.* has .*) bytes, and the limit is 100/.exec(String(defect))?.[1]
     })
   const large = "é".repeat(50)
 
-  it.effect("fails a run that passes on or stores too much, and keeps nothing of that", () =>
+  it.effect("a run fails in its current state if a transition payload or a store value exceeds the limit", () =>
     Effect.gen(function* () {
-      for (const [how, told] of [
+      for (const [how, expected] of [
         ["pass on", "The payload for 'Filed', given by state 'File', has 122"],
         ["store", "The value of store key 'scans', set in state 'File', has 122"]
       ] as const) {
         const id = yield* Durable.start(Claim, how)
         yield* Claim.signal(id, "Scan", "é".repeat(30))
-        assert.strictEqual(yield* refusal(Durable.wait(Claim, id)), told)
+        assert.strictEqual(yield* sizeError(Durable.wait(Claim, id)), expected)
         const { state, status } = yield* Durable.get(Claim, id)
         assert.deepStrictEqual([status, state], ["failed", "File"])
       }
     }).pipe(Effect.provide(claimsOver(new MemoryDatabase(), 100)))
   )
 
-  it.effect("refuses an input, another payload and a signal when they come", () =>
+  it.effect("an oversized input, signal or retry payload is rejected immediately", () =>
     Effect.gen(function* () {
       const id = yield* Durable.start(Claim, "small")
-      assert.strictEqual(yield* refusal(Durable.start(Claim, large)), "The input has 102")
-      assert.strictEqual(yield* refusal(Claim.signal(id, "Scan", large)), "The payload of signal 'Scan' has 102")
+      assert.strictEqual(yield* sizeError(Durable.start(Claim, large)), "The input has 102")
+      assert.strictEqual(yield* sizeError(Claim.signal(id, "Scan", large)), "The payload of signal 'Scan' has 102")
       yield* Durable.cancel(Claim, id)
       const retry = Durable.retry(Claim, id, { state: "File", payload: large })
-      assert.strictEqual(yield* refusal(retry), "The input has 102")
+      assert.strictEqual(yield* sizeError(retry), "The input has 102")
       assert.deepStrictEqual(
         (yield* Durable.list(Claim)).map((run) => run.id),
         [id]
@@ -172,12 +177,12 @@ describe("payloadLimit", () => {
     }).pipe(Effect.provide(claimsOver(new MemoryDatabase(), 100)))
   )
 
-  it.effect("is known to processes that only start runs", () =>
+  it.effect("a client-only process enforces the limit that the latest worker configured", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* Effect.provide(Effect.void, claimsOver(memory, 100))
       yield* Effect.gen(function* () {
-        assert.strictEqual(yield* refusal(Durable.start(Claim, large)), "The input has 102")
+        assert.strictEqual(yield* sizeError(Durable.start(Claim, large)), "The input has 102")
         yield* Effect.provide(Effect.void, claimsOver(memory, 200))
         yield* Durable.start(Claim, large)
       }).pipe(Effect.provide(clientOver(memory)))
@@ -185,7 +190,7 @@ describe("payloadLimit", () => {
   )
 })
 
-it("a Layer lists everything that a journal could not keep", () => {
+it("`Durable.layer` reports all invalid options and unstorable branch results in one error", () => {
   class Trip extends Workflow.define("Trip")
     .failure(Errors.CompensationFailed)
     .state("Book", Schema.Void, ["Done"])
@@ -202,7 +207,7 @@ it("a Layer lists everything that a journal could not keep", () => {
   )
 })
 
-it.effect("a Layer says how the runs stand that it goes on with", () =>
+it.effect("a worker logs the number of existing runs by status when it starts", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const start = Effect.gen(function* () {
@@ -219,8 +224,8 @@ it.effect("a Layer says how the runs stand that it goes on with", () =>
   })
 )
 
-describe("readBack", () => {
-  it.effect("gives each state what was stored of its payload", () =>
+describe("`readBack`", () => {
+  it.effect("with `readBack`, a state receives the stored copy of its payload instead of the original object", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       const At = Schema.Struct({ at: Schema.Date })
@@ -249,33 +254,35 @@ describe("readBack", () => {
   )
 })
 
-describe("what cannot be stored", () => {
-  it.effect("fails the run with the place and the reason, and what was done is undone", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      class Point extends Schema.Class<Point>("Point")({ x: Schema.Number }) {}
-      class Draw extends Workflow.define("Draw")
-        .failure(Errors.CompensationFailed)
-        .state("Make", Schema.Void, ["Drawn"])
-        .exit("Drawn", Point)
-        .start("Make") {}
-      const draw = Draw.implement({
-        // It looks like a Point, and is none.
-        Make: Draw.task("Make", ({ to }) => to.Drawn({ x: 1 } as Point)).compensate({
-          Drawn: () => void log.push("undone")
+describe("payloads that cannot be stored", () => {
+  it.effect(
+    "a payload that does not match its schema fails the run with an error naming the state, and the step is undone",
+    () =>
+      Effect.gen(function* () {
+        const log: Array<string> = []
+        class Point extends Schema.Class<Point>("Point")({ x: Schema.Number }) {}
+        class Draw extends Workflow.define("Draw")
+          .failure(Errors.CompensationFailed)
+          .state("Make", Schema.Void, ["Drawn"])
+          .exit("Drawn", Point)
+          .start("Make") {}
+        const draw = Draw.implement({
+          // The object has the shape of a Point, but is not an instance of the class.
+          Make: Draw.task("Make", ({ to }) => to.Drawn({ x: 1 } as Point)).compensate({
+            Drawn: () => void log.push("undone")
+          })
         })
-      })
-      const exit = yield* Effect.exit(
-        Draw.run(undefined, { id: "d" }).pipe(
-          Effect.provide(Durable.layer(draw).pipe(Layer.provide(over(new MemoryDatabase()))))
+        const exit = yield* Effect.exit(
+          Draw.run(undefined, { id: "d" }).pipe(
+            Effect.provide(Durable.layer(draw).pipe(Layer.provide(over(new MemoryDatabase()))))
+          )
         )
-      )
-      assert.match(
-        String(exit),
-        /The payload for 'Drawn' does not match its schema \(state 'Make' of workflow 'Draw', run d\): .*Point/
-      )
-      assert.deepStrictEqual(log, ["undone"])
-    })
+        assert.match(
+          String(exit),
+          /The payload for 'Drawn' does not match its schema \(state 'Make' of workflow 'Draw', run d\): .*Point/
+        )
+        assert.deepStrictEqual(log, ["undone"])
+      })
   )
 })
 
@@ -287,7 +294,7 @@ describe("metrics", () => {
         .map(({ state }) => (state as { readonly value: number }).value)
     )
 
-  it.effect("say how many runs stand how, and are counted again", () =>
+  it.effect("the `workflow.durable_runs` gauge counts runs by status, and is refreshed periodically", () =>
     Effect.gen(function* () {
       const runs = (status: string) => gauge("workflow.durable_runs", status)
       yield* Note.run("a")
@@ -304,7 +311,7 @@ describe("metrics", () => {
     )
   )
 
-  it.effect("say how many runs are due that nobody has taken, and for how long", () =>
+  it.effect("the backlog gauges report how many due runs have no worker, and how long the oldest has waited", () =>
     Effect.gen(function* () {
       yield* Durable.start(Note, "a")
       yield* TestClock.adjust("20 seconds")

@@ -1,4 +1,4 @@
-/** Processes that follow each other over one journal, and a bank that they pay by. */
+/** A test fixture that runs one process after another on the same journal, with a fake bank for their payments. */
 import { assert } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -11,7 +11,7 @@ export const Failure = Schema.Union([CompensationFailed, Rejected, Schema.String
 
 export const options = { shutdownTimeout: 0 }
 
-/** A child that pays a fee, which is not refunded, and then the sum. */
+/** A child workflow that pays a non-refundable fee, and then the amount itself. */
 export class Transfer extends Workflow.define("Transfer")
   .failure(Failure)
   .state("Fee", Schema.Struct({ to: Schema.String, readAt: Schema.optional(Schema.Int) }), ["Send"])
@@ -27,7 +27,7 @@ export class Office {
   readonly bank = new Bank()
   readonly warnings: Array<string> = []
   private readonly memory = new MemoryDatabase()
-  /** Names of payments whose answers never come, or are failures. */
+  /** Names of the payments that never get a response (`hanging`) or that fail (`failing`). */
   readonly hanging = new Set<string>()
   readonly failing = new Set<string>()
   readonly paid = new Set<string>()
@@ -50,7 +50,9 @@ export class Office {
     })
   }
 
-  /** Executes an Effect in a process of its own, and then lets a minute pass. The bank answers the next process. */
+  /**
+   * Runs an Effect in a new process, and then lets a minute pass. Hanging payments get a response in the next process.
+   */
   process<S, A, E, F>(
     layer: Layer.Layer<S, F, Durable.Journal>,
     effect: Effect.Effect<A, E, NoInfer<S>>,

@@ -1,4 +1,4 @@
-/** What a process reads when it starts: nothing that grows with the journal delays its first run. */
+/** What a process reads at start-up. No query whose cost grows with the journal may delay its first run. */
 import { expect, it } from "@effect/vitest"
 import { Duration, Effect, Latch, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,7 +24,7 @@ const migrations = [Durable.migrate(Before, Order, {})]
 
 const on = (journal: Durable.Journal) => Layer.succeed(Durable.Journal, journal)
 
-it.live("an owner reads only the messages that are sent after its start", () =>
+it.live("a new worker does not read the journal messages that were sent before it started", () =>
   Effect.gen(function* () {
     const journal = yield* yield* sqliteJournal
     yield* journal.create(newRun("other", { workflow: "Other" }))
@@ -57,7 +57,7 @@ it.live("an owner reads only the messages that are sent after its start", () =>
   })
 )
 
-it.effect("a process with a migration continues due runs while it searches the waiting ones", () =>
+it.effect("a worker with a migration executes due runs while it is still scanning the waiting runs", () =>
   Effect.gen(function* () {
     const journal = make()
     const id = yield* Effect.provide(
@@ -72,10 +72,10 @@ it.effect("a process with a migration continues due runs while it searches the w
   })
 )
 
-it.effect("starts search the waiting runs for a removed signal only until the deploy is over", () =>
+it.effect("after a deploy removes a signal, workers scan the waiting runs at start-up only for about a day", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
-    /** Starts a process for some hours, and returns how often it has searched. */
+    /** Runs a process for some hours, and returns how often it scanned the waiting runs. */
     const searchesOf = <A, E>(layer: Layer.Layer<A, E, Durable.Journal>, hours: number) => {
       const journal = make(memory)
       let searches = 0
@@ -91,7 +91,7 @@ it.effect("starts search the waiting runs for a removed signal only until the de
     }
     const starts = Effect.forEach([1, 24, 1, 1, 1], (hours) => searchesOf(Durable.layer(order, { migrations }), hours))
     expect(yield* starts).toEqual([1, 1, 1, 0, 0])
-    // The older version returns, and may park further runs.
+    // The older version is deployed again, and may park more runs.
     expect(yield* searchesOf(Durable.layer(Before.implement({ Pay: ({ to }) => to.Paid() })), 1)).toBe(0)
     expect(yield* starts).toEqual([1, 1, 1, 0, 0])
   })

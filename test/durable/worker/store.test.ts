@@ -1,4 +1,7 @@
-/** What failed work has changed in the store counts once, wherever its run waits afterwards. */
+/**
+ * A store change made by a failed task or branch is applied exactly once, even if the run parks or moves to another
+ * process afterwards.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -16,7 +19,7 @@ class Payout extends Workflow.define("Payout")
 
 type Context = Workflow.Context<typeof Payout, "Pay">
 
-const noting =
+const appendLine =
   (line: string, then: Effect.Effect<void, string> = Effect.void) =>
   ({ store }: Pick<Context, "store">) =>
     Effect.andThen(store.append("lines", line), then)
@@ -29,12 +32,12 @@ const done = ({ to }: Pick<Context, "to">) => to.Done()
 const declined = Effect.fail("declined")
 
 const split = (end: Effect.Effect<void, string>) =>
-  Payout.split("Pay", { card: noting("card", end), mail: noting("mail"), slow: () => downAtFirst }).policy({
+  Payout.split("Pay", { card: appendLine("card", end), mail: appendLine("mail"), slow: () => downAtFirst }).policy({
     slow: (branch) => branch.retry(retry)
   })
 
 const task = (end: Effect.Effect<void, string>) =>
-  Payout.task("Pay", (context) => Effect.as(noting("card", end)(context), done(context)))
+  Payout.task("Pay", (context) => Effect.as(appendLine("card", end)(context), done(context)))
     .compensate({}, { unfinished: () => downAtFirst, retry })
     .timeout("1 second")
     .catch(done)
@@ -47,16 +50,16 @@ const quickly = { times: 1, delay: "1 second" } as const
 const cases = [
   ["a failed branch", failed, ["card", "mail"]],
   [
-    "a branch and its failing catch",
+    "a branch whose `catch` also fails",
     split(declined)
-      .policy({ card: (branch) => branch.catch(noting("catch", declined)) })
+      .policy({ card: (branch) => branch.catch(appendLine("catch", declined)) })
       .join(Join.allSettled, done),
     ["card", "catch", "mail"]
   ],
   [
-    "a failing catch within a retry",
+    "a failing `catch` inside a retry",
     split(downAtFirst)
-      .policy({ card: (branch) => branch.catch(noting("catch", declined)).retry(retry) })
+      .policy({ card: (branch) => branch.catch(appendLine("catch", declined)).retry(retry) })
       .join(Join.allSettled, done),
     ["card", "card", "catch", "mail"]
   ],
@@ -68,7 +71,7 @@ const cases = [
     ["card", "mail"]
   ],
   [
-    "each attempt of a stored branch",
+    "each attempt of a branch whose result is stored",
     split(downAtFirst)
       .journal({ card: Schema.Void })
       .policy({ card: (branch) => branch.retry(retry) })
@@ -76,45 +79,48 @@ const cases = [
     ["card", "card", "mail"]
   ],
   [
-    "all branches before a quick retry of the state",
+    "all branches of a state that is retried after a short delay",
     split(Effect.delay(downForAMoment, 1)).join(Join.all, done).retry(quickly),
     ["card", "card", "mail", "mail"]
   ],
   [
-    "a branch that reads and sets, and a join, before a quick retry of the state",
+    "a read-then-set branch and a join whose state is retried",
     Payout.split("Pay", {
       mail: ({ store }) => Effect.flatMap(store.get("lines"), (lines) => store.set("lines", [...lines, "mail"])),
       slow: () => Effect.matchEffect(downForAMoment, { onFailure: () => Effect.void, onSuccess: () => downAtFirst })
     })
       .policy({ slow: (branch) => branch.retry(retry) })
-      .join(Join.all, (context) => Effect.as(noting("join", downForAMoment)(context), done(context)))
+      .join(Join.all, (context) => Effect.as(appendLine("join", downForAMoment)(context), done(context)))
       .retry(quickly),
     ["join", "join", "mail", "mail"]
   ],
-  ["a failed task whose compensation waits", task(declined), ["card"]],
-  ["a task that has timed out, and whose compensation waits", task(Effect.never), ["card"]]
+  ["a failed task whose compensation waits for a retry", task(declined), ["card"]],
+  ["a timed-out task whose compensation waits for a retry", task(Effect.never), ["card"]]
 ] as const
 
 const lines = Effect.map(Durable.get(Payout, "p"), ({ status, store }) => [status, store.lines?.toSorted()])
 
-describe.each(["one process", "processes that stop", "calls of work"] as const)("with %s", (executor) => {
-  it.effect.each(cases)("the store has the changes of %s", ([, Pay, expected]) =>
-    Effect.gen(function* () {
-      const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
-      yield* Durable.start(Payout, undefined, { id: "p" })
-      if (executor === "one process") yield* Layer.build(layer)
-      for (let round = 0; round < 3; round++) {
-        if (executor === "calls of work") yield* Effect.forkChild(Durable.work(layer))
-        if (executor === "processes that stop")
-          yield* Effect.forkChild(Effect.provide(Effect.sleep("1 minute"), Layer.fresh(layer)))
-        yield* TestClock.adjust("40 minutes")
-      }
-      expect(yield* lines).toEqual(["done", expected])
-    }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), Logger.layer([])]))
-  )
-})
+describe.each(["one process", "processes that stop", "calls of work"] as const)(
+  "store changes of failed attempts (executed by %s)",
+  (executor) => {
+    it.effect.each(cases)("the store keeps, exactly once, the changes made by %s", ([, Pay, expected]) =>
+      Effect.gen(function* () {
+        const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
+        yield* Durable.start(Payout, undefined, { id: "p" })
+        if (executor === "one process") yield* Layer.build(layer)
+        for (let round = 0; round < 3; round++) {
+          if (executor === "calls of work") yield* Effect.forkChild(Durable.work(layer))
+          if (executor === "processes that stop")
+            yield* Effect.forkChild(Effect.provide(Effect.sleep("1 minute"), Layer.fresh(layer)))
+          yield* TestClock.adjust("40 minutes")
+        }
+        expect(yield* lines).toEqual(["done", expected])
+      }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), Logger.layer([])]))
+    )
+  }
+)
 
-it.effect("the changes of a failed branch count once after a crash during the wait of its neighbour", () =>
+it.effect("a failed branch's store change is applied once if the process crashes while another branch waits", () =>
   beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay: failed })), (up) =>
     Effect.gen(function* () {
       yield* Durable.start(Payout, undefined, { id: "p" })
@@ -125,13 +131,13 @@ it.effect("the changes of a failed branch count once after a crash during the wa
 )
 
 const fallingBack = split(downAtFirst)
-  .policy({ card: (branch) => branch.catch(noting("cheque")) })
+  .policy({ card: (branch) => branch.catch(appendLine("cheque")) })
   .join(Join.all, done)
 
 it.effect.each([
   ...cases.slice(1, -2),
-  ["a branch whose catch has paid", fallingBack, ["card", "cheque", "mail"]] as const
-])("a crash during a wait neither repeats nor forgets %s", ([, Pay, expected]) =>
+  ["a branch whose `catch` succeeds", fallingBack, ["card", "cheque", "mail"]] as const
+])("a crash while the run waits neither repeats nor loses the store changes made by %s", ([, Pay, expected]) =>
   beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay })), (up) =>
     Effect.gen(function* () {
       yield* Durable.start(Payout, undefined, { id: "p" })
@@ -142,18 +148,21 @@ it.effect.each([
   )
 )
 
-it.effect("a warning names a key that a failed branch has derived from the change of its neighbour", () => {
-  const logs: Array<unknown> = []
-  const card = ({ store }: Pick<Context, "store">) =>
-    Effect.flatMap(store.get("lines"), (lines) => Effect.andThen(store.set("lines", [...lines, "card"]), declined))
-  const Pay = Payout.split("Pay", { mail: noting("mail"), card, slow: () => downAtFirst })
-    .policy({ slow: (branch) => branch.retry(retry) })
-    .join(Join.allSettled, done)
-  const logger = Logger.layer([Logger.make(({ message }) => logs.push(message))])
-  return Effect.gen(function* () {
-    yield* Durable.start(Payout, undefined)
-    yield* Effect.forkChild(Durable.work(Durable.layer(Payout.implement({ Pay }))))
-    yield* TestClock.adjust("1 minute")
-    expect(logs.join()).toContain("has read and set store key 'lines'")
-  }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), logger]))
-})
+it.effect(
+  "a warning names the store key if a failed branch read and overwrote a value that another branch had changed",
+  () => {
+    const logs: Array<unknown> = []
+    const card = ({ store }: Pick<Context, "store">) =>
+      Effect.flatMap(store.get("lines"), (lines) => Effect.andThen(store.set("lines", [...lines, "card"]), declined))
+    const Pay = Payout.split("Pay", { mail: appendLine("mail"), card, slow: () => downAtFirst })
+      .policy({ slow: (branch) => branch.retry(retry) })
+      .join(Join.allSettled, done)
+    const logger = Logger.layer([Logger.make(({ message }) => logs.push(message))])
+    return Effect.gen(function* () {
+      yield* Durable.start(Payout, undefined)
+      yield* Effect.forkChild(Durable.work(Durable.layer(Payout.implement({ Pay }))))
+      yield* TestClock.adjust("1 minute")
+      expect(logs.join()).toContain("has read and set store key 'lines'")
+    }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), logger]))
+  }
+)

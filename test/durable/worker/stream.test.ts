@@ -1,4 +1,4 @@
-/** Which events of a run are kept, and which are discarded. */
+/** Which of the events that a run emits are marked as kept in its stream, and which as discarded. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Latch, Layer, Logger, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -64,8 +64,8 @@ const watching = (around: (change: Change, commit: ReturnType<Journal["commit"]>
 
 const saying = Chat.task("Think", (context) => Effect.map(say(context, "abc"), context.to.Done))
 
-describe("the events of a function", () => {
-  it.effect("are kept with its transition, and discarded with its failure", () =>
+describe("events that a handler emits to the run's stream", () => {
+  it.effect("the events of a failed attempt are discarded, and those of the successful attempt are kept", () =>
     Effect.gen(function* () {
       const Think = Chat.task("Think", async ({ attempt, emit, to }) => {
         emit.Token("a")
@@ -78,7 +78,7 @@ describe("the events of a function", () => {
     })
   )
 
-  it.effect("are discarded by a timeout, and its later ones are dropped", () =>
+  it.effect("a timeout discards the handler's events, and events that the handler emits afterwards are dropped", () =>
     Effect.gen(function* () {
       let late = (): unknown => undefined
       const Think = Chat.task("Think", async ({ emit, to }) => {
@@ -95,28 +95,30 @@ describe("the events of a function", () => {
     })
   )
 
-  it.effect("are discarded by a signal that ends the state, unlike those of a handler that has stayed", () =>
-    Effect.gen(function* () {
-      const Think = saying.on({
-        Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
+  it.effect(
+    "a signal that ends the state discards the interrupted task's events, but the signal handlers' events are kept",
+    () =>
+      Effect.gen(function* () {
+        const Think = saying.on({
+          Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
+        })
+        const signals = Effect.forEach(["hi", "stop"], (text) => later(700, Chat.signal("c", "Say", text)))
+        expect(yield* texts(Durable.layer(Chat.implement({ Think })), signals)).toEqual([
+          "Discarded ab",
+          "Kept hi",
+          "Kept stop"
+        ])
       })
-      const signals = Effect.forEach(["hi", "stop"], (text) => later(700, Chat.signal("c", "Say", text)))
-      expect(yield* texts(Durable.layer(Chat.implement({ Think })), signals)).toEqual([
-        "Discarded ab",
-        "Kept hi",
-        "Kept stop"
-      ])
-    })
   )
 
-  it.effect("are discarded by a cancellation", () =>
+  it.effect("cancelling a run discards the events of its current step", () =>
     Effect.gen(function* () {
       const cancel = later(1500, Durable.cancel(Chat, "c"))
       expect(yield* texts(Durable.layer(Chat.implement({ Think: saying })), cancel)).toEqual(["Discarded ab"])
     })
   )
 
-  it.effect("are discarded if it loses a hedge or a race", () =>
+  it.effect("the events of a duplicate attempt or branch that loses a race are discarded", () =>
     Effect.gen(function* () {
       const hedged = saying.guard((work) => Effect.race(work, Effect.delay(work, 1500)))
       expect(yield* texts(Durable.layer(Chat.implement({ Think: hedged })))).toEqual(["Kept abc", "Discarded ab"])
@@ -130,7 +132,7 @@ describe("the events of a function", () => {
     })
   )
 
-  it.effect("are kept when a poll parks", () =>
+  it.effect("the events of a poll's completed calls are kept when the run parks between calls", () =>
     Effect.gen(function* () {
       let calls = 0
       const Think = Chat.poll(
@@ -147,7 +149,7 @@ describe("the events of a function", () => {
     })
   )
 
-  it.effect("are plain events in a run without a journal", () =>
+  it.effect("a handler can emit a `keep` event in a run that has no journal", () =>
     Effect.gen(function* () {
       const chat = Chat.implement({ Think: ({ emit, to }) => Effect.as(emit.Token("a"), to.Done("a")) })
       expect(yield* chat.run()).toEqual({ _tag: "Done", payload: "a" })
@@ -155,8 +157,10 @@ describe("the events of a function", () => {
   )
 })
 
-describe("after a crash before or after any write, the kept events are those of the result", () => {
-  /** The outcome of the workflow has the text of each call that counts. */
+describe("stream events with a crash before or after each journal write", () => {
+  /**
+   * Crashes the worker at each write in turn. The run's outcome lists the text of every call whose events must be kept.
+   */
   const atEachWrite = (worker: Worker) =>
     Effect.gen(function* () {
       let [moment, hasDied] = [0, true]
@@ -189,57 +193,62 @@ describe("after a crash before or after any write, the kept events are those of 
       return call + (yield* say({ emit }, "a"))
     })
 
-  it.effect("of a task", () =>
+  it.effect("a task keeps only the events of the call that produced its result", () =>
     atEachWrite(Durable.layer(Chat.implement({ Think: (context) => Effect.map(unique(context), context.to.Done) })))
   )
 
-  it.effect("of stored and other branches within a retry", () => {
-    const Think = Chat.split("Think", {
-      stored: unique,
-      other: unique,
-      // It fails first, also after a crash, unless the branch `stored` has begun again.
-      failing: ({ attempt }) =>
-        Effect.delay(
-          Effect.suspend(() => (attempt === 1 && calls % 2 === 0 ? down : Effect.void)),
-          "2 seconds"
-        )
-    })
-      .journal({ stored: Schema.String })
-      .join(Join.all, ({ results, to }) => {
-        calls = 0
-        return to.Done(`${results.stored} ${results.other}`)
+  it.effect(
+    "stored and unstored branches inside a retry keep only the events of the calls that produced their results",
+    () => {
+      const Think = Chat.split("Think", {
+        stored: unique,
+        other: unique,
+        // The first attempt fails, even after a crash, unless the branch `stored` has restarted.
+        failing: ({ attempt }) =>
+          Effect.delay(
+            Effect.suspend(() => (attempt === 1 && calls % 2 === 0 ? down : Effect.void)),
+            "2 seconds"
+          )
       })
-      .retry({ times: 1 })
-    calls = 0
-    return atEachWrite(Durable.layer(Chat.implement({ Think })))
-  })
+        .journal({ stored: Schema.String })
+        .join(Join.all, ({ results, to }) => {
+          calls = 0
+          return to.Done(`${results.stored} ${results.other}`)
+        })
+        .retry({ times: 1 })
+      calls = 0
+      return atEachWrite(Durable.layer(Chat.implement({ Think })))
+    }
+  )
 
-  it.effect("of stored items", () => {
+  it.effect("stored `forEach` items keep only the events of the calls that produced their results", () => {
     const Think = Chat.forEach("Think", () => [1, 2, 3, 4], unique, { concurrency: 3 })
       .journal(Schema.String)
       .join(Join.all, ({ results, to }) => to.Done(results.join(" ")))
     return atEachWrite(Durable.layer(Chat.implement({ Think })))
   })
 
-  it.effect("of `once`", () =>
-    Effect.gen(function* () {
-      const sql = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
-      const keys: Array<string> = []
-      const Think = Chat.task(
-        "Think",
-        Durable.once(function* ({ emit, run, to }) {
-          keys.push(run.idempotencyKey)
-          yield* emit.Token(`${keys.length}`)
-          return to.Done(`${keys.length}`)
-        })
-      ).catchTag("SqlError", Effect.die)
-      yield* atEachWrite(Layer.provide(Durable.layer(Chat.implement({ Think })), Layer.succeedContext(sql)))
-      expect(new Set(keys).size).toBe(keys.length)
-    })
+  it.effect(
+    "a `Durable.once` handler runs only once per idempotency key, and only the events behind its result are kept",
+    () =>
+      Effect.gen(function* () {
+        const sql = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
+        const keys: Array<string> = []
+        const Think = Chat.task(
+          "Think",
+          Durable.once(function* ({ emit, run, to }) {
+            keys.push(run.idempotencyKey)
+            yield* emit.Token(`${keys.length}`)
+            return to.Done(`${keys.length}`)
+          })
+        ).catchTag("SqlError", Effect.die)
+        yield* atEachWrite(Layer.provide(Durable.layer(Chat.implement({ Think })), Layer.succeedContext(sql)))
+        expect(new Set(keys).size).toBe(keys.length)
+      })
   )
 })
 
-it.effect("a run that is terminated without being executed discards what a crash has left", () =>
+it.effect("cancelling a blocked run with `compensate: false` discards the events that a crash left unresolved", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
@@ -253,7 +262,7 @@ it.effect("a run that is terminated without being executed discards what a crash
   })
 )
 
-describe("a function dies, and no retry repeats it,", () => {
+describe("errors in `emit` that are defects and are not retried", () => {
   const defectOf = (emitting: (emit: Context["emit"]) => unknown, journal?: Journal) =>
     Effect.gen(function* () {
       let calls = 0
@@ -271,13 +280,13 @@ describe("a function dies, and no retry repeats it,", () => {
       return Exit.isFailure(exit) ? Cause.pretty(exit.cause) : ""
     })
 
-  it.effect("of an event against its schema, even if it does not await it", () =>
+  it.effect("a handler dies if an event does not match its schema, even if the handler does not await `emit`", () =>
     Effect.gen(function* () {
       expect(yield* defectOf(async (emit) => void emit.Token(""))).toContain("event 'Token' does not match its schema")
     })
   )
 
-  it.effect("of an event over `payloadLimit`", () =>
+  it.effect("a handler dies if an event exceeds `payloadLimit`", () =>
     Effect.gen(function* () {
       expect(yield* defectOf((emit) => emit.Token("a".repeat(1000)))).toContain(
         "'Token', given by state 'Think', has 1002 bytes"
@@ -285,7 +294,7 @@ describe("a function dies, and no retry repeats it,", () => {
     })
   )
 
-  it.effect("if a loop emits too many events without awaiting them", () =>
+  it.effect("a handler dies if it emits too many events in a loop without awaiting them", () =>
     Effect.gen(function* () {
       const defect = yield* defectOf(async (emit) => {
         await emit.Token("first")
@@ -295,7 +304,7 @@ describe("a function dies, and no retry repeats it,", () => {
     })
   )
 
-  it.effect("if too many events wait for the journal", () =>
+  it.effect("a handler dies if too many events pile up while the journal is not responding", () =>
     Effect.gen(function* () {
       const back = Latch.makeUnsafe()
       let count = 0
@@ -309,7 +318,7 @@ describe("a function dies, and no retry repeats it,", () => {
     })
   )
 
-  it.effect("if its journal might drop the events", () =>
+  it.effect("a handler dies if it emits an event and the journal does not support streams", () =>
     Effect.gen(function* () {
       const real = make(new MemoryDatabase())
       expect(
@@ -319,7 +328,7 @@ describe("a function dies, and no retry repeats it,", () => {
   )
 })
 
-describe("batches", () => {
+describe("writing stream events in batches", () => {
   const recorded = (worker: Worker) =>
     Effect.gen(function* () {
       const batches: Array<NonNullable<Change["batch"]>> = []
@@ -329,7 +338,7 @@ describe("batches", () => {
       return { batches, ...(yield* play(worker, Effect.void, journal)) }
     })
 
-  it.effect("have the first event at once, and later ones each 50 ms", () =>
+  it.effect("the first event is written immediately, and later events every 50 ms", () =>
     Effect.gen(function* () {
       const Think = Chat.task("Think", function* ({ emit, to }) {
         for (let count = 0; count < 12; count++) yield* Effect.andThen(emit.Token("a"), Effect.sleep(11))
@@ -340,7 +349,7 @@ describe("batches", () => {
     })
   )
 
-  it.effect("stay small after a burst", () =>
+  it.effect("a burst of large events is split into batches of limited size", () =>
     Effect.gen(function* () {
       const tokens = Array.from({ length: 300 }, (_, index) => `${index}`.padEnd(10_000))
       const chat = Chat.implement({
@@ -353,7 +362,7 @@ describe("batches", () => {
   )
 
   it.effect.each([1, "unbounded"] as const)(
-    "grow with the number of emitting items, at concurrency %s",
+    "the size of the written batches is linear in the number of items that emit, at concurrency %s",
     (concurrency) =>
       Effect.gen(function* () {
         const items = Array.from({ length: 1000 }, (_, index) => `${index}`)
@@ -372,7 +381,7 @@ describe("batches", () => {
   )
 })
 
-describe("an event that reaches no reader", () => {
+describe("warnings about events that never reach the stream", () => {
   const logged = <A, E>(effect: Effect.Effect<A, E>) => {
     const logs: Array<string> = []
     const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && logs.push(String(message)))
@@ -396,51 +405,57 @@ describe("an event that reaches no reader", () => {
   }
 
   for (const [form, Think] of Object.entries(losing))
-    it.effect(`warns once if a callback of ${form} does not run it`, () =>
-      Effect.gen(function* () {
-        const worker = Durable.layer(Chat.implement({ Think }))
-        expect(yield* logged(texts(worker))).toEqual({ logs: unsent, result: ["Kept ."] })
-        expect((yield* logged(texts(worker))).logs).toEqual([])
-        const inMemory = Effect.flatMap(Chat.implement({ Think }).fork(undefined), ({ events }) =>
-          Stream.runDrain(events)
-        )
-        expect((yield* logged(Effect.scoped(inMemory))).logs).toEqual(unsent)
-      })
+    it.effect(
+      `a handler written as ${form} warns once if a callback calls \`emit\` without running the resulting Effect`,
+      () =>
+        Effect.gen(function* () {
+          const worker = Durable.layer(Chat.implement({ Think }))
+          expect(yield* logged(texts(worker))).toEqual({ logs: unsent, result: ["Kept ."] })
+          expect((yield* logged(texts(worker))).logs).toEqual([])
+          const inMemory = Effect.flatMap(Chat.implement({ Think }).fork(undefined), ({ events }) =>
+            Stream.runDrain(events)
+          )
+          expect((yield* logged(Effect.scoped(inMemory))).logs).toEqual(unsent)
+        })
     )
 
-  it.effect("does not warn if it runs later, twice or in a callback, or if its function fails first", () =>
-    Effect.gen(function* () {
-      const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
-        const dot = emit.Token(".")
-        if (attempt === 1) return yield* down
-        yield* model((token) => Effect.runSync(emit.Token(token)))
-        yield* Effect.all([dot, dot])
-        return to.Done("")
-      }).retry({ times: 1 })
-      expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
-        logs: [],
-        result: ["Kept ab.."]
+  it.effect(
+    "there is no warning if the Effect from `emit` runs later, twice or in a callback, or if the handler fails first",
+    () =>
+      Effect.gen(function* () {
+        const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
+          const dot = emit.Token(".")
+          if (attempt === 1) return yield* down
+          yield* model((token) => Effect.runSync(emit.Token(token)))
+          yield* Effect.all([dot, dot])
+          return to.Done("")
+        }).retry({ times: 1 })
+        expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
+          logs: [],
+          result: ["Kept ab.."]
+        })
       })
-    })
   )
 
-  it.effect("warns once of a child in memory, and only under a durable parent", () =>
-    Effect.gen(function* () {
-      class Child extends Workflow.define("Child")
-        .event("Token", Schema.String, { keep: "all" })
-        .state("Say", Schema.Void, ["Said"])
-        .exit("Said")
-        .start("Say") {}
-      const child = Workflow.layer(
-        Child.implement({ Say: ({ emit, to }) => Effect.as(Effect.forEach("ab", emit.Token), to.Said()) })
-      )
-      const chat = Chat.implement({ Think: Workflow.call(Child, () => undefined, { Said: ({ to }) => to.Done("") }) })
-      expect((yield* logged(Effect.provide(chat.run(undefined), child))).logs).toEqual([])
-      expect((yield* logged(texts(Layer.provide(Durable.layer(chat), child)))).logs).toEqual([
-        expect.stringContaining(
-          "calls 'Child' in state 'Think'. That child lives in memory, so no stream has its event 'Token'"
+  it.effect(
+    "a durable parent warns once that its in-memory child's events are not stored, and an in-memory parent does not",
+    () =>
+      Effect.gen(function* () {
+        class Child extends Workflow.define("Child")
+          .event("Token", Schema.String, { keep: "all" })
+          .state("Say", Schema.Void, ["Said"])
+          .exit("Said")
+          .start("Say") {}
+        const child = Workflow.layer(
+          Child.implement({ Say: ({ emit, to }) => Effect.as(Effect.forEach("ab", emit.Token), to.Said()) })
         )
-      ])
-    })
+        const chat = Chat.implement({ Think: Workflow.call(Child, () => undefined, { Said: ({ to }) => to.Done("") }) })
+        expect((yield* logged(Effect.provide(chat.run(undefined), child))).logs).toEqual([])
+        expect((yield* logged(texts(Layer.provide(Durable.layer(chat), child)))).logs).toEqual([
+          expect.stringContaining(
+            "calls 'Child' in state 'Think'. That child lives in memory, so no stream has its event 'Token'"
+          )
+        ])
+      })
   )
 })

@@ -52,35 +52,44 @@ describe("retrying blocked runs", () => {
   })
 
   for (const concurrency of [1, 50])
-    play(`${concurrency} at a time keeps the rate of their tag, apart from the last one`, function* (memory) {
-      const times = yield* retryAll(memory, { rate }, Array.replicate("north", 50), { concurrency })
-      expect(peakOf(times, 3_600_000)).toBeLessThanOrEqual(11)
-      expect(Math.max(...times)).toBeLessThan(4.1 * 3_600_000)
-    })
+    play(
+      `retrying 50 blocked runs, ${concurrency} at a time, exceeds their tag's rate limit by at most one run`,
+      function* (memory) {
+        const times = yield* retryAll(memory, { rate }, Array.replicate("north", 50), { concurrency })
+        expect(peakOf(times, 3_600_000)).toBeLessThanOrEqual(11)
+        expect(Math.max(...times)).toBeLessThan(4.1 * 3_600_000)
+      }
+    )
 
-  play("continues the only blocked run of each tag value immediately, despite its recent start", function* (memory) {
-    const times = yield* retryAll(memory, { rate: { ...rate, limit: 1 } }, ["north", "south"], { outage: 60_000 })
-    expect(times).toEqual([0, 0])
-  })
+  play(
+    "the only blocked run of a tag value continues immediately, even if its own start used up the rate limit",
+    function* (memory) {
+      const times = yield* retryAll(memory, { rate: { ...rate, limit: 1 } }, ["north", "south"], { outage: 60_000 })
+      expect(times).toEqual([0, 0])
+    }
+  )
 
-  play("at an exit ends each run immediately, although the rate is used up", function* (memory) {
-    class Payment extends Workflow.define("Payment")
-      .tag("bank", Schema.String, { rate: { ...rate, limit: 3 } })
-      .failure(Schema.String)
-      .state("Book", Schema.Void, ["Declined"])
-      .exit("Declined", Schema.Void, { rollback: true })
-      .start("Book") {}
-    const payment = Payment.implement({ Book: ({ to }) => Effect.as(Effect.fail("503"), to.Declined()) }, block)
-    yield* Effect.gen(function* () {
-      const ids = yield* Effect.replicateEffect(Durable.start(Payment, undefined), 3)
-      yield* Effect.sleep("1 minute")
-      for (const id of ids) yield* Durable.retry(Payment, id, { from: { Declined: undefined } })
-      yield* Effect.sleep("1 minute")
-      expect((yield* Durable.list(Payment)).map(({ status }) => status)).toEqual(["undone", "undone", "undone"])
-    }).pipe(Effect.provide(inProcess(memory, Durable.layer(payment, { tags: () => ({ bank: "north" }) }))))
-  })
+  play(
+    "runs that are retried directly at an exit end immediately, even though their tag's rate limit is used up",
+    function* (memory) {
+      class Payment extends Workflow.define("Payment")
+        .tag("bank", Schema.String, { rate: { ...rate, limit: 3 } })
+        .failure(Schema.String)
+        .state("Book", Schema.Void, ["Declined"])
+        .exit("Declined", Schema.Void, { rollback: true })
+        .start("Book") {}
+      const payment = Payment.implement({ Book: ({ to }) => Effect.as(Effect.fail("503"), to.Declined()) }, block)
+      yield* Effect.gen(function* () {
+        const ids = yield* Effect.replicateEffect(Durable.start(Payment, undefined), 3)
+        yield* Effect.sleep("1 minute")
+        for (const id of ids) yield* Durable.retry(Payment, id, { from: { Declined: undefined } })
+        yield* Effect.sleep("1 minute")
+        expect((yield* Durable.list(Payment)).map(({ status }) => status)).toEqual(["undone", "undone", "undone"])
+      }).pipe(Effect.provide(inProcess(memory, Durable.layer(payment, { tags: () => ({ bank: "north" }) }))))
+    }
+  )
 
-  play("under `concurrency` lets each keep its slot, so that no queued run overtakes it", function* (memory) {
+  play("a retried run keeps its slot under its tag's `concurrency`, so no queued run overtakes it", function* (memory) {
     const limits = { concurrency: 2, rate: { ...rate, limit: 2 } }
     const times = yield* retryAll(memory, limits, Array.replicate("north", 3), { outage: 60_000 })
     expect(times.slice(0, 2)).toEqual([0, 0])
@@ -97,7 +106,7 @@ class Bill extends Workflow.define("Bill")
 const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.fail("declined"), 1000), to.Paid()))
 const declined = Bill.implement({ Pay }, block)
 
-play("retrying a parent names its blocked child", function* (memory) {
+play("retrying a parent that waits for a blocked child fails with an error that names the child", function* (memory) {
   class Order extends Workflow.define("Order")
     .failure(Schema.Unknown)
     .state("Settle", Schema.Void, ["Done"])
@@ -114,29 +123,32 @@ play("retrying a parent names its blocked child", function* (memory) {
   }).pipe(Effect.provide(inProcess(memory, Layer.provideMerge(Durable.layer(order), Durable.layer(declined)))))
 })
 
-describe("`RunParked`", () => {
+describe("the `RunParked` event of a blocked run", () => {
   const observed = <A, E>(events: Array<RunEvent>, layer: Layer.Layer<A, E, Durable.Journal>) =>
     Layer.provide(layer, [Observer.layer((event) => void events.push(event)), Metrics.layer])
   const parks = (events: ReadonlyArray<RunEvent>) => events.filter((event) => event._tag === "RunParked")
 
-  play("has the reason of a block, and comes after the journal has stored it", function* (memory) {
-    const journal = make(memory)
-    const slow = {
-      ...journal,
-      commit: (change: Parameters<typeof journal.commit>[0]) => Effect.delay(journal.commit(change), 500)
+  play(
+    "the event carries the reason for the block, and is emitted after the journal has stored the status",
+    function* (memory) {
+      const journal = make(memory)
+      const slow = {
+        ...journal,
+        commit: (change: Parameters<typeof journal.commit>[0]) => Effect.delay(journal.commit(change), 500)
+      }
+      const seen: Array<unknown> = []
+      const observer = Observer.layer((event) =>
+        event._tag === "RunParked"
+          ? Effect.map(journal.find("Bill", "b"), (run) => seen.push(event.blocked, event.duration, run?.status))
+          : undefined
+      )
+      const bills = Layer.provide(Durable.layer(declined), [observer, Layer.succeed(Durable.Journal, slow)])
+      yield* Effect.provide(Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.sleep(5000)), bills)
+      expect(seen).toEqual(["state 'Pay' has failed: declined", 1000, "blocked"])
     }
-    const seen: Array<unknown> = []
-    const observer = Observer.layer((event) =>
-      event._tag === "RunParked"
-        ? Effect.map(journal.find("Bill", "b"), (run) => seen.push(event.blocked, event.duration, run?.status))
-        : undefined
-    )
-    const bills = Layer.provide(Durable.layer(declined), [observer, Layer.succeed(Durable.Journal, slow)])
-    yield* Effect.provide(Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.sleep(5000)), bills)
-    expect(seen).toEqual(["state 'Pay' has failed: declined", 1000, "blocked"])
-  })
+  )
 
-  play("has no `blocked` if a cancellation arrives before the block is written", function* (memory) {
+  play("the event has no `blocked` field if the run is cancelled before the block is written", function* (memory) {
     const journal = make(memory)
     const cancel = Effect.orDie(Effect.provide(Durable.cancel(Bill, "b"), inProcess(memory, Durable.client(Bill))))
     const commit: typeof journal.commit = (change) =>
@@ -152,7 +164,7 @@ describe("`RunParked`", () => {
     expect(parks(events)[0]).not.toHaveProperty("blocked")
   })
 
-  play("makes a diagram of the events show the run as blocked until it is retried", function* (memory) {
+  play("a diagram built from the events shows the run as blocked until it is retried", function* (memory) {
     const events: Array<RunEvent> = []
     yield* Effect.gen(function* () {
       yield* Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.sleep(5000))
@@ -162,7 +174,7 @@ describe("`RunParked`", () => {
     }).pipe(Effect.provide(inProcess(memory, observed(events, Durable.layer(declined)))))
   })
 
-  play("reports a run that a deploy has blocked by moving its timers", function* (memory) {
+  play("the event is emitted when a run is blocked because a deploy changed its timers", function* (memory) {
     class Invoice extends Workflow.define("Invoice")
       .signal("Payment")
       .state("Open", Schema.Void, ["Closed"])
@@ -186,24 +198,27 @@ describe("`RunParked`", () => {
     ])
   })
 
-  play("reports a run that a deploy has blocked once, and leaves no run counted as active", function* (memory) {
-    class Changed extends Workflow.define("Bill").state("Pay", Schema.String, ["Paid"]).exit("Paid").start("Pay") {}
-    yield* Effect.provide(Durable.start(Bill, 1, { id: "b" }), inProcess(memory, Durable.client(Bill)))
-    const events: Array<RunEvent> = []
-    const changed = Durable.layer(Changed.implement({ Pay: ({ to }) => to.Paid() }))
-    yield* Effect.gen(function* () {
-      yield* Effect.sleep(5000)
-      yield* Effect.andThen(Durable.cancel(Changed, "b"), Effect.sleep("10 minutes"))
-      const { reason, status } = yield* Durable.get(Changed, "b")
-      expect(status).toBe("blocked")
-      expect(events).toMatchObject([
-        { _tag: "RunResumed", workflow: "Bill", runId: "b", state: "Pay" },
-        { _tag: "RunParked", workflow: "Bill", runId: "b", state: "Pay", duration: 0, blocked: reason }
-      ])
-      expect(yield* PrometheusMetrics.format()).toMatch(/active\S*\{workflow_name="Bill"\} 0/)
-    }).pipe(
-      Effect.provide(inProcess(memory, observed(events, changed))),
-      Effect.provideService(Metric.MetricRegistry, new Map())
-    )
-  })
+  play(
+    "a run blocked by a changed payload schema emits the event once, and is no longer counted as active",
+    function* (memory) {
+      class Changed extends Workflow.define("Bill").state("Pay", Schema.String, ["Paid"]).exit("Paid").start("Pay") {}
+      yield* Effect.provide(Durable.start(Bill, 1, { id: "b" }), inProcess(memory, Durable.client(Bill)))
+      const events: Array<RunEvent> = []
+      const changed = Durable.layer(Changed.implement({ Pay: ({ to }) => to.Paid() }))
+      yield* Effect.gen(function* () {
+        yield* Effect.sleep(5000)
+        yield* Effect.andThen(Durable.cancel(Changed, "b"), Effect.sleep("10 minutes"))
+        const { reason, status } = yield* Durable.get(Changed, "b")
+        expect(status).toBe("blocked")
+        expect(events).toMatchObject([
+          { _tag: "RunResumed", workflow: "Bill", runId: "b", state: "Pay" },
+          { _tag: "RunParked", workflow: "Bill", runId: "b", state: "Pay", duration: 0, blocked: reason }
+        ])
+        expect(yield* PrometheusMetrics.format()).toMatch(/active\S*\{workflow_name="Bill"\} 0/)
+      }).pipe(
+        Effect.provide(inProcess(memory, observed(events, changed))),
+        Effect.provideService(Metric.MetricRegistry, new Map())
+      )
+    }
+  )
 })

@@ -1,4 +1,4 @@
-/** What `onFailure: "block"` does in every journal. */
+/** Tests of `onFailure: "block"` that run against every kind of journal. */
 import { type Layer, Logger } from "effect"
 import { Rejected, Workflow } from "sluice"
 import type { Journal } from "sluice/durable"
@@ -11,7 +11,7 @@ const unlessBlocked = { unlessBlocked: true }
 const provide = [Logger.layer([])] as const
 const down = "Run 'o' of workflow 'Order' is blocked: state 'Ship' has failed: Rejected: carrier is down"
 
-/** `newJournal` returns a Layer whose builds all have the same runs. */
+/** `newJournal` returns a Layer that connects to the same runs each time it is built. */
 export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void => {
   const blocked = async () => {
     const shop = makeShop()
@@ -22,7 +22,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     return { ...shop, orders }
   }
 
-  it("retry repeats only the failed step with its key, keeps signals, and discards the events of failures", async () => {
+  it("`retry` repeats only the failed step, with the same idempotency key, and keeps signals sent while the run was blocked", async () => {
     const { calls, carrier, orders } = await blocked()
     const waiting = orders.wait("o")
     await orders.signal("o", { signal: "Tip", payload: 2 })
@@ -38,7 +38,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(ends).toEqual(["Discarded", "Discarded", "Kept"])
   })
 
-  it("a stream with unlessBlocked delivers its entries and then fails, and can continue after a retry", async () => {
+  it("a stream with `unlessBlocked` delivers its entries and then fails, and can be resumed after a retry", async () => {
     const { carrier, orders } = await blocked()
     const tags: Array<string> = []
     const read = async (after?: number) => {
@@ -56,7 +56,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(tags).toEqual(["Emitted", "Kept"])
   })
 
-  it("retry makes a run queue for the rate of its tag again, unless no other run of that tag is blocked", async () => {
+  it("a retried run queues for its tag's rate limit again, unless it is the last blocked run with that tag value", async () => {
     class Payment extends Workflow.define("Payment")
       .tag("bank", z.string(), { rate: { limit: 2, window: "1 hour" } })
       .failure(Rejected)
@@ -77,7 +77,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     await expect.poll(() => payments.get("a"), { timeout: 60_000, interval: 5 }).toMatchObject({ status: "queued" })
   })
 
-  it("cancel undoes a blocked run for good, and wait does not take it for blocked", async () => {
+  it("`cancel` rolls back a blocked run, after which `wait` reports the cancellation and `retry` is rejected", async () => {
     const { calls, orders } = await blocked()
     await orders.cancel("o")
     await expect(orders.wait("o", unlessBlocked)).rejects.toThrow("cancelled")
@@ -86,7 +86,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(calls).toEqual(["charge 0", "ship 1", "refund 0"])
   })
 
-  it("from leads a blocked run on, but not behind a compensated step", async () => {
+  it("`retry` with `from` can move a blocked run forward, but not back to a completed step that has a compensation", async () => {
     const { calls, orders } = await blocked()
     for (const options of [{ visit: 0 }, { from: { Charge: 1 } }])
       await expect(orders.retry("o", options)).rejects.toThrow("would repeat a step of state 'Charge'")
@@ -95,7 +95,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(calls).toEqual(["charge 0", "ship 1"])
   })
 
-  it("fork starts a run that is not blocked, and leaves the blocked one", async () => {
+  it("`fork` of a blocked run starts a new run that proceeds, while the original stays blocked", async () => {
     const { carrier, orders } = await blocked()
     carrier.isDown = false
     const id = await orders.fork("o", { from: 1 })
@@ -103,7 +103,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(await orders.get("o")).toMatchObject({ status: "blocked" })
   })
 
-  it("skipSignal drops only the failed signal, whose id and key stay used", async () => {
+  it("`retry` with `skipSignal` drops only the signal whose handler failed, and still ignores a duplicate of that signal", async () => {
     const { calls, carrier, orders } = await blocked()
     const poison = { signal: "Tip", payload: -1, id: "t-1" } as const
     await orders.signal("o", poison)
@@ -121,7 +121,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(calls.slice(3)).toEqual(["tip 2", "tip 2", "tip signal"])
   })
 
-  it("work leaves a blocked run alone until a client retries or cancels it", async () => {
+  it("calling `work` does not execute a blocked run until a client retries or cancels the run", async () => {
     const { calls, order } = makeShop()
     const journal = newJournal()
     await using orders = await open.client(Order, { journal })

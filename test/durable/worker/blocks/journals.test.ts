@@ -8,13 +8,13 @@ import { describe, onTestFinished } from "vitest"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { blocksIn } from "./inJournal.ts"
 
-describe("onFailure: block, in a journal in memory", () =>
+describe("runs that block on failure, with an in-memory journal", () =>
   blocksIn(() => {
     const memory = new MemoryDatabase()
     return Layer.sync(Journal, () => make(memory))
   }))
 
-describe("onFailure: block, in SQLite", () =>
+describe("runs that block on failure, with SQLite", () =>
   blocksIn(() => {
     const folder = mkdtempSync(join(tmpdir(), "sluice-blocks-"))
     onTestFinished(() => rmSync(folder, { recursive: true }))

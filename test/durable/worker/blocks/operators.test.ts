@@ -1,4 +1,4 @@
-/** What an operator can do with a blocked run, and the correct calls that a stricter rule would get in the way of. */
+/** What an operator can do with a blocked run, including legitimate calls that stricter validation would reject. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -49,7 +49,7 @@ class Bank {
   readonly recover = Effect.sync(() => this.down.clear())
 }
 
-describe("`retry` with `from` on a run that is blocked in its charge", () => {
+describe("`retry` with `from` on a run that is blocked in a payment step", () => {
   class Sale extends Workflow.define("Sale")
     .failure(Failure)
     .state("Charge", Schema.Void, ["Ship", "Downloaded", "Declined", "Void"])
@@ -66,51 +66,55 @@ describe("`retry` with `from` on a run that is blocked in its charge", () => {
     { to: "Downloaded", trouble: "losing", kept: ["ada"], warns: true },
     { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
     { to: "Void", trouble: "losing", kept: [], warns: false }
-  ] as const)("moves it to $to after the bank was $trouble (warning: $warns)", ({ kept, to, trouble, warns }) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const Charge = Sale.task("Charge", (context) =>
-        Effect.map(bank.pay("ada", context), (account) => context.to[account as typeof to]())
-      ).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
-      bank[trouble].add("ada")
-      const run = yield* bank.play(
-        Durable.layer(Sale.implement({ Charge, Ship: ({ to }) => to.Shipped() }, block)),
-        Durable.start(Sale, undefined, { id: "s" }),
-        Durable.retry(Sale, "s", { from: { [to]: undefined } as { Ship: undefined } }),
-        Durable.get(Sale, "s")
-      )
-      expect(run).toMatchObject({ state: to === "Ship" ? "Shipped" : to })
-      expect(bank.kept).toEqual(kept)
-      expect(bank.warnings).toEqual(warns ? [expect.stringContaining("without undoing its failed work")] : [])
-    })
+  ] as const)(
+    "moving the run to $to warns only if a possible payment is left behind (bank: $trouble, warning: $warns)",
+    ({ kept, to, trouble, warns }) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const Charge = Sale.task("Charge", (context) =>
+          Effect.map(bank.pay("ada", context), (account) => context.to[account as typeof to]())
+        ).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
+        bank[trouble].add("ada")
+        const run = yield* bank.play(
+          Durable.layer(Sale.implement({ Charge, Ship: ({ to }) => to.Shipped() }, block)),
+          Durable.start(Sale, undefined, { id: "s" }),
+          Durable.retry(Sale, "s", { from: { [to]: undefined } as { Ship: undefined } }),
+          Durable.get(Sale, "s")
+        )
+        expect(run).toMatchObject({ state: to === "Ship" ? "Shipped" : to })
+        expect(bank.kept).toEqual(kept)
+        expect(bank.warnings).toEqual(warns ? [expect.stringContaining("without undoing its failed work")] : [])
+      })
   )
 
-  it.live.each([1, 2])("moves a subscription on to the state after the charge, in month %i", (month) =>
-    Effect.gen(function* () {
-      class Plan extends Workflow.define("Plan")
-        .failure(Failure)
-        .state("Charge", Schema.Int, ["Active"])
-        .state("Active", Schema.Int, ["Charge"], { final: true })
-        .start("Charge") {}
-      const bank = new Bank()
-      const Charge = Plan.task("Charge", (context) =>
-        Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
-      ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
-      const Active = Plan.wait("Active", {}).after(
-        ({ payload }) => (payload < month ? 10 : "365 days"),
-        ({ payload, to }) => to.Charge(payload + 1)
-      )
-      bank.losing.add(`month ${month}`)
-      const run = yield* bank.play(
-        Durable.layer(Plan.implement({ Charge, Active }, block)),
-        Durable.start(Plan, 1, { id: "p" }),
-        Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
-        Durable.retry(Plan, "p", { from: { Active: month } }),
-        Durable.get(Plan, "p")
-      )
-      expect(run).toMatchObject({ status: "waiting", state: "Active" })
-      expect(bank.kept).toHaveLength(month)
-    })
+  it.live.each([1, 2])(
+    "a subscription blocked in month %i can be moved past the payment step, but not back to its start",
+    (month) =>
+      Effect.gen(function* () {
+        class Plan extends Workflow.define("Plan")
+          .failure(Failure)
+          .state("Charge", Schema.Int, ["Active"])
+          .state("Active", Schema.Int, ["Charge"], { final: true })
+          .start("Charge") {}
+        const bank = new Bank()
+        const Charge = Plan.task("Charge", (context) =>
+          Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
+        ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
+        const Active = Plan.wait("Active", {}).after(
+          ({ payload }) => (payload < month ? 10 : "365 days"),
+          ({ payload, to }) => to.Charge(payload + 1)
+        )
+        bank.losing.add(`month ${month}`)
+        const run = yield* bank.play(
+          Durable.layer(Plan.implement({ Charge, Active }, block)),
+          Durable.start(Plan, 1, { id: "p" }),
+          Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
+          Durable.retry(Plan, "p", { from: { Active: month } }),
+          Durable.get(Plan, "p")
+        )
+        expect(run).toMatchObject({ status: "waiting", state: "Active" })
+        expect(bank.kept).toHaveLength(month)
+      })
   )
 })
 
@@ -120,33 +124,35 @@ class Batch extends Workflow.define("Batch")
   .exit("Done")
   .start("All") {}
 
-describe("`retry` with a corrected list for a blocked forEach", () => {
+describe("`retry` with a corrected list for a blocked `forEach`", () => {
   it.live.each([
     { list: ["c"], kept: ["a", "b", "c"] },
     { list: ["a", "b", "c"], kept: ["a", "a", "b", "b", "c"] }
-  ])("pays every row of $list, and warns that work may be repeated", ({ kept, list }) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const All = Batch.forEach(
-        "All",
-        ({ payload }) => payload,
-        (context) => bank.pay(context.item, context)
-      )
-        .journal(Schema.String)
-        .join(Join.all, ({ to }) => to.Done())
-      bank.down.add("typo")
-      yield* bank.play(
-        Durable.layer(Batch.implement({ All }, block)),
-        Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
-        Durable.retry(Batch, "b", { from: { All: list } })
-      )
-      expect(bank.kept).toEqual(kept)
-      expect(bank.warnings).toEqual([expect.stringContaining("may repeat that work under new idempotency keys")])
-    })
+  ])(
+    "every item of $list runs, even if it ran before, and a warning says that work may be repeated",
+    ({ kept, list }) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const All = Batch.forEach(
+          "All",
+          ({ payload }) => payload,
+          (context) => bank.pay(context.item, context)
+        )
+          .journal(Schema.String)
+          .join(Join.all, ({ to }) => to.Done())
+        bank.down.add("typo")
+        yield* bank.play(
+          Durable.layer(Batch.implement({ All }, block)),
+          Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
+          Durable.retry(Batch, "b", { from: { All: list } })
+        )
+        expect(bank.kept).toEqual(kept)
+        expect(bank.warnings).toEqual([expect.stringContaining("may repeat that work under new idempotency keys")])
+      })
   )
 })
 
-describe("a blocked batch whose children have failed meanwhile", () => {
+describe("a blocked parent whose children have failed", () => {
   class Order extends Workflow.define("Order")
     .failure(Failure)
     .state("Charge", Schema.String, ["Ship", "Packed"])
@@ -179,7 +185,7 @@ describe("a blocked batch whose children have failed meanwhile", () => {
   const start = (rows: ReadonlyArray<string>) => Durable.start(Batch, rows, { id: "b" })
   const [retry, get] = [Durable.retry(Batch, "b"), Durable.get(Batch, "b")]
 
-  it.live("is finished by a single `retry`", () =>
+  it.live("a single `retry` of the parent runs all failed children again and completes the parent", () =>
     Effect.gen(function* () {
       const { bank, orders } = setUp()
       const workers = Layer.provide(Durable.layer(batch), orders)
@@ -190,7 +196,7 @@ describe("a blocked batch whose children have failed meanwhile", () => {
     })
   )
 
-  it.live("does not call a child again that has passed a final state", () =>
+  it.live("retrying the parent does not call a child again if the child has passed a final state", () =>
     Effect.gen(function* () {
       const { attempts, bank, orders } = setUp()
       const workers = Layer.provide(Durable.layer(batch), orders)
@@ -201,23 +207,25 @@ describe("a blocked batch whose children have failed meanwhile", () => {
     })
   )
 
-  it.live.each(["a", "final"])("gives the failure of child '%s' to its catch, without calling it again", (row) =>
-    Effect.gen(function* () {
-      const { attempts, bank, orders } = setUp()
-      const All = Batch.split("All", {
-        order: Workflow.call(Order, () => row),
-        invoice: (context) => bank.pay("invoice", context)
+  it.live.each(["a", "final"])(
+    "retrying the parent does not call child '%s' again if a `catch` handles the child's failure",
+    (row) =>
+      Effect.gen(function* () {
+        const { attempts, bank, orders } = setUp()
+        const All = Batch.split("All", {
+          order: Workflow.call(Order, () => row),
+          invoice: (context) => bank.pay("invoice", context)
+        })
+          .policy({ order: (branch) => branch.catch(() => "by phone") })
+          .join(Join.all, ({ to }) => to.Done())
+        bank.down.add("invoice")
+        const workers = Layer.provide(Durable.layer(Batch.implement({ All }, block)), orders)
+        expect(yield* bank.play(workers, start([]), bank.recover, retry, get)).toMatchObject({ status: "done" })
+        expect(attempts).toEqual([row])
       })
-        .policy({ order: (branch) => branch.catch(() => "by phone") })
-        .join(Join.all, ({ to }) => to.Done())
-      bank.down.add("invoice")
-      const workers = Layer.provide(Durable.layer(Batch.implement({ All }, block)), orders)
-      expect(yield* bank.play(workers, start([]), bank.recover, retry, get)).toMatchObject({ status: "done" })
-      expect(attempts).toEqual([row])
-    })
   )
 
-  it.live("lets an operator rescue one child after the batch is cancelled", () =>
+  it.live("an operator can still retry a single child after the parent is cancelled", () =>
     Effect.gen(function* () {
       const { bank, orders } = setUp()
       const rescue = Effect.flatMap(Durable.list(Order), ([child]) => Durable.retry(Order, child!.id))
@@ -228,22 +236,24 @@ describe("a blocked batch whose children have failed meanwhile", () => {
   )
 })
 
-it.live("a run that has timed out says that `resolve` frees its id, and then a signal starts a new run", () =>
-  Effect.gen(function* () {
-    class Chat extends Workflow.define("Chat").signal("Message").state("Idle", Schema.Void, ["Idle"]).start("Idle") {}
-    const chat = Chat.implement({ Idle: Chat.wait("Idle", { Message: ({ to }) => to.Idle() }) }, block)
-    const send = Durable.signal(Chat, "c", { signal: "Message", start: { input: undefined } })
-    const expectAdvice = (call: Effect.Effect<unknown, Error, Chat>) =>
-      Effect.map(Effect.flip(call), ({ message }) => expect(message).toContain("`resolve`"))
-    const run = yield* new Bank().play(
-      Durable.layer(chat),
-      Effect.asVoid(Durable.start(Chat, undefined, { id: "c", timeout: "1 second" })),
-      expectAdvice(Durable.retry(Chat, "c")),
-      expectAdvice(send),
-      Durable.resolve(Chat, "c", "timed out"),
-      send,
-      Durable.get(Chat, "c")
-    )
-    expect(run).toMatchObject({ status: "waiting" })
-  })
+it.live(
+  "errors about a timed-out run suggest `resolve`, after which a signal can start a new run with the same id",
+  () =>
+    Effect.gen(function* () {
+      class Chat extends Workflow.define("Chat").signal("Message").state("Idle", Schema.Void, ["Idle"]).start("Idle") {}
+      const chat = Chat.implement({ Idle: Chat.wait("Idle", { Message: ({ to }) => to.Idle() }) }, block)
+      const send = Durable.signal(Chat, "c", { signal: "Message", start: { input: undefined } })
+      const expectAdvice = (call: Effect.Effect<unknown, Error, Chat>) =>
+        Effect.map(Effect.flip(call), ({ message }) => expect(message).toContain("`resolve`"))
+      const run = yield* new Bank().play(
+        Durable.layer(chat),
+        Effect.asVoid(Durable.start(Chat, undefined, { id: "c", timeout: "1 second" })),
+        expectAdvice(Durable.retry(Chat, "c")),
+        expectAdvice(send),
+        Durable.resolve(Chat, "c", "timed out"),
+        send,
+        Durable.get(Chat, "c")
+      )
+      expect(run).toMatchObject({ status: "waiting" })
+    })
 )

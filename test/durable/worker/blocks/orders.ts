@@ -1,4 +1,4 @@
-/** An order with async handlers that blocks after a failure, and partners that can be down. */
+/** An order workflow with async handlers that blocks after a failure, and fake external services that can be down. */
 import { Schema } from "effect"
 import { CompensationFailed, Rejected, Workflow } from "sluice"
 import { z } from "zod"
@@ -15,7 +15,7 @@ export class Order extends Workflow.define("Order")
 
 export const makeShop = () => {
   const carrier = { isDown: true }
-  /** Requests to the partners, with keys that lack the origin of the run. */
+  /** Requests to the external services. Each shows only the part of its idempotency key that identifies the step. */
   const calls: Array<string> = []
   const call = (what: string, key: string) => void calls.push(`${what} ${key.split("/").slice(2, 3)}`)
   const order = Order.implement(

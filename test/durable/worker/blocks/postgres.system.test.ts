@@ -6,5 +6,5 @@ import { blocksIn } from "./inJournal.ts"
 
 const server = serverOfTests()
 
-describe("onFailure: block, in PostgreSQL", () =>
+describe("runs that block on failure, with PostgreSQL", () =>
   blocksIn(() => Layer.effect(Journal, openIn(server().url, { schema: newSchema() }))))

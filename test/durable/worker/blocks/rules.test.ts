@@ -29,16 +29,17 @@ const decline = (): void => {
 const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.sync(decline), to.Paid()))
 const failing = Bill.implement({ Pay }, block)
 
-it("implement refuses another value, and the option beside rollback", () => {
+it("`implement` rejects an unknown `onFailure` value, and rejects blocking combined with the `rollback` option", () => {
   // @ts-expect-error
   expect(() => Bill.implement({ Pay }, { onFailure: "wait" })).toThrow('must be "fail" or "block"')
   // @ts-expect-error
   expect(() => Bill.implement({ Pay }, { ...block, rollback: () => true })).toThrow("remove one")
 })
 
-it("a run in memory fails", () => expect(Effect.runPromise(failing.run(1))).rejects.toThrow("declined"))
+it("an in-memory run fails instead of blocking", () =>
+  expect(Effect.runPromise(failing.run(1))).rejects.toThrow("declined"))
 
-it.effect("a block is logged once with its stack, and the metrics count the run as blocked, not as ended", () => {
+it.effect("a blocked run is logged once with a stack trace, and metrics count it as blocked rather than ended", () => {
   const log: Array<string> = []
   const logger = Logger.make(({ cause, logLevel, message }) =>
     log.push(`${logLevel} ${message} ${Cause.pretty(cause)}`)
@@ -58,7 +59,7 @@ it.effect("a block is logged once with its stack, and the metrics count the run 
   }).pipe(Effect.provide(layer), Effect.provideService(Metric.MetricRegistry, new Map()))
 })
 
-it.effect("the SQL of once is written once after two blocks", () =>
+it.effect("the SQL of a `Durable.once` step is committed only once after the run is blocked and retried twice", () =>
   Effect.gen(function* () {
     let calls = 0
     const book = Durable.once(function* ({ to }: Workflow.Context<typeof Bill, "Pay">) {
@@ -85,7 +86,7 @@ it.effect("the SQL of once is written once after two blocks", () =>
 )
 
 it.effect.each(["retry", "cancel"] as const)(
-  "a migration wakes no blocked run, and %s has the key of its work",
+  "a migration leaves a run blocked, and a later `%s` uses the failed step's original idempotency key",
   (act) =>
     Effect.gen(function* () {
       class Next extends Workflow.define("Bill", { version: 2 })
@@ -115,7 +116,7 @@ it.effect.each(["retry", "cancel"] as const)(
     })
 )
 
-it.effect("a job begins later runs beside a blocked one", () => {
+it.effect("a scheduled job keeps starting new runs while an earlier run is blocked", () => {
   const jobs = Scheduler.define("Jobs", { bill: Scheduler.job(Bill, { every: "2 minutes", input: 1 }) })
   const counting = Effect.andThen(Effect.repeat(minute, { times: 6 }), Durable.counts(Bill))
   return Effect.map(
@@ -128,7 +129,7 @@ it.effect("a job begins later runs beside a blocked one", () => {
 })
 
 it.effect(
-  "wait with unlessBlocked names a grandchild that is blocked later, and not after the parent is cancelled",
+  "`wait` with `unlessBlocked` reports a grandchild that becomes blocked, and reports the cancellation once the top run is cancelled",
   () => {
     class Middle extends Workflow.define("Middle")
       .failure(Schema.Unknown)
@@ -166,7 +167,7 @@ it.effect(
   }
 )
 
-it.effect("skipSignal refuses a signal whose handler only the failure of the work has interrupted", () => {
+it.effect("`skipSignal` is rejected if the task failed and merely interrupted the signal's handler", () => {
   const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "90 seconds"), to.Paid())).on({
     Note: ({ stay }) => Effect.delay(Effect.succeed(stay()), "40 seconds")
   })
@@ -178,35 +179,38 @@ it.effect("skipSignal refuses a signal whose handler only the failure of the wor
   return new Office().process(Durable.layer(Bill.implement({ Pay }, block)), playing)
 })
 
-it.effect("retry of a run that the failed refund of its child has blocked repeats that refund, and continues", () => {
-  class Top extends Workflow.define("Top")
-    .failure(Schema.Unknown)
-    .state("Call", Schema.Void, ["Done"])
-    .exit("Done")
-    .start("Call") {}
-  const ledger: Array<string> = []
-  let isDown = true
-  const refund = Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.sync(() => void ledger.push("refund"))))
-  const Pay = Bill.task("Pay", ({ to }) =>
-    Effect.as(
-      Effect.sync(() => ledger.push("pay")),
-      to.Paid()
-    )
-  ).compensate({ Paid: () => refund })
-  const Call = Top.split("Call", {
-    bill: Workflow.call(Bill, () => 1),
-    stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
-  })
-    .join(Join.all, ({ to }) => to.Done())
-    .catch(({ to }) => to.Done())
-  const playing = Effect.gen(function* () {
-    yield* Effect.andThen(Durable.start(Top, undefined, { id: "t" }), minute)
-    assertBlocked(yield* Durable.get(Top, "t"), /CompensationFailed/)
-    isDown = false
-    yield* Effect.andThen(Durable.retry(Top, "t"), minute)
-    expect((yield* Durable.get(Top, "t")).status).toBe("done")
-    expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
-  })
-  const bills = Durable.layer(Bill.implement({ Pay }, block))
-  return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
-})
+it.effect(
+  "retrying a parent that is blocked by its child's failed compensation repeats the compensation and completes the run",
+  () => {
+    class Top extends Workflow.define("Top")
+      .failure(Schema.Unknown)
+      .state("Call", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Call") {}
+    const ledger: Array<string> = []
+    let isDown = true
+    const refund = Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.sync(() => void ledger.push("refund"))))
+    const Pay = Bill.task("Pay", ({ to }) =>
+      Effect.as(
+        Effect.sync(() => ledger.push("pay")),
+        to.Paid()
+      )
+    ).compensate({ Paid: () => refund })
+    const Call = Top.split("Call", {
+      bill: Workflow.call(Bill, () => 1),
+      stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
+    })
+      .join(Join.all, ({ to }) => to.Done())
+      .catch(({ to }) => to.Done())
+    const playing = Effect.gen(function* () {
+      yield* Effect.andThen(Durable.start(Top, undefined, { id: "t" }), minute)
+      assertBlocked(yield* Durable.get(Top, "t"), /CompensationFailed/)
+      isDown = false
+      yield* Effect.andThen(Durable.retry(Top, "t"), minute)
+      expect((yield* Durable.get(Top, "t")).status).toBe("done")
+      expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
+    })
+    const bills = Durable.layer(Bill.implement({ Pay }, block))
+    return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
+  }
+)

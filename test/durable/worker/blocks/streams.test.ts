@@ -1,4 +1,4 @@
-/** `unlessBlocked` for the readers of a stream whose run waits for a child. */
+/** Reading a run's stream with `unlessBlocked` while the run waits for a child that becomes blocked. */
 import { expect, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Logger, Schema, Stream, Struct } from "effect"
 import { Workflow } from "sluice"
@@ -40,19 +40,22 @@ for (const [kind, newJournal] of Object.entries({
   "with stamps": () => make(new MemoryDatabase()),
   "without stamps": () => Struct.omit(make(new MemoryDatabase()), ["stamps"])
 }))
-  it.live(`in a journal ${kind}, all readers get the entries, and learn of a blocked child within seconds`, () => {
-    const read = Effect.gen(function* () {
-      const tags: Array<string> = []
-      const entries = Durable.stream(Chat, "c", { unlessBlocked: true })
-      const error = yield* Effect.flip(Stream.runForEach(entries, ({ _tag }) => Effect.sync(() => tags.push(_tag))))
-      expect(tags).toEqual(["Emitted", "Kept"])
-      expect(error.message).toContain("of workflow 'Search' is blocked: state 'Ask' has failed: the index is down")
-      expect(yield* Clock.currentTimeMillis).toBeLessThan(25_000)
-    })
-    return play(newJournal(), Effect.replicateEffect(read, 10, { concurrency: "unbounded" }))
-  })
+  it.live(
+    `all readers with \`unlessBlocked\` get the entries, then fail within seconds of a child blocking (journal ${kind})`,
+    () => {
+      const read = Effect.gen(function* () {
+        const tags: Array<string> = []
+        const entries = Durable.stream(Chat, "c", { unlessBlocked: true })
+        const error = yield* Effect.flip(Stream.runForEach(entries, ({ _tag }) => Effect.sync(() => tags.push(_tag))))
+        expect(tags).toEqual(["Emitted", "Kept"])
+        expect(error.message).toContain("of workflow 'Search' is blocked: state 'Ask' has failed: the index is down")
+        expect(yield* Clock.currentTimeMillis).toBeLessThan(25_000)
+      })
+      return play(newJournal(), Effect.replicateEffect(read, 10, { concurrency: "unbounded" }))
+    }
+  )
 
-it.live("a reader without `unlessBlocked` keeps waiting for a blocked child", () =>
+it.live("a stream reader without `unlessBlocked` keeps waiting while the run's child is blocked", () =>
   play(
     make(new MemoryDatabase()),
     Effect.map(Effect.timeoutOption(Stream.runDrain(Durable.stream(Chat, "c")), "1 minute"), ({ _tag }) =>

@@ -1,4 +1,7 @@
-/** Each kind of work under `onFailure: "block"`: blocked twice, then continued or cancelled, with a crash at every moment. */
+/**
+ * Tests each kind of handler under `onFailure: "block"`. The run is blocked twice and then retried or cancelled, with a
+ * crash at every possible moment.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Logger, Schedule, Schema, Semaphore } from "effect"
 import { Join, Workflow } from "sluice"
@@ -29,7 +32,10 @@ const ledger = () => [...paid].flatMap(([key, name]) => (refunded.has(key) ? [] 
 
 type Keyed = { readonly run: { readonly idempotencyKey: string } }
 
-/** The answers to "late" are lost until the second block, and those to "bad" always. */
+/**
+ * Records a payment. The response to "late" is lost until the run has been blocked twice, and the response to "bad" is
+ * always lost.
+ */
 const pay = (name: string, { run }: Keyed) =>
   Effect.suspend(() => {
     if (!paid.has(run.idempotencyKey)) paid.set(run.idempotencyKey, name)
@@ -87,7 +93,7 @@ const beside = Job.task("Work", ({ to }) => Effect.delay(Effect.succeed(to.Count
 describe.each<[string, Work, string?]>([
   ["a task", task.compensate(...undo)],
   [
-    "a task with retries around its compensation",
+    "a task with `retry` applied after `compensate`",
     Job.task("Work", (c) => Effect.andThen(pay("late", c), count(c)))
       .compensate(...undo)
       .retry({ times: 1, delay: "1 minute" })
@@ -100,8 +106,8 @@ describe.each<[string, Work, string?]>([
   ],
   ["a guarded task", task.compensate(...undo).guard((work) => Semaphore.makeUnsafe(1).withPermit(work))],
   ["a poll", Job.poll("Work", (c) => work(c), { schedule: Schedule.spaced("1 minute") }).compensate(...undo)],
-  ["the handler of a signal", wait.compensate(...undo), "late"],
-  ["the handler of a deadline", wait.after("1 minute", (c) => work(c)).compensate(...undo)],
+  ["a signal handler", wait.compensate(...undo), "late"],
+  ["a timer handler", wait.after("1 minute", (c) => work(c)).compensate(...undo)],
   [
     "a child workflow",
     Job.task(
@@ -109,19 +115,19 @@ describe.each<[string, Work, string?]>([
       Workflow.call(Child, () => undefined, { Paid: (c) => count(c) })
     )
   ]
-])("%s", (_, Work, signal) => {
+])("a run that is blocked twice in %s, with crashes", (_, Work, signal) => {
   const signals = signal === undefined ? [] : [signal]
 
-  it.live("pays once, and changes the store once, after retry", () =>
+  it.live("retrying the run makes the payment once and changes the store once", () =>
     Effect.map(play(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
   )
 
-  it.live("is undone by cancel", () =>
+  it.live("cancelling the run refunds the payment", () =>
     Effect.map(play(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
   )
 })
 
-it.live("retry keeps the key and the change of the store of a branch that had succeeded", () => {
+it.live("retrying a blocked `split` does not repeat the payment or store change of a branch that had succeeded", () => {
   const split = Job.split("Work", {
     first: (c) =>
       Effect.andThen(
@@ -144,15 +150,15 @@ const twoSignals = Job.wait("Work", { Pay: (c) => (c.signal === "stay" ? c.stay(
 
 it.live.each<readonly [string, Work, ReadonlyArray<string>, ReadonlyArray<string>]>([
   ["a wait", wait, [], ["bad", "good"]],
-  ["a wait, whose unfinished work is undone", twoSignals, [], ["good"]],
-  ["a wait after another signal, whose unfinished work is undone", twoSignals, ["stay"], ["good"]],
+  ["a wait that undoes the failed handler's payment", twoSignals, [], ["good"]],
+  ["a wait that has handled an earlier signal and undoes the failed payment", twoSignals, ["stay"], ["good"]],
   [
-    "a handler that hangs",
+    "a signal handler that times out",
     Job.wait("Work", { Pay: (c) => Effect.catch(work(c, c.signal), () => Effect.never) }).timeout("1 minute"),
     [],
     ["bad", "good"]
   ],
-  ["a handler beside the work", beside, [], ["bad", "good"]],
+  ["an `.on` handler of a running task", beside, [], ["bad", "good"]],
   [
     "a branch",
     Job.split("Work", { paid: Workflow.signal("Pay", ({ signal }) => accepts(signal)) }).join(Join.all, (c) =>
@@ -161,6 +167,6 @@ it.live.each<readonly [string, Work, ReadonlyArray<string>, ReadonlyArray<string
     [],
     ["good"]
   ]
-])("skipSignal gets past a signal in %s", ([, Work, before, expected]) =>
+])("`skipSignal` lets a run continue after a signal has blocked it in %s", ([, Work, before, expected]) =>
   Effect.map(play(Work, "skipSignal", [...before, "bad", "good"]), (end) => expect(end).toEqual([1, ...expected]))
 )

@@ -1,4 +1,4 @@
-/** Calls that are branches of a durable run: each is a durable run of its own. */
+/** Child workflows that are called as branches of a durable run. Each child is a durable run of its own. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -61,7 +61,7 @@ const processes = (Copy_: typeof all | typeof first, report: "done" | "full" = "
 
 const status = (key: string) => Effect.map(called(Copy, key), ({ status }) => status)
 
-it.effect("finds its runs again after a crash, and begins none twice", () =>
+it.effect("after a restart, a `forEach` finds its existing child runs and starts none of them twice", () =>
   Effect.gen(function* () {
     const { live, log } = processes(all)
     yield* Effect.gen(function* () {
@@ -80,7 +80,7 @@ it.effect("finds its runs again after a crash, and begins none twice", () =>
   })
 )
 
-it.effect("undoes them with the run that has called them", () =>
+it.effect("a parent that fails after a `forEach` undoes its completed children in reverse order", () =>
   Effect.gen(function* () {
     const { live, log } = processes(all, "full")
     const error = yield* Effect.gen(function* () {
@@ -94,7 +94,7 @@ it.effect("undoes them with the run that has called them", () =>
   })
 )
 
-it.effect("stops those that the strategy does without, and leaves the others", () =>
+it.effect("`Join.any` cancels and undoes the child that is still running, and keeps the winner", () =>
   Effect.gen(function* () {
     const { live, log } = processes(first)
     yield* Effect.gen(function* () {
@@ -109,7 +109,7 @@ it.effect("stops those that the strategy does without, and leaves the others", (
   })
 )
 
-it.effect("cancels them with their caller, also when its process has died before", () =>
+it.effect("cancelling a parent after a restart undoes both its completed and its waiting children", () =>
   Effect.gen(function* () {
     const { live, log } = processes(all)
     yield* Effect.gen(function* () {
@@ -132,7 +132,7 @@ class Folder extends Workflow.define("Folder")
   .exit("Visited", Schema.Int)
   .start("Visit") {}
 
-it.effect("lets a workflow that calls itself go on, however few runs are worked on at once", () =>
+it.effect("a workflow that calls itself recursively completes even with `concurrency: 1`", () =>
   Effect.gen(function* () {
     const folder = Folder.implement({
       Visit: Folder.forEach(

@@ -1,4 +1,4 @@
-/** A child workflow that an operator cancels is one failed piece of work for its parent. */
+/** When an operator cancels a child workflow, its parent sees a single failed call, with the error `RunCancelled`. */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, RunCancelled, Workflow } from "sluice"
@@ -77,28 +77,53 @@ const reported = each.join(Join.allSettled, ({ results, to }) =>
 )
 
 const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, kept: ReadonlyArray<string>]> = [
-  ["`allSettled` counts it", settled, ["RunCancelled"], ["a", "b"]],
-  ["`atLeast` does without it", each.join(Join.atLeast(2), ({ to }) => to.Done([])), [], ["a", "b"]],
-  ["`all` fails with it", each.join(Join.all, ({ to }) => to.Done([])), "RunCancelled", []],
-  ["a catch receives it", one.catchTag("RunCancelled", ({ error, to }) => to.Done([error.workflow])), ["Payout"], []],
-  ["no retry of the state repeats it", one.retry({ times: 2 }), "RunCancelled", []],
-  ["no retry after another failure repeats it", reported.retry({ times: 2 }), ["RunCancelled"], ["a", "b"]],
+  ["`Join.allSettled` reports the child as a failure with `RunCancelled`", settled, ["RunCancelled"], ["a", "b"]],
   [
-    "nor does one for which the run parks",
+    "`Join.atLeast` succeeds if enough other children succeed",
+    each.join(Join.atLeast(2), ({ to }) => to.Done([])),
+    [],
+    ["a", "b"]
+  ],
+  [
+    "`Join.all` fails with `RunCancelled`, and the other children are undone",
+    each.join(Join.all, ({ to }) => to.Done([])),
+    "RunCancelled",
+    []
+  ],
+  [
+    "the parent can handle the cancellation with `catchTag`",
+    one.catchTag("RunCancelled", ({ error, to }) => to.Done([error.workflow])),
+    ["Payout"],
+    []
+  ],
+  ["a `retry` policy on the parent's state does not run the child again", one.retry({ times: 2 }), "RunCancelled", []],
+  [
+    "a retry caused by an unrelated failure does not run the child again",
+    reported.retry({ times: 2 }),
+    ["RunCancelled"],
+    ["a", "b"]
+  ],
+  [
+    "a delayed retry, for which the parent parks, does not run the child again",
     reported.retry({ times: 2, schedule: Schedule.spaced("1 hour") }),
     ["RunCancelled"],
     ["a", "b"]
   ],
-  ["no guard repeats it", one.guard(Effect.retry({ times: 2 })), "RunCancelled", []],
   [
-    "no retry of its branch repeats it",
+    "a guard that retries the call does not run the child again",
+    one.guard(Effect.retry({ times: 2 })),
+    "RunCancelled",
+    []
+  ],
+  [
+    "a `retry` policy on the child's branch does not run the child again",
     each.policy((branch) => branch.retry({ times: 2 })).join(Join.allSettled, ({ to }) => to.Done([])),
     [],
     ["a", "b"]
   ]
 ]
 
-describe.each(durableHosts)("a cancelled child, in %s", (host) => {
+describe.each(durableHosts)("a child that an operator cancels (host: %s)", (host) => {
   it.effect.each(cases)("%s", ([, pay, result, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -108,7 +133,7 @@ describe.each(durableHosts)("a cancelled child, in %s", (host) => {
   )
 
   it.effect.each([{ compensate: false }, { isRefused: true }])(
-    "leaves the others alone if it keeps its step: %o",
+    "the other children are unaffected if the cancelled child's payment is not undone: %o",
     (how) =>
       Effect.gen(function* () {
         const bank = new Bank()

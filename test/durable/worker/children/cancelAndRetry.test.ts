@@ -1,4 +1,7 @@
-/** A child that an operator has cancelled stays cancelled when its batch is repeated, unless the retried run has failed of that. */
+/**
+ * A child that an operator has cancelled stays cancelled when its parent is retried, unless the cancellation itself
+ * made the retried run fail.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, RunCancelled, Workflow } from "sluice"
@@ -29,13 +32,13 @@ class Batch extends define("Batch").start("Pay") {}
 class Month extends define("Month").start("Pay") {}
 
 interface Story {
-  /** The run that is started, and the place that fails for two hours. */
+  /** The workflow that is started. `down` names what fails for the first two hours. */
   readonly top: "Batch" | "Month"
   readonly down?: "join" | "Batch" | "Month" | "b"
   readonly rule?: object
-  /** What repeats the call of the batch within the month, after two hours. */
+  /** The policy of `Month` that calls `Batch` again after two hours. */
   readonly again?: "retry" | "guard"
-  /** Number of times that an operator retries the failed run. Only the last time is after the second hour. */
+  /** Number of times that an operator retries the failed run. Only the last retry comes after the two-hour outage. */
   readonly retries?: number
   readonly hasOtherInput?: true
   /** Whether the operator cancels `b`, too, and the join fails with that cancellation. */
@@ -44,7 +47,7 @@ interface Story {
 
 const hour = 3_600_000
 
-/** Cancels the payout `stuck` after a minute. Returns the first run and the batches at the end. */
+/** Cancels the payout `stuck` after a minute. Returns the final status of the top-level run and of all `Batch` runs. */
 const play = (host: DurableHost, bank: Bank, story: Story) =>
   Effect.gen(function* () {
     const { again, down, failsOfSecond, hasOtherInput, retries = 0, rule = Join.allSettled, top } = story
@@ -111,23 +114,68 @@ const [two, all] = [
 ]
 
 const stories: ReadonlyArray<readonly [what: string, story: Story, status: string, kept: ReadonlyArray<string>]> = [
-  ["stays so if the batch is retried in its state", { top: "Batch", down: "join", retries: 1 }, "done", two],
-  ["stays so if the batch goes back", { top: "Batch", down: "Batch", retries: 1 }, "done", two],
-  ["stays so if its grandparent goes back", { top: "Month", down: "Month", retries: 1 }, "done", two],
-  ["stays so if that happens twice", { top: "Month", down: "Month", retries: 2 }, "done", two],
-  ["stays so if its grandparent is retried in its state", { top: "Month", down: "join", retries: 1 }, "done", two],
-  ["stays so in a `.retry` of its grandparent", { top: "Month", down: "Batch", again: "retry" }, "done", two],
   [
-    "stays so under a guard, if it has failed the batch",
+    "the child stays cancelled if its parent is retried in the state that called it",
+    { top: "Batch", down: "join", retries: 1 },
+    "done",
+    two
+  ],
+  [
+    "the child stays cancelled if its parent is rolled back and retried",
+    { top: "Batch", down: "Batch", retries: 1 },
+    "done",
+    two
+  ],
+  [
+    "the child stays cancelled if its grandparent is rolled back and retried",
+    { top: "Month", down: "Month", retries: 1 },
+    "done",
+    two
+  ],
+  [
+    "the child stays cancelled if its grandparent is rolled back and retried twice",
+    { top: "Month", down: "Month", retries: 2 },
+    "done",
+    two
+  ],
+  [
+    "the child stays cancelled if its grandparent is retried in the state that called the parent",
+    { top: "Month", down: "join", retries: 1 },
+    "done",
+    two
+  ],
+  [
+    "the child stays cancelled if a `.retry` policy of its grandparent calls the parent again",
+    { top: "Month", down: "Batch", again: "retry" },
+    "done",
+    two
+  ],
+  [
+    "the child stays cancelled if its cancellation failed the parent and a guard calls the parent again",
     { top: "Month", rule: Join.all, again: "guard" },
     "failed",
     []
   ],
-  ["is repeated by the retry of a batch that it has failed", { top: "Batch", rule: Join.all, retries: 1 }, "done", all],
-  ["is repeated by that of its grandparent", { top: "Month", rule: Join.all, retries: 1 }, "done", all],
-  ["stays so if a quorum lacks it", { top: "Month", rule: Join.atLeast(3), retries: 1 }, "failed", []],
   [
-    "stays so if another cancellation has failed the batch",
+    "the child runs again if its cancellation failed the parent and an operator retries the parent",
+    { top: "Batch", rule: Join.all, retries: 1 },
+    "done",
+    all
+  ],
+  [
+    "the child runs again if its cancellation failed the grandparent and an operator retries the grandparent",
+    { top: "Month", rule: Join.all, retries: 1 },
+    "done",
+    all
+  ],
+  [
+    "the child stays cancelled on retry even if `Join.atLeast` cannot succeed without it",
+    { top: "Month", rule: Join.atLeast(3), retries: 1 },
+    "failed",
+    []
+  ],
+  [
+    "the child stays cancelled on retry if it was another child's cancellation that failed the parent",
     { top: "Batch", failsOfSecond: true, retries: 1 },
     "done",
     two
@@ -136,7 +184,7 @@ const stories: ReadonlyArray<readonly [what: string, story: Story, status: strin
     Object.entries({ tolerance: Join.allSettled({ failures: 1 }), quorum: Join.atLeast(2) }).map(
       ([name, rule]) =>
         [
-          `stays so in a retried ${top}, if a ${name} has failed of it and an outage`,
+          `the child stays cancelled when workflow ${top} is retried, if a ${name} join failed because another child also failed`,
           { top, rule, down: "b", retries: 1 },
           "done",
           two
@@ -145,7 +193,7 @@ const stories: ReadonlyArray<readonly [what: string, story: Story, status: strin
   )
 ]
 
-describe.each(durableHosts)("a cancelled payout, in %s,", (host) => {
+describe.each(durableHosts)("retrying after an operator has cancelled a child (host: %s)", (host) => {
   it.effect.each(stories)("%s", ([, story, status, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -155,7 +203,7 @@ describe.each(durableHosts)("a cancelled payout, in %s,", (host) => {
     })
   )
 
-  it.effect("blocks a batch that has another input", () =>
+  it.effect("a parent that is called again with a different input is blocked before it calls the cancelled child", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!

@@ -1,4 +1,7 @@
-/** A deadline is ordered with the signals of its own run. So it belongs into the child that takes the signal. */
+/**
+ * A deadline is only ordered relative to the signals of its own run, so it belongs in the child that handles the
+ * signal.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -33,16 +36,20 @@ const work = Durable.work(Layer.provide(Durable.layer(order), Durable.layer(paym
 it.effect.each([
   ["23 hours", "Shipped"],
   ["25 hours", "Expired"]
-] as const)("a signal to the child after %s leads the parent to %s, although no process has run", ([after, exit]) =>
-  Effect.gen(function* () {
-    yield* Durable.start(Order, undefined, { id: "o" })
-    yield* work
-    yield* TestClock.adjust(after)
-    yield* Payment.signal((yield* Durable.get(Order, "o")).callee!, "Settled")
-    yield* TestClock.adjust("1 week")
-    yield* work
-    expect((yield* Durable.get(Order, "o")).state).toBe(exit)
-  }).pipe(
-    Effect.provide(Layer.provideMerge(Layer.merge(Durable.client(Order), Durable.client(Payment)), MemoryJournal.layer))
-  )
+] as const)(
+  "a signal sent after %s to a child with a one-day deadline leads the parent to %s, even if no worker was running",
+  ([after, exit]) =>
+    Effect.gen(function* () {
+      yield* Durable.start(Order, undefined, { id: "o" })
+      yield* work
+      yield* TestClock.adjust(after)
+      yield* Payment.signal((yield* Durable.get(Order, "o")).callee!, "Settled")
+      yield* TestClock.adjust("1 week")
+      yield* work
+      expect((yield* Durable.get(Order, "o")).state).toBe(exit)
+    }).pipe(
+      Effect.provide(
+        Layer.provideMerge(Layer.merge(Durable.client(Order), Durable.client(Payment)), MemoryJournal.layer)
+      )
+    )
 )

@@ -1,4 +1,4 @@
-/** No retry executes the final steps of a callee again under other keys. */
+/** A retry must never repeat a child's final steps under new idempotency keys. */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Logger, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -10,7 +10,10 @@ import { memoryJournal, sqliteJournal } from "../../kinds.ts"
 const define = <const Name extends string>(name: Name) =>
   Workflow.define(name).failure(Schema.Union([CompensationFailed, Schema.String]))
 
-/** What a charge does: it fails before its final state, or fails, hangs or succeeds after it, or goes to a final exit. */
+/**
+ * How the child behaves: it fails before its final state; or it fails, hangs or succeeds after that state; or it goes
+ * to a final exit.
+ */
 const Way = Schema.Literals(["early", "fails", "hangs", "succeeds", "exits"])
 
 class Charge extends define("Charge")
@@ -112,42 +115,47 @@ const over = (journal: Durable.Journal) => Layer.merge(Layer.succeed(Durable.Jou
 const textOf = (exit: Exit.Exit<{ readonly payload: string }, unknown> | undefined) =>
   exit && (Exit.isSuccess(exit) ? exit.value.payload : Cause.pretty(exit.cause))
 
-const refused = /has final steps, which a new run would execute again/
+const rejection = /has final steps, which a new run would execute again/
 
 describe.each([
   ["call", "early", 1, /down/],
-  ["call", "fails", 1, refused],
+  ["call", "fails", 1, rejection],
   ["call", "hangs", 1, /^late$/],
   ["nested", "early", 1, /down/],
-  ["nested", "fails", 1, refused],
+  ["nested", "fails", 1, rejection],
   ["nested", "hangs", 1, /^late$/],
-  ["join", "succeeds", 1, refused],
+  ["join", "succeeds", 1, rejection],
   ["join", "exits", 1, /down/],
-  ["branch", "fails", 1, refused]
-] as const)("a retry of %s, whose callee %s", (place, way, charges, end) => {
-  it.effect("in memory", () =>
-    Effect.gen(function* () {
-      const { inMemory, keys } = setUp()
-      const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
-      assert.match(textOf(exit)!, end)
-      assert.strictEqual(keys.size, charges)
-    })
-  )
+  ["branch", "fails", 1, rejection]
+] as const)(
+  "retrying a child that has a final state (parent's step: %s, child's behaviour: %s)",
+  (place, way, charges, end) => {
+    it.effect("an in-memory parent never charges under a second idempotency key", () =>
+      Effect.gen(function* () {
+        const { inMemory, keys } = setUp()
+        const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
+        assert.match(textOf(exit)!, end)
+        assert.strictEqual(keys.size, charges)
+      })
+    )
 
-  it.effect.each([false, true])("in a journal, with deaths: %s", (dies) =>
-    Effect.gen(function* () {
-      const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
-      const exit = yield* Effect.gen(function* () {
-        yield* keepUp(memory, durable, undefined, everywhere([dies]))
-        yield* Durable.start(Order, [place, way], { id: "o" })
-        yield* Effect.sleep("10 days")
-        return yield* Effect.exit(Durable.wait(Order, "o"))
-      }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
-      assert.match(textOf(exit)!, end)
-      assert.strictEqual(keys.size, charges)
-    })
-  )
-})
+    it.effect.each([false, true])(
+      "a durable parent never charges under a second idempotency key (with crashes: %s)",
+      (hasCrashes) =>
+        Effect.gen(function* () {
+          const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
+          const exit = yield* Effect.gen(function* () {
+            yield* keepUp(memory, durable, undefined, everywhere([hasCrashes]))
+            yield* Durable.start(Order, [place, way], { id: "o" })
+            yield* Effect.sleep("10 days")
+            return yield* Effect.exit(Durable.wait(Order, "o"))
+          }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
+          assert.match(textOf(exit)!, end)
+          assert.strictEqual(keys.size, charges)
+        })
+    )
+  }
+)
 
 it.effect.each([
   ["ship", "exits", false],
@@ -156,38 +164,42 @@ it.effect.each([
   ["ship", "hangs", true],
   ["nested", "hangs", true],
   ["join", "succeeds", true]
-] as const)("`Durable.retry` refuses after deaths: %s, %s", ([place, way, cancels]) =>
-  Effect.gen(function* () {
-    const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
-    const error = yield* Effect.gen(function* () {
-      yield* keepUp(memory, durable, undefined, everywhere())
-      yield* Durable.start(Order, [place, way], { id: "o" })
-      yield* Effect.sleep("30 minutes")
-      if (cancels) yield* Durable.cancel(Order, "o")
-      yield* Effect.sleep("10 days")
-      return yield* Effect.flip(Durable.retry(Order, "o"))
-    }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
-    assert.match(error!.message, /would repeat the final steps .* Use `from` .* or `visit: \d`/)
-    assert.strictEqual(keys.size, 1)
-  })
+] as const)(
+  "`Durable.retry` is rejected if it would repeat a child's final steps (parent's step: %s, child's behaviour: %s)",
+  ([place, way, cancels]) =>
+    Effect.gen(function* () {
+      const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
+      const error = yield* Effect.gen(function* () {
+        yield* keepUp(memory, durable, undefined, everywhere())
+        yield* Durable.start(Order, [place, way], { id: "o" })
+        yield* Effect.sleep("30 minutes")
+        if (cancels) yield* Durable.cancel(Order, "o")
+        yield* Effect.sleep("10 days")
+        return yield* Effect.flip(Durable.retry(Order, "o"))
+      }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
+      assert.match(error!.message, /would repeat the final steps .* Use `from` .* or `visit: \d`/)
+      assert.strictEqual(keys.size, 1)
+    })
 )
 
 it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("an operator continues after the call, or repeats it on purpose, in %s", ([, kind]) =>
-  Effect.gen(function* () {
-    const { durable, keys } = setUp()
-    const journal = yield* yield* kind
-    const ended = Effect.exit(Durable.wait(Order, "o"))
-    yield* Effect.gen(function* () {
-      yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
-      assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
-      yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
-      yield* Effect.andThen(Durable.retry(Order, "o"), ended)
-      assert.strictEqual(keys.size, 1)
-      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
-      assert.strictEqual(keys.size, 2)
-    }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
-  })
+] as const)(
+  "an operator can skip past a child's final steps with `from`, or repeat them deliberately with `visit` (journal: %s)",
+  ([, kind]) =>
+    Effect.gen(function* () {
+      const { durable, keys } = setUp()
+      const journal = yield* yield* kind
+      const ended = Effect.exit(Durable.wait(Order, "o"))
+      yield* Effect.gen(function* () {
+        yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
+        assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
+        yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
+        yield* Effect.andThen(Durable.retry(Order, "o"), ended)
+        assert.strictEqual(keys.size, 1)
+        yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
+        assert.strictEqual(keys.size, 2)
+      }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
+    })
 )

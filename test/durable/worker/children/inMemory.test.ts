@@ -1,4 +1,4 @@
-/** Steps of a callee in memory, when the process of its durable caller dies. */
+/** What happens to the completed steps of an in-memory child when the process of its durable parent crashes. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, DateTime, Effect, Exit, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -50,7 +50,10 @@ const slowly = { Confirm: pay, Settle: pay }
 
 const order = Order.implement({ Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() }) })
 
-/** Starts an order, and kills its process after five seconds. `then` comes before the next process. */
+/**
+ * Starts an order, and kills its process after five seconds. `then` says whether to cancel the run before the next
+ * process starts.
+ */
 const killed = <E>(
   first: Layer.Layer<Order, E, Durable.Journal>,
   then: "cancel" | "continue",
@@ -78,7 +81,7 @@ const killed = <E>(
   )
 }
 
-describe("a callee in memory whose process dies", () => {
+describe("an in-memory child whose durable parent's process crashes", () => {
   const charging = ({ charge, refund }: ReturnType<typeof partner>, isFinal = false) =>
     Payment.implement({
       Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context, isFinal))).compensate({
@@ -88,7 +91,7 @@ describe("a callee in memory whose process dies", () => {
       ...slowly
     })
 
-  it.effect("is undone with its payload, its input and its store if the run is cancelled", () =>
+  it.effect("cancelling the parent calls the child's compensation with the original payload, input and store", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       const payment = Payment.implement({
@@ -107,50 +110,58 @@ describe("a callee in memory whose process dies", () => {
     })
   )
 
-  it.effect("keeps its charge if the run continues, also if a deploy has made the callee durable", () =>
-    Effect.gen(function* () {
-      for (const provide of [Workflow.layer, Durable.layer]) {
+  it.effect(
+    "the child's payment is neither repeated nor refunded when the parent continues, even if a deploy made the child durable",
+    () =>
+      Effect.gen(function* () {
+        for (const provide of [Workflow.layer, Durable.layer]) {
+          const bank = partner()
+          const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+          const next = Layer.provide(Durable.layer(order), (provide as typeof Durable.layer)(charging(bank)))
+          expect(yield* killed(first, "continue", next)).toMatchObject({ status: "done", left: 0 })
+          expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+        }
+      })
+  )
+
+  it.effect(
+    "the child's payment is refunded if a deploy makes the child durable and its new run fails before paying",
+    () =>
+      Effect.gen(function* () {
         const bank = partner()
         const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
-        const next = Layer.provide(Durable.layer(order), (provide as typeof Durable.layer)(charging(bank)))
-        expect(yield* killed(first, "continue", next)).toMatchObject({ status: "done", left: 0 })
-        expect([bank.charges.size, bank.refunds]).toEqual([1, []])
-      }
-    })
-  )
-
-  it.effect("is undone if a deploy has made it durable, and it does not charge again", () =>
-    Effect.gen(function* () {
-      const bank = partner()
-      const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
-      const free = charging({ ...bank, charge: () => Effect.die("sold out") })
-      expect(yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))).toMatchObject({
-        status: "failed",
-        left: 0
-      })
-      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
-    })
-  )
-
-  it.effect.each(["shutdown", "termination"])("undoes nothing at a %s, either", (end) =>
-    Effect.gen(function* () {
-      const bank = partner()
-      const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), Workflow.layer(charging(bank)))
-      const status = yield* beside(Durable.client(Order), layer, (up, memory) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Order, undefined)
-          yield* Effect.scoped(Effect.andThen(upUntilStop(layer, memory), Effect.sleep("5 seconds")))
-          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
-          if (end === "termination") yield* Durable.cancel(Order, id, { compensate: false })
-          yield* Effect.exit(Durable.wait(Order, id))
-          return (yield* Durable.get(Order, id)).status
+        const free = charging({ ...bank, charge: () => Effect.die("sold out") })
+        expect(
+          yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))
+        ).toMatchObject({
+          status: "failed",
+          left: 0
         })
-      )
-      expect([status, bank.charges.size, bank.refunds]).toEqual([end === "shutdown" ? "done" : "cancelled", 1, []])
-    })
+        expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+      })
   )
 
-  it.effect("keeps a charge that a final state has followed", () =>
+  it.effect.each(["shutdown", "termination"])(
+    "the child's payment is not refunded when the run is interrupted by a %s",
+    (end) =>
+      Effect.gen(function* () {
+        const bank = partner()
+        const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), Workflow.layer(charging(bank)))
+        const status = yield* beside(Durable.client(Order), layer, (up, memory) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Order, undefined)
+            yield* Effect.scoped(Effect.andThen(upUntilStop(layer, memory), Effect.sleep("5 seconds")))
+            yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+            if (end === "termination") yield* Durable.cancel(Order, id, { compensate: false })
+            yield* Effect.exit(Durable.wait(Order, id))
+            return (yield* Durable.get(Order, id)).status
+          })
+        )
+        expect([status, bank.charges.size, bank.refunds]).toEqual([end === "shutdown" ? "done" : "cancelled", 1, []])
+      })
+  )
+
+  it.effect("cancelling the parent does not refund a payment if the child had already reached a final state", () =>
     Effect.gen(function* () {
       const bank = partner()
       const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
@@ -159,7 +170,7 @@ describe("a callee in memory whose process dies", () => {
     })
   )
 
-  it.effect("undoes the items that it does not charge again, also behind another callee", () =>
+  it.effect("a restarted grandchild undoes the `forEach` items that are no longer in its list", () =>
     Effect.gen(function* () {
       const { charge, charges, refund } = partner()
       const lists = [
@@ -193,7 +204,7 @@ describe("a callee in memory whose process dies", () => {
     })
   )
 
-  it.effect("undoes the durable run that it has called", () =>
+  it.effect("cancelling the parent undoes a durable run that the in-memory child had called", () =>
     Effect.gen(function* () {
       const bank = partner()
       const checkout = Checkout.implement({
@@ -202,48 +213,52 @@ describe("a callee in memory whose process dies", () => {
       const outer = Order.implement({
         Pay: Workflow.call(Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
       })
-      const callees = Layer.provide(Workflow.layer(checkout), Durable.layer(charging(bank)))
-      expect(yield* killed(Layer.provide(Durable.layer(outer), callees), "cancel")).toMatchObject({
+      const children = Layer.provide(Workflow.layer(checkout), Durable.layer(charging(bank)))
+      expect(yield* killed(Layer.provide(Durable.layer(outer), children), "cancel")).toMatchObject({
         status: "cancelled"
       })
       expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
     })
   )
 
-  it.effect("fails the run, and names the key, if a compensation reads a value that no journal can store", () =>
-    Effect.gen(function* () {
-      const { charge, charges } = partner()
-      const payment = Payment.implement({
-        Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
-          .compensate({ card: ({ value }) => value.cancel() })
-          .join(Join.all, (context) => next(context)),
-        ...slowly
+  it.effect(
+    "the parent fails with an error naming the idempotency key if a compensation needs a value that could not be stored",
+    () =>
+      Effect.gen(function* () {
+        const { charge, charges } = partner()
+        const payment = Payment.implement({
+          Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
+            .compensate({ card: ({ value }) => value.cancel() })
+            .join(Join.all, (context) => next(context)),
+          ...slowly
+        })
+        const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+        expect(ended).toMatchObject({ status: "failed", left: 1 })
+        expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
       })
-      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
-      expect(ended).toMatchObject({ status: "failed", left: 1 })
-      expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
-    })
   )
 
-  it.effect("gives no compensation the key of one that the dead process has used", () =>
-    Effect.gen(function* () {
-      const undone: Array<readonly [key: string, work: string]> = []
-      const payment = Payment.implement({
-        Charge: Payment.task("Charge", (context) =>
-          undone.length < 6 ? Effect.fail("declined") : Effect.succeed(next(context))
-        )
-          .compensate({}, { unfinished: ({ run }) => void undone.push([run.idempotencyKey, run.workKey]) })
-          .retry({ schedule: Schedule.spaced("2 seconds") })
-          .catch(Effect.die),
-        ...slowly
+  it.effect(
+    "compensations after the crash never reuse the idempotency key of a compensation from before the crash",
+    () =>
+      Effect.gen(function* () {
+        const undone: Array<readonly [key: string, work: string]> = []
+        const payment = Payment.implement({
+          Charge: Payment.task("Charge", (context) =>
+            undone.length < 6 ? Effect.fail("declined") : Effect.succeed(next(context))
+          )
+            .compensate({}, { unfinished: ({ run }) => void undone.push([run.idempotencyKey, run.workKey]) })
+            .retry({ schedule: Schedule.spaced("2 seconds") })
+            .catch(Effect.die),
+          ...slowly
+        })
+        const layer = Layer.provide(Durable.layer(order), Workflow.layer(payment))
+        expect(yield* killed(layer, "continue")).toMatchObject({ status: "done" })
+        expect([0, 1].map((part) => new Set(undone.map((keys) => keys[part])).size)).toEqual([6, 6])
       })
-      const layer = Layer.provide(Durable.layer(order), Workflow.layer(payment))
-      expect(yield* killed(layer, "continue")).toMatchObject({ status: "done" })
-      expect([0, 1].map((part) => new Set(undone.map((keys) => keys[part])).size)).toEqual([6, 6])
-    })
   )
 
-  it.effect("does not hide a poison run by repeating its steps", () => {
+  it.effect("a run that keeps crashing is blocked, even though its child completes a step after every restart", () => {
     const { charge, refund } = partner()
     const payment = Payment.implement({
       Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
@@ -264,9 +279,9 @@ describe("a callee in memory whose process dies", () => {
 })
 
 describe.each([
-  ["in memory", Workflow.layer as unknown as typeof Durable.layer],
-  ["that is durable", Durable.layer]
-])("a callee %s whose first refund fails", (_, provide) => {
+  ["an in-memory", Workflow.layer as unknown as typeof Durable.layer],
+  ["a durable", Durable.layer]
+])("%s child whose compensation fails the first time", (_, provide) => {
   const call = Order.task(
     "Pay",
     Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
@@ -274,32 +289,38 @@ describe.each([
 
   it.effect.each([
     ["a retry", call.retry({ times: 1 }), Effect.die("no van")],
-    ["a hedge and a cancellation", call.guard((work) => Effect.race(work, Effect.delay(work, 10))), Effect.never]
-  ] as const)("fails its caller despite %s, and `undoAgain` of the caller refunds it", ([, Pay, confirm]) =>
-    Effect.gen(function* () {
-      const { charge, charges, refund } = partner()
-      let refunds = 0
-      const payment = Payment.implement({
-        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate({
-          Confirm: (context) => (refunds++ === 0 ? Effect.die("down") : refund(context))
-        }),
-        Confirm: (context) => Effect.andThen(confirm, pay(context)),
-        Settle: pay
-      })
-      const layer = Layer.provide(Durable.layer(Order.implement({ Pay })), provide(payment))
-      const seen = yield* beside(Durable.client(Order), layer, (up) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Order, undefined)
-          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
-          yield* Effect.ignore(Durable.cancel(Order, id))
-          yield* Effect.exit(Durable.wait(Order, id))
-          const before = [(yield* Durable.get(Order, id)).status, charges.size]
-          yield* Durable.undoAgain(Order, id)
-          yield* Effect.exit(Durable.wait(Order, id))
-          return [...before, charges.size, (yield* Durable.toUndo(Order, id)).length]
+    [
+      "being cancelled while a guard races two calls",
+      call.guard((work) => Effect.race(work, Effect.delay(work, 10))),
+      Effect.never
+    ]
+  ] as const)(
+    "the parent fails despite %s, and `undoAgain` on the parent completes the child's refund",
+    ([, Pay, confirm]) =>
+      Effect.gen(function* () {
+        const { charge, charges, refund } = partner()
+        let refunds = 0
+        const payment = Payment.implement({
+          Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate({
+            Confirm: (context) => (refunds++ === 0 ? Effect.die("down") : refund(context))
+          }),
+          Confirm: (context) => Effect.andThen(confirm, pay(context)),
+          Settle: pay
         })
-      )
-      expect(seen).toEqual(["failed", 1, 0, 0])
-    })
+        const layer = Layer.provide(Durable.layer(Order.implement({ Pay })), provide(payment))
+        const seen = yield* beside(Durable.client(Order), layer, (up) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Order, undefined)
+            yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+            yield* Effect.ignore(Durable.cancel(Order, id))
+            yield* Effect.exit(Durable.wait(Order, id))
+            const before = [(yield* Durable.get(Order, id)).status, charges.size]
+            yield* Durable.undoAgain(Order, id)
+            yield* Effect.exit(Durable.wait(Order, id))
+            return [...before, charges.size, (yield* Durable.toUndo(Order, id)).length]
+          })
+        )
+        expect(seen).toEqual(["failed", 1, 0, 0])
+      })
   )
 })

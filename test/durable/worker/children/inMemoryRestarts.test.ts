@@ -1,4 +1,7 @@
-/** A child in memory starts again after a restart. Its parent names each step that it undoes because the child has not repeated it. */
+/**
+ * An in-memory child starts from the beginning after a restart. Its parent undoes each step that the child does not
+ * repeat, and names that step in a warning.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -19,7 +22,7 @@ class Month extends Workflow.define("Month")
   .exit("Done", Schema.Void, { final: true })
   .start("Close") {}
 
-const callers = {
+const parentHandlers = {
   state: Month.task(
     "Close",
     Workflow.call(Payroll, () => undefined, { Done: ({ to }) => to.Done() })
@@ -31,8 +34,16 @@ const callers = {
   ).join(Join.all, ({ to }) => to.Done())
 }
 
-/** Ends the process during the report. Returns the payments whose keys the warnings of the next process have. */
-const restarted = (office: Office, caller: keyof typeof callers, end: End, list: () => ReadonlyArray<string>) =>
+/**
+ * Ends the process during the `Report` state. Returns the payments whose idempotency keys appear in the next process's
+ * warnings.
+ */
+const restarted = (
+  office: Office,
+  callSite: keyof typeof parentHandlers,
+  end: End,
+  list: () => ReadonlyArray<string>
+) =>
   Effect.gen(function* () {
     const names = new Map<string, string>()
     const pay = (name: string, context: Context) => {
@@ -46,7 +57,7 @@ const restarted = (office: Office, caller: keyof typeof callers, end: End, list:
       Report: (c) => Effect.as(pay("report", c), c.to.Done())
     })
     const layer = Layer.provide(
-      Durable.layer(Month.implement({ Close: callers[caller] }), options),
+      Durable.layer(Month.implement({ Close: parentHandlers[callSite] }), options),
       Workflow.layer(payroll)
     )
     office.hanging.add("report")
@@ -57,44 +68,51 @@ const restarted = (office: Office, caller: keyof typeof callers, end: End, list:
     return keys.map((key) => names.get(key)).sort()
   })
 
-describe.each(["state", "item"] as const)("a child in memory of one %s", (caller) => {
-  it.effect.each(ends)("has a warning for each payment that it passes over after a %s", (end) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
-      assert.deepStrictEqual(yield* restarted(office, caller, end, list), ["a", "c"])
-      office.bank.check("b", "report")
-    })
-  )
-
-  it.effect.each(ends)("has none if it repeats all payments after a %s", (end) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      assert.deepStrictEqual(yield* restarted(office, caller, end, () => ["a", "b"]), [])
-      office.bank.check("a", "b", "report")
-    })
-  )
-})
-
-it.effect("the warning names a durable run that a child in memory does not call again", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const payroll = Payroll.implement({
-      Pay: Payroll.forEach(
-        "Pay",
-        () => (office.paid.has("a") ? [] : ["a"]),
-        Workflow.call(Transfer, ({ item }) => ({ to: item }))
-      ).join(Join.all, ({ to }) => to.Report()),
-      Report: (c) => Effect.as(office.pay("report", c), c.to.Done())
-    })
-    const layer = Durable.layer(Month.implement({ Close: callers.state }), options).pipe(
-      Layer.provide(Workflow.layer(payroll)),
-      Layer.provideMerge(Durable.layer(office.transfer(), options))
+describe.each(["state", "item"] as const)(
+  "restarting an in-memory child that is called by a parent's %s",
+  (callSite) => {
+    it.effect.each(ends)(
+      "after a %s, the parent undoes and warns about each payment that the child does not repeat",
+      (end) =>
+        Effect.gen(function* () {
+          const office = new Office()
+          const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
+          assert.deepStrictEqual(yield* restarted(office, callSite, end, list), ["a", "c"])
+          office.bank.check("b", "report")
+        })
     )
-    office.hanging.add("report")
-    yield* office.process(layer, Durable.start(Month, undefined), "crash")
-    const [transfer] = yield* office.process(layer, Effect.andThen(minute, Durable.list(Transfer)))
-    assert.include(office.warnings.join(), `undoes the steps of run '${transfer!.id}' of workflow 'Transfer'`)
-    office.bank.check("fee a", "report")
-  })
+
+    it.effect.each(ends)("after a %s, there is no warning if the child repeats all of its payments", (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        assert.deepStrictEqual(yield* restarted(office, callSite, end, () => ["a", "b"]), [])
+        office.bank.check("a", "b", "report")
+      })
+    )
+  }
+)
+
+it.effect(
+  "if a restarted in-memory child no longer calls a durable grandchild, the grandchild is undone and named in a warning",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const payroll = Payroll.implement({
+        Pay: Payroll.forEach(
+          "Pay",
+          () => (office.paid.has("a") ? [] : ["a"]),
+          Workflow.call(Transfer, ({ item }) => ({ to: item }))
+        ).join(Join.all, ({ to }) => to.Report()),
+        Report: (c) => Effect.as(office.pay("report", c), c.to.Done())
+      })
+      const layer = Durable.layer(Month.implement({ Close: parentHandlers.state }), options).pipe(
+        Layer.provide(Workflow.layer(payroll)),
+        Layer.provideMerge(Durable.layer(office.transfer(), options))
+      )
+      office.hanging.add("report")
+      yield* office.process(layer, Durable.start(Month, undefined), "crash")
+      const [transfer] = yield* office.process(layer, Effect.andThen(minute, Durable.list(Transfer)))
+      assert.include(office.warnings.join(), `undoes the steps of run '${transfer!.id}' of workflow 'Transfer'`)
+      office.bank.check("fee a", "report")
+    })
 )

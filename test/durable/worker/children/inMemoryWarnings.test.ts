@@ -1,4 +1,7 @@
-/** A callee in memory with steps to undo has limits within a durable run, so its caller warns before it works. */
+/**
+ * A durable run can only partly protect the compensations of an in-memory child, so the parent warns before the child
+ * starts.
+ */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
@@ -16,7 +19,10 @@ class Order extends define("Order") {}
 class Checkout extends define("Checkout") {}
 class Payment extends define("Payment") {}
 
-/** Runs an order twice, which calls a checkout, which calls a payment. Returns the charges, and the beginnings of the log lines. */
+/**
+ * Runs Order twice. Order calls Checkout, which calls Payment. Returns the charges and the start of each log line, in
+ * order.
+ */
 const twice = (durable: ReadonlyArray<"Order" | "Checkout" | "Payment">, hasRefund = true) =>
   Effect.gen(function* () {
     const log: Array<string> = []
@@ -45,11 +51,13 @@ it.live.each([
   [["Order", "Checkout"], "Durable workflow 'Checkout' calls 'Payment'"],
   [["Order"], "Durable workflow 'Order' calls 'Payment'"],
   [["Order", "Payment"], "Durable workflow 'Order' calls 'Checkout'"]
-] as const)("warns once, before the work, of steps that only memory has: %s", ([durable, warning]) =>
-  Effect.map(twice(durable), (log) => assert.deepStrictEqual(log, [warning, "charge", "charge"]))
+] as const)(
+  "a durable parent warns once before calling an in-memory child that has steps to undo (durable workflows: %s)",
+  ([durable, warning]) =>
+    Effect.map(twice(durable), (log) => assert.deepStrictEqual(log, [warning, "charge", "charge"]))
 )
 
-it.live("does not warn if all or none are durable, or if the callee has nothing to undo", () =>
+it.live("there is no warning if all or none of the workflows are durable, or if the child has no compensation", () =>
   Effect.gen(function* () {
     for (const log of yield* Effect.all([twice(["Order", "Checkout", "Payment"]), twice([]), twice(["Order"], false)]))
       assert.deepStrictEqual(log, ["charge", "charge"])
@@ -70,21 +78,23 @@ class Bill extends Workflow.define("Bill")
   .exit("Paid")
   .start("Charge") {}
 
-it.live("a delayed transition to a final state with `.on` makes the steps of a child in memory final", () =>
-  Effect.gen(function* () {
-    let refunds = 0
-    const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
-    const plan = Plan.implement({
-      Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
-      Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
+it.live(
+  "an in-memory child is not undone when its parent makes a delayed transition to a final state with an `.on` handler",
+  () =>
+    Effect.gen(function* () {
+      let refunds = 0
+      const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
+      const plan = Plan.implement({
+        Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
+        Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
+      })
+      const layer = Durable.layer(plan).pipe(
+        Layer.provide([
+          Workflow.layer(Bill.implement({ Charge })),
+          Layer.succeed(Durable.Journal, make()),
+          Logger.layer([])
+        ])
+      )
+      assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
     })
-    const layer = Durable.layer(plan).pipe(
-      Layer.provide([
-        Workflow.layer(Bill.implement({ Charge })),
-        Layer.succeed(Durable.Journal, make()),
-        Logger.layer([])
-      ])
-    )
-    assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
-  })
 )

@@ -1,4 +1,7 @@
-/** A child in memory that uses no key is never in doubt, whatever its payloads and items are. */
+/**
+ * An in-memory child that uses no idempotency key never blocks its parent as ambiguous work, whatever its payloads and
+ * items are.
+ */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -35,7 +38,10 @@ const calls = {
     ).join(Join.all, ({ to }) => to.Ok())
 }
 
-/** The first process stops while the tax is asked for. The next one has another rate, and gives the child another input. */
+/**
+ * The first process stops while the tax lookup is in flight. The next process gets a different rate, so the child gets
+ * a different input.
+ */
 const restarted = (
   office: Office,
   AddTax: object,
@@ -56,43 +62,49 @@ const restarted = (
   )
 }
 
-it.effect.each(Object.entries(calls))("%s with another payload continues if no key is read", ([, AddTax]) =>
-  Effect.gen(function* () {
-    let asked = 0
-    const run = yield* restarted(new Office(), AddTax(), () => (asked++ === 0 ? Effect.never : Effect.void))
-    assert.deepStrictEqual([run.status, asked], ["done", 2])
-  })
-)
-
-it.effect.each(Object.entries(calls))("%s with another payload is blocked if it pays", ([, AddTax]) =>
-  Effect.gen(function* () {
-    const office = new Office()
-    office.hanging.add("tax")
-    assertBlocked(yield* restarted(office, AddTax(), (c) => office.pay("tax", c)), /another (input|payload)/)
-    office.bank.check("tax")
-  })
-)
-
-it.effect("items whose function cannot see its key are not read", () =>
-  Effect.gen(function* () {
-    let reads = 0
-    const item = {
-      get content() {
-        return ++reads
-      }
-    }
-    const quote = Quote.implement({
-      Rate: ({ to }) => to.AddTax(1),
-      AddTax: Quote.forEach(
-        "AddTax",
-        () => [item],
-        ({ index }) => index
-      ).join(Join.all, ({ to }) => to.Ok())
+it.effect.each(Object.entries(calls))(
+  "a restarted in-memory child whose payload has changed continues if no idempotency key was read (step: %s)",
+  ([, AddTax]) =>
+    Effect.gen(function* () {
+      let lookups = 0
+      const run = yield* restarted(new Office(), AddTax(), () => (lookups++ === 0 ? Effect.never : Effect.void))
+      assert.deepStrictEqual([run.status, lookups], ["done", 2])
     })
-    const order = Order.implement({ Price: Workflow.call(Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
-    const layer = Layer.provide(Durable.layer(order, options), Workflow.layer(quote))
-    const run = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Durable.wait(Order, "o"))
-    yield* new Office().process(layer, run)
-    assert.strictEqual(reads, 0)
-  })
+)
+
+it.effect.each(Object.entries(calls))(
+  "a restarted in-memory child whose payload has changed blocks the run if an idempotency key was used (step: %s)",
+  ([, AddTax]) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      office.hanging.add("tax")
+      assertBlocked(yield* restarted(office, AddTax(), (c) => office.pay("tax", c)), /another (input|payload)/)
+      office.bank.check("tax")
+    })
+)
+
+it.effect(
+  "the engine does not read the properties of `forEach` items if their handler cannot access the idempotency key",
+  () =>
+    Effect.gen(function* () {
+      let reads = 0
+      const item = {
+        get content() {
+          return ++reads
+        }
+      }
+      const quote = Quote.implement({
+        Rate: ({ to }) => to.AddTax(1),
+        AddTax: Quote.forEach(
+          "AddTax",
+          () => [item],
+          ({ index }) => index
+        ).join(Join.all, ({ to }) => to.Ok())
+      })
+      const order = Order.implement({ Price: Workflow.call(Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
+      const layer = Layer.provide(Durable.layer(order, options), Workflow.layer(quote))
+      const run = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Durable.wait(Order, "o"))
+      yield* new Office().process(layer, run)
+      assert.strictEqual(reads, 0)
+    })
 )

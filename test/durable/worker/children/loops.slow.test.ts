@@ -1,4 +1,7 @@
-/** A loop calls a child in each round. A retry repeats the loop with another payload, so that no round is known to be the same. */
+/**
+ * A loop calls a child in each iteration. A retry repeats the loop with a different payload, so the engine cannot tell
+ * which iterations are repeats.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
@@ -22,34 +25,37 @@ class Plan extends Workflow.define("Plan")
   .failure(CompensationFailed)
   .start("Reserve") {}
 
-it.live.each([0, 1, 2])("the charge of month %i blocks its repetition", (paidMonth) => {
-  const keys: Array<string> = []
-  let holds = 0
-  const bill = Bill.implement({
-    Decide: ({ payload, to }) => (payload.month === paidMonth ? to.Charge(payload) : to.Done()),
-    Charge: ({ run, to }) => {
-      keys.push(run.idempotencyKey)
-      return to.Done()
-    }
-  })
-  const plan = Plan.implement({
-    Reserve: Plan.task("Reserve", ({ to }) => to.Month({ month: 0, hold: ++holds })).compensate({
-      Month: () => Effect.void
-    }),
-    Month: Workflow.call(Bill, ({ payload }) => payload, {
-      Done: ({ payload, to }) => (payload.month < 2 ? to.Month({ ...payload, month: payload.month + 1 }) : to.Close())
-    }),
-    Close: ({ to }) => (holds === 1 ? Effect.die("down") : Effect.succeed(to.Done()))
-  })
-  return Effect.gen(function* () {
-    const id = yield* Durable.start(Plan, undefined)
-    yield* Effect.exit(Durable.wait(Plan, id))
-    yield* Durable.retry(Plan, id)
-    yield* until(Durable.list(Bill, { status: "blocked" }), (runs) => runs.length > 0 || keys.length > 1)
-    expect(keys).toHaveLength(1)
-  }).pipe(
-    Effect.provide(
-      Durable.layer(plan).pipe(Layer.provideMerge(Durable.layer(bill)), Layer.provide(MemoryJournal.layer))
+it.live.each([0, 1, 2])(
+  "a retried loop with a changed payload is blocked before its child charges for month %i a second time",
+  (paidMonth) => {
+    const keys: Array<string> = []
+    let holds = 0
+    const bill = Bill.implement({
+      Decide: ({ payload, to }) => (payload.month === paidMonth ? to.Charge(payload) : to.Done()),
+      Charge: ({ run, to }) => {
+        keys.push(run.idempotencyKey)
+        return to.Done()
+      }
+    })
+    const plan = Plan.implement({
+      Reserve: Plan.task("Reserve", ({ to }) => to.Month({ month: 0, hold: ++holds })).compensate({
+        Month: () => Effect.void
+      }),
+      Month: Workflow.call(Bill, ({ payload }) => payload, {
+        Done: ({ payload, to }) => (payload.month < 2 ? to.Month({ ...payload, month: payload.month + 1 }) : to.Close())
+      }),
+      Close: ({ to }) => (holds === 1 ? Effect.die("down") : Effect.succeed(to.Done()))
+    })
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Plan, undefined)
+      yield* Effect.exit(Durable.wait(Plan, id))
+      yield* Durable.retry(Plan, id)
+      yield* until(Durable.list(Bill, { status: "blocked" }), (runs) => runs.length > 0 || keys.length > 1)
+      expect(keys).toHaveLength(1)
+    }).pipe(
+      Effect.provide(
+        Durable.layer(plan).pipe(Layer.provideMerge(Durable.layer(bill)), Layer.provide(MemoryJournal.layer))
+      )
     )
-  )
-})
+  }
+)

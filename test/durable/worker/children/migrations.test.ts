@@ -1,4 +1,4 @@
-/** A migration to an exit leaves no child at work. */
+/** A migration that moves a parent to an exit must not leave its child running. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -44,7 +44,7 @@ const second = Layer.provideMerge(
 const start = Durable.start(V1, undefined, { id: "o" })
 const after = (minutes: number) => Effect.andThen(Effect.replicateEffect(minute, minutes), Durable.get(V2, "o"))
 
-it.effect("a parent that waits for its child ends at the exit when the child has ended", () =>
+it.effect("a parent that is migrated to an exit ends only after its running child has ended", () =>
   Effect.gen(function* () {
     const office = new Office()
     yield* office.process(first("1 hour"), start)
@@ -53,11 +53,16 @@ it.effect("a parent that waits for its child ends at the exit when the child has
   })
 )
 
-it.effect("a parent whose timeout comes before the end of its child is blocked, until a retry after that", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    yield* office.process(first("5 minutes"), start)
-    assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
-    assert.strictEqual((yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status, "done")
-  })
+it.effect(
+  "a parent that is migrated to an exit is blocked if it times out before its child ends, and can be retried afterwards",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      yield* office.process(first("5 minutes"), start)
+      assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
+      assert.strictEqual(
+        (yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status,
+        "done"
+      )
+    })
 )

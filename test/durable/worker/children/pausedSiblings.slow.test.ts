@@ -36,15 +36,20 @@ const outcomesOf = (report: Result & { readonly crashes: ReadonlyArray<Result> }
 const quietly = Effect.provide(Logger.layer([]))
 
 it.live.each([
-  { when: "one order fails", All: allOrders, last: "fails", outcome: "failed: kept , shipped " },
-  { when: "the state times out", All: allOrders.timeout("10 seconds"), last: "c", outcome: "failed: kept , shipped " },
+  { when: "one child fails", All: allOrders, last: "fails", outcome: "failed: kept , shipped " },
   {
-    when: "one order wins",
+    when: "the parent's state times out",
+    All: allOrders.timeout("10 seconds"),
+    last: "c",
+    outcome: "failed: kept , shipped "
+  },
+  {
+    when: "one child wins the race",
     All: firstOrder,
     last: "wins",
     outcome: "done: kept wins, shipped wins"
   }
-])("no other order ships when $when, wherever the process crashes", ({ All, last, outcome }) =>
+])("the remaining children start no new step when $when, wherever the process crashes", ({ All, last, outcome }) =>
   Effect.gen(function* () {
     const shop = makeShop()
     const batch = Batch.implement({ All: All as typeof allOrders })
@@ -56,7 +61,7 @@ it.live.each([
   }).pipe(quietly)
 )
 
-it.live("no grandchild ships when the top run times out, wherever the process crashes", () =>
+it.live("no grandchild starts a new step after the top-level run times out, wherever the process crashes", () =>
   Effect.gen(function* () {
     const shop = makeShop()
     const All = Region.forEach(

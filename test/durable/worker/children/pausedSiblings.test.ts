@@ -16,7 +16,10 @@ class Agent extends Workflow.define("Agent")
 
 const rows = ["a", "b", "c", "d"]
 
-/** Executes the runs until the scope closes: in a long-lived process, or by calling `Durable.work` whenever it asks. */
+/**
+ * Executes the runs until the scope closes, either in a long-lived process or by calling `Durable.work` whenever a run
+ * is due.
+ */
 const hosts = {
   "a process": <A, E>(workers: Layer.Layer<A, E, Durable.Journal>) => Effect.asVoid(Layer.build(Layer.fresh(workers))),
   "`Durable.work`": <A, E>(workers: Layer.Layer<A, E, Durable.Journal>) =>
@@ -52,17 +55,17 @@ const statusesOfOrders = Effect.map(Effect.delay(Durable.list(Order), "1 minute"
   ...new Set(runs.map(({ status }) => status))
 ])
 
-describe.each(Object.entries(hosts))("in %s", (_, host) => {
+describe.each(Object.entries(hosts))("pausing children during their parent's rollback (executed by %s)", (_, host) => {
   const retryEach = orders.policy((order) => order.retry({ times: 0 })).join(Join.all, ({ to }) => to.Done())
 
   it.live.each([
-    { when: "the batch is cancelled", All: allOrders, end: "cancelled", cancels: true },
-    { when: "a batch whose items have policies is cancelled", All: retryEach, end: "cancelled", cancels: true },
-    { when: "the run times out", All: allOrders, end: "failed", timeout: 2000 },
-    { when: "the state times out", All: allOrders.timeout(2000), end: "failed" },
-    { when: "one order fails", All: allOrders, end: "failed", extra: "fails" },
-    { when: "one order wins", All: firstOrder, end: "done", extra: "wins" }
-  ])("no other order ships when $when", ({ All, cancels, end, extra, timeout }) =>
+    { when: "the parent is cancelled", All: allOrders, end: "cancelled", cancels: true },
+    { when: "a parent whose items have policies is cancelled", All: retryEach, end: "cancelled", cancels: true },
+    { when: "the parent times out", All: allOrders, end: "failed", timeout: 2000 },
+    { when: "the parent's state times out", All: allOrders.timeout(2000), end: "failed" },
+    { when: "one child fails", All: allOrders, end: "failed", extra: "fails" },
+    { when: "one child wins the race", All: firstOrder, end: "done", extra: "wins" }
+  ])("the remaining children start no new step and are undone when $when", ({ All, cancels, end, extra, timeout }) =>
     play(function* () {
       const shop = new Shop()
       shop.rejectsConcurrentRefunds = All !== retryEach
@@ -75,15 +78,17 @@ describe.each(Object.entries(hosts))("in %s", (_, host) => {
     })
   )
 
-  it.live("orders that only wait for a signal are refunded strictly in turn, however slow the refunds are", () =>
-    play(function* () {
-      const shop = new Shop()
-      shop.refundTime = "10 minutes"
-      yield* Durable.start(Batch, rows, { id: "batch" })
-      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-      yield* cancelAfter(20)
-      expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
-    })
+  it.live(
+    "children that are waiting for a signal are undone one at a time in reverse order, even with slow compensations",
+    () =>
+      play(function* () {
+        const shop = new Shop()
+        shop.refundTime = "10 minutes"
+        yield* Durable.start(Batch, rows, { id: "batch" })
+        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+        yield* cancelAfter(20)
+        expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
+      })
   )
 
   /** Each child of the batch only calls an order, so the orders are its grandchildren. */
@@ -106,9 +111,9 @@ describe.each(Object.entries(hosts))("in %s", (_, host) => {
   }
 
   it.live.each([
-    { when: "are being charged", seconds: 2, shipped: [] },
+    { when: "are in the middle of a step", seconds: 2, shipped: [] },
     { when: "wait for a signal", seconds: 20, shipped: rows }
-  ])("grandchildren that $when are paused too, and are refunded in turn", ({ seconds, shipped }) =>
+  ])("grandchildren that $when start no new step, and are undone one at a time", ({ seconds, shipped }) =>
     play(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, rows, { id: "batch" })
@@ -118,7 +123,7 @@ describe.each(Object.entries(hosts))("in %s", (_, host) => {
     })
   )
 
-  it.live("no grandchild stays paused after `compensationTimeout`", () =>
+  it.live("no grandchild stays paused after `compensationTimeout` has ended the rollback", () =>
     play(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
@@ -131,23 +136,25 @@ describe.each(Object.entries(hosts))("in %s", (_, host) => {
     })
   )
 
-  it.live("no order stays paused after `compensationTimeout`, and `undoAgain` refunds the rest in turn", () =>
-    play(function* () {
-      const shop = new Shop()
-      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
-      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-      yield* cancelAfter(2)
-      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
-      yield* Durable.undoAgain(Batch, "batch")
-      yield* endOfBatch
-      expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
-    })
+  it.live(
+    "no child stays paused after `compensationTimeout`, and `undoAgain` undoes the remaining children one at a time",
+    () =>
+      play(function* () {
+        const shop = new Shop()
+        yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+        yield* cancelAfter(2)
+        expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+        yield* Durable.undoAgain(Batch, "batch")
+        yield* endOfBatch
+        expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
+      })
   )
 
   it.live.each([
     { end: "blocked", batch: Batch.implement({ All: firstOrder }, { onFailure: "block" }) },
     { end: "failed", batch: Batch.implement({ All: firstOrder }, { rollback: () => false }) }
-  ])("no loser stays paused when a failed refund leaves the batch $end", ({ batch, end }) =>
+  ])("no child that lost a race stays paused when a failed compensation leaves the parent $end", ({ batch, end }) =>
     play(function* () {
       const shop = new Shop()
       shop.unrefundable.add("d")
@@ -159,7 +166,7 @@ describe.each(Object.entries(hosts))("in %s", (_, host) => {
     })
   )
 
-  it.live("a failed batch that is not rolled back lets its other orders continue", () =>
+  it.live("a parent that fails without rolling back lets its other children continue", () =>
     play(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
@@ -207,21 +214,23 @@ describe.each(Object.entries(hosts))("in %s", (_, host) => {
   }
 
   it.live.each([
-    ["its refund", true],
+    ["its compensation", true],
     ["its current step", false]
-  ] as const)("the rollback ends although a child needs a paused sibling's lock for %s", ([, refundNeedsLock]) =>
-    play(function* () {
-      const { refunded, workers } = withLock(refundNeedsLock)
-      yield* Durable.start(Batch, rows, { id: "batch" })
-      yield* host(workers)
-      yield* cancelAfter(2)
-      expect(yield* Effect.timeout(endOfBatch, "5 minutes")).toBe("cancelled")
-      expect(refunded.toSorted()).toEqual(rows)
-    })
+  ] as const)(
+    "the rollback finishes even if a child needs a lock for %s that a paused sibling holds",
+    ([, refundNeedsLock]) =>
+      play(function* () {
+        const { refunded, workers } = withLock(refundNeedsLock)
+        yield* Durable.start(Batch, rows, { id: "batch" })
+        yield* host(workers)
+        yield* cancelAfter(2)
+        expect(yield* Effect.timeout(endOfBatch, "5 minutes")).toBe("cancelled")
+        expect(refunded.toSorted()).toEqual(rows)
+      })
   )
 })
 
-describe("a cancelled batch is undone without delay if its children share", () => {
+describe("cancelling a parent whose children share a limited resource", () => {
   class Job extends Workflow.define("Job")
     .failure(CompensationFailed)
     .tag("shop", Schema.String, { concurrency: 1 })
@@ -242,7 +251,7 @@ describe("a cancelled batch is undone without delay if its children share", () =
       what: "a bulkhead",
       guard: <A, E>(work: Effect.Effect<A, E>) => Effect.provideService(Guard.bulkhead(Bank)(work), Bank, semaphore)
     }
-  ])("$what", ({ concurrency, guard, sharesTag }) =>
+  ])("the rollback finishes promptly when the children share $what", ({ concurrency, guard, sharesTag }) =>
     play(function* () {
       const [kept, shipped] = [new Set<string>(), new Set<string>()]
       const useBank = (change: () => unknown) => guard(Effect.andThen(Effect.sleep(1000), Effect.sync(change)))

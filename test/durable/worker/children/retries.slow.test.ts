@@ -1,4 +1,7 @@
-/** A callee that is called again keeps the keys of all work that was not undone, in memory and in a journal. */
+/**
+ * A child that is called again reuses the idempotency keys of all steps that were not undone, both in memory and with a
+ * journal.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -9,7 +12,10 @@ import { Bank, type Context } from "../../Bank.ts"
 
 const define = <const Name extends string>(name: Name) => Workflow.define(name).failure(Schema.Unknown)
 
-/** `Hold` can be undone, unless the workflow is in memory below a durable one. `Ask` is passed more often by each call. */
+/**
+ * `Hold` has a compensation, unless this workflow runs in memory under a durable parent. Each new call loops through
+ * `Ask` once more than the last.
+ */
 class Transfer extends define("Transfer")
   .state("Mail", Schema.Int, ["Ask"])
   .state("Ask", Schema.Int, ["Ask", "Hold"])
@@ -31,7 +37,10 @@ class Order extends define("Order")
   .exit("Done")
   .start("Reserve") {}
 
-/** What happens to the first two calls: the last state of the callee fails or hangs, or the function for its outcome does. */
+/**
+ * What goes wrong in the first two calls: either the child's last state or the parent's handler for its outcome fails
+ * or hangs.
+ */
 const troubles = ["callee fails", "callee hangs", "outcome fails", "outcome hangs"] as const
 
 const kinds = ["memory", "journal", "deaths", "durable callee", "callee in memory", "retry", "retry in memory"] as const
@@ -49,8 +58,8 @@ const play = ({ input = () => 1, kind, place, trouble }: Case) => {
   const bank = new Bank()
   const hasSteps = !/in memory/.test(kind)
   let [calls, troubled] = [0, 0]
-  const pay = <A>(piece: string, context: Context, result: A, where?: string) =>
-    bank.pay(piece, context).pipe(
+  const pay = <A>(name: string, context: Context, result: A, where?: string) =>
+    bank.pay(name, context).pipe(
       Effect.andThen(() => {
         if (where === undefined || !trouble.startsWith(where) || troubled++ >= 2) return Effect.void
         return trouble.endsWith("fails") ? Effect.fail("lost") : Effect.never
@@ -75,7 +84,7 @@ const play = ({ input = () => 1, kind, place, trouble }: Case) => {
   })
   const receipt = (context: Context & Pick<Workflow.Context<typeof Order, "Pay">, "to">) =>
     pay("receipt", context, context.to.Done(), "outcome")
-  // Both callees have the same input and the same exit.
+  // Both children have the same input and the same exit.
   const call = Order.task(
     "Pay",
     Workflow.call((place === "nested" ? Middle : Transfer) as typeof Transfer, input, { Sent: receipt })
@@ -109,13 +118,13 @@ const play = ({ input = () => 1, kind, place, trouble }: Case) => {
     yield* Durable.start(Order, undefined, { id: "o" })
     return yield* ended.pipe(Effect.catch(again), Effect.catch(again))
   }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), journal)))
-  const callees =
+  const children =
     kind === "memory"
       ? inMemory
       : Layer.provide(Layer.provideMerge(Workflow.layer(middle), Durable.layer(transfer)), journal)
   const run =
     kind === "memory" || kind === "durable callee"
-      ? Effect.provide(Order.run(undefined), Layer.provide(Workflow.layer(order), callees))
+      ? Effect.provide(Order.run(undefined), Layer.provide(Workflow.layer(order), children))
       : inJournal
   return Effect.map(passing(Effect.provide(run, Logger.layer([]))), (exit) => {
     assert.strictEqual(exit?._tag, "Done")
@@ -123,11 +132,11 @@ const play = ({ input = () => 1, kind, place, trouble }: Case) => {
   })
 }
 
-const once = (n: number) => ["mail", "hold", "fee", "tip", "send"].map((piece) => `${piece} ${n}`)
+const once = (n: number) => ["mail", "hold", "fee", "tip", "send"].map((name) => `${name} ${n}`)
 
-describe.each(kinds)("%s", (kind) => {
-  describe.each(kind === "deaths" ? (["state", "branch"] as const) : places)("a call in a %s", (place) => {
-    it.effect.each(troubles)("acts once if the %s", (trouble) =>
+describe.each(kinds)("idempotency keys of a child that is called again (setup: %s)", (kind) => {
+  describe.each(kind === "deaths" ? (["state", "branch"] as const) : places)("call site: %s", (place) => {
+    it.effect.each(troubles)("every payment takes effect exactly once across the retries (failure: %s)", (trouble) =>
       Effect.map(play({ kind, place, trouble }), (bank) =>
         bank.check(...once(1), "receipt", ...(place === "nested" ? ["note"] : []))
       )
@@ -136,19 +145,23 @@ describe.each(kinds)("%s", (kind) => {
 
   if (kind === "deaths") return
 
-  // After an operator's retry, another input blocks the run.
+  // After an operator's retry, a different input would block the run.
   if (!kind.startsWith("retry"))
-    it.effect("a callee with another input has other keys, and one with the first input has the first keys", () => {
-      const inputs = [1, 2, 1]
-      // A parked caller asks for the input again.
-      const given = kind === "journal" ? "branch" : "state"
-      const others = /in memory/.test(kind) ? once(2) : ["mail 2", "fee 2", "send 2"]
-      return Effect.map(play({ kind, place: given, trouble: "callee fails", input: () => inputs.shift()! }), (bank) =>
-        bank.check(...once(1), ...others, "receipt")
-      )
-    })
+    it.effect(
+      "a call with a different input gets new keys, and a later call with the first input reuses the first keys",
+      () => {
+        const inputs = [1, 2, 1]
+        // A parked parent computes the child's input again when it resumes.
+        const callSite = kind === "journal" ? "branch" : "state"
+        const others = /in memory/.test(kind) ? once(2) : ["mail 2", "fee 2", "send 2"]
+        return Effect.map(
+          play({ kind, place: callSite, trouble: "callee fails", input: () => inputs.shift()! }),
+          (bank) => bank.check(...once(1), ...others, "receipt")
+        )
+      }
+    )
 
-  it.effect("all work has new keys after `unfinished` of the caller", () =>
+  it.effect("all of the child's steps get new keys after the parent's `unfinished` compensation has run", () =>
     Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
       const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
       bank.check(...once(1), ...earlier, ...earlier, "receipt")
@@ -156,27 +169,32 @@ describe.each(kinds)("%s", (kind) => {
   )
 })
 
-it.effect("`unfinished` around the retries of a call undoes the key of its outcome", () => {
-  const bank = new Bank()
-  let calls = 0
-  const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")
-  const flaky = Flaky.implement({ Try: ({ to }) => (calls++ === 0 ? Effect.fail("down") : Effect.succeed(to.Tried())) })
-  const order = Order.implement({
-    Reserve: ({ to }) => to.Pay(),
-    Pay: Order.task(
-      "Pay",
-      Workflow.call(Flaky, () => undefined, {
-        Tried: (context) =>
-          Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
-      })
-    )
-      .retry({ times: 2 })
-      .compensate({}, { unfinished: bank.refund })
-  })
-  return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
-})
+it.effect(
+  "an `unfinished` compensation around a retried call receives the key that the handler of the child's outcome used",
+  () => {
+    const bank = new Bank()
+    let calls = 0
+    const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")
+    const flaky = Flaky.implement({
+      Try: ({ to }) => (calls++ === 0 ? Effect.fail("down") : Effect.succeed(to.Tried()))
+    })
+    const order = Order.implement({
+      Reserve: ({ to }) => to.Pay(),
+      Pay: Order.task(
+        "Pay",
+        Workflow.call(Flaky, () => undefined, {
+          Tried: (context) =>
+            Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
+        })
+      )
+        .retry({ times: 2 })
+        .compensate({}, { unfinished: bank.refund })
+    })
+    return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
+  }
+)
 
-it.effect("each signal of a repeated callee in memory has a key of its own", () =>
+it.effect("an in-memory child that is called repeatedly gets a new idempotency key for each signal", () =>
   Effect.gen(function* () {
     const bank = new Bank()
     const Card = define("Card")

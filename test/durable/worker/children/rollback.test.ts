@@ -1,4 +1,4 @@
-/** A run that another one has called is undone with that, whatever happens meanwhile. */
+/** A child is rolled back together with its parent, even after a crash or a race with its own completion. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
@@ -21,7 +21,7 @@ class Trip extends Workflow.define("Trip")
   .exit("Off", Schema.Void, { rollback: true })
   .start("Stay") {}
 
-/** A hotel that takes an hour to undo a booking. */
+/** Runs a trip and its child, a hotel booking that takes an hour to undo. */
 const live = (deeds: Deeds) =>
   Layer.provideMerge(
     Durable.layer(
@@ -45,28 +45,31 @@ const live = (deeds: Deeds) =>
 
 const clients = Layer.merge(Durable.client(Hotel), Durable.client(Trip))
 
-/** The run that `t` calls. */
+/** The child of the run `t`. */
 const hotel = called(Hotel, "t/0/1")
 
-it.effect("it stays undone when the process dies that undoes it", () => {
-  const memory = new MemoryDatabase()
-  const deeds = new Deeds()
-  return Effect.gen(function* () {
-    const die = yield* keepUp(memory, live(deeds), deeds)
-    yield* Durable.start(Trip, undefined, { id: "t" })
-    yield* Effect.sleep("1 minute")
-    yield* Durable.signal(Hotel, (yield* hotel).id, { signal: "Paid", payload: undefined })
-    yield* Effect.sleep("1 minute")
-    assert.strictEqual((yield* hotel).status, "undoing")
-    die()
-    yield* Effect.sleep("2 hours")
-    assert.strictEqual((yield* hotel).status, "undone")
-    assert.strictEqual((yield* Durable.get(Trip, "t")).status, "undone")
-    assert.deepStrictEqual(deeds.takeAll(), ["unbook"])
-  }).pipe(Effect.provide(Layer.provide(clients, Layer.succeed(Durable.Journal, make(memory)))), passing)
-})
+it.effect(
+  "a completed child's rollback finishes, and runs its compensation once, if the process crashes halfway",
+  () => {
+    const memory = new MemoryDatabase()
+    const deeds = new Deeds()
+    return Effect.gen(function* () {
+      const die = yield* keepUp(memory, live(deeds), deeds)
+      yield* Durable.start(Trip, undefined, { id: "t" })
+      yield* Effect.sleep("1 minute")
+      yield* Durable.signal(Hotel, (yield* hotel).id, { signal: "Paid", payload: undefined })
+      yield* Effect.sleep("1 minute")
+      assert.strictEqual((yield* hotel).status, "undoing")
+      die()
+      yield* Effect.sleep("2 hours")
+      assert.strictEqual((yield* hotel).status, "undone")
+      assert.strictEqual((yield* Durable.get(Trip, "t")).status, "undone")
+      assert.deepStrictEqual(deeds.takeAll(), ["unbook"])
+    }).pipe(Effect.provide(Layer.provide(clients, Layer.succeed(Durable.Journal, make(memory)))), passing)
+  }
+)
 
-it.effect("also when it ends just before it is told to", () => {
+it.effect("a child that completes just before its parent's cancellation reaches it is still undone", () => {
   const deeds = new Deeds()
   const journal = make()
   const { send } = journal
@@ -84,7 +87,7 @@ it.effect("also when it ends just before it is told to", () => {
     Effect.provide(Layer.provideMerge(live(deeds), clients)),
     Effect.provideService(Durable.Journal, {
       ...journal,
-      // It takes a minute to tell the hotel.
+      // The cancellation takes a minute to reach the child.
       send: (run, message) =>
         Effect.delay(send(run, message), run.workflow === "Hotel" && message.kind === "cancel" ? "1 minute" : 0)
     }),

@@ -1,4 +1,7 @@
-/** Steps that the option `rollback` of a failed child has kept are steps of its parent. */
+/**
+ * If a failed child skips its rollback because of its `rollback` option, its parent becomes responsible for undoing
+ * those steps.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -68,13 +71,28 @@ const durably = <A, E>(
 }
 
 const cases: ReadonlyArray<readonly [what: string, pay: Pay, exit: string, kept: ReadonlyArray<string>]> = [
-  ["stay if it fails", call, "failed", ["card"]],
-  ["stay if its join fails", split.join(Join.all, ({ to }) => to.Done()), "failed", ["card"]],
-  ["are undone if it catches", call.catch(({ to }) => to.Refused()), "Refused", []],
-  ["are undone if its join proceeds", split.join(Join.allSettled, ({ to }) => to.Done()), "Done", []],
-  ["are undone before its retry", call.retry(hourly), "Done", ["card"]],
+  ["the child's steps are not undone if the parent fails with the child's error", call, "failed", ["card"]],
   [
-    "are undone before the retry of their branch",
+    "the child's steps are not undone if the parent's join fails with the child's error",
+    split.join(Join.all, ({ to }) => to.Done()),
+    "failed",
+    ["card"]
+  ],
+  [
+    "the child's steps are undone if the parent catches the error and goes to a rollback exit",
+    call.catch(({ to }) => to.Refused()),
+    "Refused",
+    []
+  ],
+  [
+    "the child's steps are undone if the parent's join proceeds without the child",
+    split.join(Join.allSettled, ({ to }) => to.Done()),
+    "Done",
+    []
+  ],
+  ["the child's steps are undone before the parent retries its state", call.retry(hourly), "Done", ["card"]],
+  [
+    "the child's steps are undone before the parent retries the child's branch",
     split.policy({ card: (branch) => branch.retry(hourly) }).join(Join.all, ({ to }) => to.Done()),
     "Done",
     ["card"]
@@ -83,7 +101,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, exit: string, kept:
 
 const ending = Effect.map(Effect.exit(Order.run()), (exit) => (Exit.isSuccess(exit) ? exit.value._tag : "failed"))
 
-it.effect.each(cases)("the steps of a parent in memory %s", ([, Pay, exit, kept]) =>
+it.effect.each(cases)("when a child of an in-memory parent fails without rolling back, %s", ([, Pay, exit, kept]) =>
   Effect.gen(function* () {
     const bank = new Bank()
     const live = Layer.provide(Workflow.layer(Order.implement({ Pay })), Workflow.layer(cardOf(bank)))
@@ -92,7 +110,7 @@ it.effect.each(cases)("the steps of a parent in memory %s", ([, Pay, exit, kept]
   })
 )
 
-describe.each(durableHosts)("the steps of a parent in %s", (host) => {
+describe.each(durableHosts)("a child that fails without rolling back (host: %s)", (host) => {
   it.effect.each(cases)("%s", ([, pay, exit, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -102,23 +120,25 @@ describe.each(durableHosts)("the steps of a parent in %s", (host) => {
   )
 })
 
-it.effect.each(children)("the cancellation of a parent undoes the steps of a child that is %s", (child) =>
-  Effect.gen(function* () {
-    const bank = new Bank()
-    const pay = Order.split("Pay", { card: Workflow.call(Card, () => undefined), other: () => Effect.never })
-      .policy({ card: (branch) => branch.timeout("1 minute") })
-      .join(Join.allSettled, ({ to }) => to.Done())
-    const cancel = Effect.gen(function* () {
-      const id = yield* Durable.start(Order, undefined)
-      yield* Effect.sleep("1 hour")
-      bank.check("card")
-      yield* Durable.cancel(Order, id)
-      yield* Effect.sleep("1 minute")
-      return (yield* Durable.get(Order, id)).status
+it.effect.each(children)(
+  "cancelling a parent undoes the steps that a failed child did not roll back (child: %s)",
+  (child) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const pay = Order.split("Pay", { card: Workflow.call(Card, () => undefined), other: () => Effect.never })
+        .policy({ card: (branch) => branch.timeout("1 minute") })
+        .join(Join.allSettled, ({ to }) => to.Done())
+      const cancel = Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        yield* Effect.sleep("1 hour")
+        bank.check("card")
+        yield* Durable.cancel(Order, id)
+        yield* Effect.sleep("1 minute")
+        return (yield* Durable.get(Order, id)).status
+      })
+      assert.strictEqual(yield* durably("one process", child, bank, [pay], cancel), "cancelled")
+      bank.check()
     })
-    assert.strictEqual(yield* durably("one process", child, bank, [pay], cancel), "cancelled")
-    bank.check()
-  })
 )
 
 const actions = {
@@ -128,31 +148,33 @@ const actions = {
   visit: (id: string) => Durable.retry(Order, id, { visit: 0 })
 }
 
-describe.each(children)("an operator, after the failure of a child that is %s", (child) => {
-  describe.each([undefined, never])("and of a parent with %o", (options) => {
+describe.each(children)("operator actions after a child (%s) fails without rolling back", (child) => {
+  describe.each([undefined, never])("parent options: %o", (options) => {
     it.effect.each([
       ["retry", "done", ["card"]],
       ["undoAgain", "failed", []],
       ["from", "RunNotReady", ["card"]],
       ["visit", "RunNotReady", ["card"]]
-    ] as const)("uses %s", ([action, result, kept]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        const operate = Effect.gen(function* () {
-          const id = yield* Durable.start(Order, undefined)
-          yield* Effect.sleep("1 hour")
-          bank.check("card")
-          assert.lengthOf(yield* Durable.toUndo(Order, id), 1)
-          yield* actions[action](id)
-          yield* Effect.sleep("1 minute")
-          return (yield* Durable.get(Order, id)).status
-        }).pipe(Effect.catchTag("RunNotReady", ({ _tag }) => Effect.succeed(_tag)))
-        assert.strictEqual(
-          yield* durably("one process", child, bank, options ? [call, options] : [call], operate),
-          result
-        )
-        bank.check(...kept)
-      })
+    ] as const)(
+      "the operator's `%s` never pays twice: the child's payment is redone once, refunded or left as it is",
+      ([action, result, kept]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          const operate = Effect.gen(function* () {
+            const id = yield* Durable.start(Order, undefined)
+            yield* Effect.sleep("1 hour")
+            bank.check("card")
+            assert.lengthOf(yield* Durable.toUndo(Order, id), 1)
+            yield* actions[action](id)
+            yield* Effect.sleep("1 minute")
+            return (yield* Durable.get(Order, id)).status
+          }).pipe(Effect.catchTag("RunNotReady", ({ _tag }) => Effect.succeed(_tag)))
+          assert.strictEqual(
+            yield* durably("one process", child, bank, options ? [call, options] : [call], operate),
+            result
+          )
+          bank.check(...kept)
+        })
     )
   })
 })

@@ -29,7 +29,7 @@ export const allOrders = orders.join(Join.all, ({ to }) => to.Done())
 
 export const firstOrder = orders.join(Join.any, ({ to }) => to.Done())
 
-/** The row "wins" is done after a second, and "fails" fails then. */
+/** The order for the row "wins" completes after one second, and the order for "fails" fails after one second. */
 export class Shop {
   readonly charged = new Map<string, string>()
   readonly shipped = new Set<string>()

@@ -1,4 +1,4 @@
-/** A child run is a step to undo only if a compensation would be called, at any depth. */
+/** A child run counts as a step to undo only if undoing it would call a compensation, at any depth. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -10,45 +10,47 @@ class Payout extends define("Payout").start("Pay") {}
 
 const receipt = { cents: 1 }
 
-it.live("a cancellation undoes the children that have paid, and leaves the others done", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    const order = Order.implement({
-      Pay: Order.forEach(
-        "Pay",
-        () => [0, 1, 0],
-        Workflow.call(Seller, ({ item }) => item)
-      ).join(Join.all, ({ to }) => to.Approve(receipt)),
-      Approve
-    })
-    const seller = Seller.implement({
-      Pay: Workflow.call(Payout, ({ payload }) => payload, { Done: ({ to }) => to.Approve(receipt) }),
-      Approve: ({ to }) => to.Done()
-    })
-    const payout = Payout.implement({
-      Pay: Payout.forEach(
-        "Pay",
-        ({ payload }) => (payload > 0 ? ["card"] : []),
-        (c) => shop.bank.pay("card", c)
+it.live(
+  "cancelling a parent undoes only the children that have something to compensate, and the others stay `done`",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const order = Order.implement({
+        Pay: Order.forEach(
+          "Pay",
+          () => [0, 1, 0],
+          Workflow.call(Seller, ({ item }) => item)
+        ).join(Join.all, ({ to }) => to.Approve(receipt)),
+        Approve
+      })
+      const seller = Seller.implement({
+        Pay: Workflow.call(Payout, ({ payload }) => payload, { Done: ({ to }) => to.Approve(receipt) }),
+        Approve: ({ to }) => to.Done()
+      })
+      const payout = Payout.implement({
+        Pay: Payout.forEach(
+          "Pay",
+          ({ payload }) => (payload > 0 ? ["card"] : []),
+          (c) => shop.bank.pay("card", c)
+        )
+          .journal(Schema.Void)
+          .compensate((c) => shop.refund(c))
+          .join(Join.all, ({ to }) => to.Approve(receipt)),
+        Approve: ({ to }) => to.Done()
+      })
+      const layer = Durable.layer(order).pipe(
+        Layer.provideMerge(Durable.layer(seller)),
+        Layer.provideMerge(Durable.layer(payout))
       )
-        .journal(Schema.Void)
-        .compensate((c) => shop.refund(c))
-        .join(Join.all, ({ to }) => to.Approve(receipt)),
-      Approve: ({ to }) => to.Done()
+      const operating = Effect.gen(function* () {
+        yield* paid
+        assert.strictEqual((yield* Durable.toUndo(Order, "o")).length, 1)
+        assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
+        assert.deepStrictEqual(yield* Durable.counts(Seller), { done: 2, undone: 1 })
+        assert.deepStrictEqual(yield* Durable.counts(Payout), { done: 2, undone: 1 })
+      })
+      yield* shop.process(layer, operating)
+      assert.deepStrictEqual(shop.seen, ["refund"])
+      shop.bank.check()
     })
-    const layer = Durable.layer(order).pipe(
-      Layer.provideMerge(Durable.layer(seller)),
-      Layer.provideMerge(Durable.layer(payout))
-    )
-    const operating = Effect.gen(function* () {
-      yield* paid
-      assert.strictEqual((yield* Durable.toUndo(Order, "o")).length, 1)
-      assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
-      assert.deepStrictEqual(yield* Durable.counts(Seller), { done: 2, undone: 1 })
-      assert.deepStrictEqual(yield* Durable.counts(Payout), { done: 2, undone: 1 })
-    })
-    yield* shop.process(layer, operating)
-    assert.deepStrictEqual(shop.seen, ["refund"])
-    shop.bank.check()
-  })
 )

@@ -1,4 +1,7 @@
-/** A branch whose value is stored does not call its child again. The steps of that child stay those of the branch. */
+/**
+ * A branch whose result is stored does not call its child again after a restart, but remains responsible for undoing
+ * that child's steps.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -26,7 +29,10 @@ class Trip extends Workflow.define("Trip")
 
 type Book = Handler<typeof Trip, "Book", "Done" | "Dropped", unknown, ServiceOf<typeof Booking>>
 
-/** The process changes after 40 and 80 minutes. `slow` and `fickle` end after 100, but only the first process books `fickle`. */
+/**
+ * A new process takes over after 40 and 80 minutes. `slow` and `fickle` end after 100 minutes, but only the first
+ * process pays for `fickle`.
+ */
 const booked = (child: "durable" | "in memory", bank: Bank, Book: Book) => {
   let processes = 0
   const booking = Booking.implement({
@@ -77,13 +83,38 @@ const done = ({ to }: Pick<Workflow.Context<typeof Trip, "Book">, "to">) => to.D
 const dropped = ({ to }: Pick<Workflow.Context<typeof Trip, "Book">, "to">) => to.Dropped()
 
 const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kept: ReadonlyArray<string>]> = [
-  ["an item keeps them", each("a", "slow", "final").join(Join.all, done), "Done", ["a", "slow", "final"]],
-  ["a branch keeps them", beside("a").join(Join.all, done), "Done", ["a"]],
-  ["they stay beside a loser", each("a", "b", "slow").join(Join.atLeast(2), done), "Done", ["a", "b"]],
-  ["they stay beside a failed branch", beside("a", Effect.fail("no")).join(Join.allSettled, done), "Done", ["a"]],
-  ["a failed join undoes them", beside("a", Effect.fail("no")).join(Join.all, done).catch(done), "Done", []],
   [
-    "a retry of the state undoes them, and books again",
+    "the steps of children called by `forEach` items are neither repeated nor undone",
+    each("a", "slow", "final").join(Join.all, done),
+    "Done",
+    ["a", "slow", "final"]
+  ],
+  [
+    "the steps of a child called by a `split` branch are neither repeated nor undone",
+    beside("a").join(Join.all, done),
+    "Done",
+    ["a"]
+  ],
+  [
+    "the steps of the winning children are kept while the losing child is undone",
+    each("a", "b", "slow").join(Join.atLeast(2), done),
+    "Done",
+    ["a", "b"]
+  ],
+  [
+    "the child's steps are kept if another branch fails under `Join.allSettled`",
+    beside("a", Effect.fail("no")).join(Join.allSettled, done),
+    "Done",
+    ["a"]
+  ],
+  [
+    "the child's steps are undone if the join fails",
+    beside("a", Effect.fail("no")).join(Join.all, done).catch(done),
+    "Done",
+    []
+  ],
+  [
+    "retrying the state undoes the child's steps and calls the child again",
     beside("a")
       .join(Join.all, ({ attempt, to }) => (attempt === 1 ? Effect.fail("no") : Effect.succeed(to.Done())))
       .retry({ times: 1 }),
@@ -92,30 +123,33 @@ const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kep
   ]
 ]
 
-describe.each(["durable", "in memory"] as const)("the steps of a child that is %s, after restarts", (child) => {
-  it.effect.each(cases)("%s", ([, book, exit, kept]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      assert.strictEqual(yield* booked(child, bank, book), exit)
-      bank.check(...kept)
-    })
-  )
+describe.each(["durable", "in memory"] as const)(
+  "a child (%s) in a branch with a stored result, across restarts",
+  (child) => {
+    it.effect.each(cases)("%s", ([, book, exit, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        assert.strictEqual(yield* booked(child, bank, book), exit)
+        bank.check(...kept)
+      })
+    )
 
-  it.effect("a rollback undoes those that are not final", () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const book = Trip.split("Book", {
-        a: Workflow.call(Booking, () => "a"),
-        final: Workflow.call(Booking, () => "final"),
-        other: () => until(100)
-      }).journal({ a: Schema.Any, final: Schema.Any })
-      assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
-      bank.check("final")
-    })
-  )
-})
+    it.effect("a rollback undoes the children's steps, except for a child that reached a final exit", () =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const book = Trip.split("Book", {
+          a: Workflow.call(Booking, () => "a"),
+          final: Workflow.call(Booking, () => "final"),
+          other: () => until(100)
+        }).journal({ a: Schema.Any, final: Schema.Any })
+        assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
+        bank.check("final")
+      })
+    )
+  }
+)
 
-it.effect("undoes a step that a repeated child in memory has left out", () =>
+it.effect("a step is undone if a restarted in-memory child takes a path that skips it", () =>
   Effect.gen(function* () {
     const bank = new Bank()
     assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")

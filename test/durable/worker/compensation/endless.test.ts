@@ -1,4 +1,6 @@
-/** An operator ends a refund that retries for ever, and takes it up later. */
+/**
+ * An operator terminates a run whose compensation retries forever, and resumes the compensation later with `undoAgain`.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -56,8 +58,8 @@ const call = (input: string) =>
   )
 
 const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, child?: "in memory"]> = [
-  ["a run that has failed", (bank) => task(bank, "Ship").compensate({ Ship: refund(bank) }, forEver)],
-  ["a run at an exit", (bank) => task(bank, "Returned").compensate({ Returned: refund(bank) }, forEver)],
+  ["a failed run", (bank) => task(bank, "Ship").compensate({ Ship: refund(bank) }, forEver)],
+  ["a run at a rollback exit", (bank) => task(bank, "Returned").compensate({ Returned: refund(bank) }, forEver)],
   [
     "a Promise that never settles",
     (bank) =>
@@ -65,10 +67,10 @@ const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, chi
         Ship: (context) => (bank.isDown ? new Promise<void>(() => {}) : Effect.runPromise(bank.refund(context)))
       })
   ],
-  ["a loser", (bank) => split(bank, Effect.void).join(Join.any, next)],
+  ["a branch that lost a race", (bank) => split(bank, Effect.void).join(Join.any, next)],
   ["a failed attempt", (bank) => split(bank, Effect.fail("busy")).join(Join.all, next).retry({ times: 1 })],
   ["a child that its parent undoes", () => call("fine")],
-  ["a child in memory that has failed", () => call("declined"), "in memory"]
+  ["a failed in-memory child", () => call("declined"), "in memory"]
 ]
 
 const orderOf = (Pay: Pay) =>
@@ -79,7 +81,7 @@ const orderOf = (Pay: Pay) =>
 
 const hour = Effect.sleep("1 hour")
 
-/** Checks that a terminated order shows what it owes, and that `undoAgain` pays it. */
+/** Checks that a terminated order lists its steps to undo, and that `undoAgain` undoes them. */
 const owes = Effect.fnUntraced(function* (bank: Bank, id: string) {
   const { reason, status } = yield* Durable.get(Order, id)
   assert.strictEqual(status, "failed")
@@ -93,7 +95,7 @@ const owes = Effect.fnUntraced(function* (bank: Bank, id: string) {
   return yield* Durable.toUndo(Order, id)
 })
 
-describe.each(durableHosts)("in %s, a termination ends the refund of", (host) => {
+describe.each(durableHosts)("terminating a run whose compensation never finishes (host: %s)", (host) => {
   const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
     Effect.gen(function* () {
       const card: Layer.Layer<Card, never, Durable.Journal> =
@@ -105,7 +107,7 @@ describe.each(durableHosts)("in %s, a termination ends the refund of", (host) =>
       )
     }).pipe(passing)
 
-  it.effect.each(cases)("%s", ([, pay, child]) =>
+  it.effect.each(cases)("the compensation stops, and `undoAgain` can finish it later (case: %s)", ([, pay, child]) =>
     Effect.gen(function* () {
       const bank = new Bank()
       const test = Effect.gen(function* () {
@@ -118,21 +120,23 @@ describe.each(durableHosts)("in %s, a termination ends the refund of", (host) =>
     })
   )
 
-  it.effect.each(["fine", "declined"])("a child that is %s, and fails its parent", (input) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const test = Effect.gen(function* () {
-        const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
-        const [child] = yield* Durable.list(Card, { status: "undoing" })
-        yield* Effect.andThen(Durable.cancel(Card, child!.id, { compensate: false }), hour)
-        return yield* owes(bank, id)
+  it.effect.each(["fine", "declined"])(
+    "terminating a child during its rollback fails the parent, whose `undoAgain` finishes the refund (input: %s)",
+    (input) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const test = Effect.gen(function* () {
+          const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+          const [child] = yield* Durable.list(Card, { status: "undoing" })
+          yield* Effect.andThen(Durable.cancel(Card, child!.id, { compensate: false }), hour)
+          return yield* owes(bank, id)
+        })
+        assert.deepStrictEqual(yield* operating(bank, call(input), test), [])
       })
-      assert.deepStrictEqual(yield* operating(bank, call(input), test), [])
-    })
   )
 })
 
-describe("a termination while no process runs", () => {
+describe("terminating a run while no process is executing it", () => {
   class Newer extends Workflow.define("Order", { version: 2 })
     .state("Wait", Schema.Void, ["Done"])
     .exit("Done")
@@ -157,15 +161,17 @@ describe("a termination while no process runs", () => {
       return yield* Effect.provide(Effect.andThen(hour, owes(bank, id)), Layer.provide(process, journal))
     }).pipe(passing)
 
-  it.effect.each(cases.filter(([, , child]) => child === undefined))("ends the refund of %s", ([, pay]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      assert.deepStrictEqual(yield* terminated(bank, pay(bank)), [])
-    })
+  it.effect.each(cases.filter(([, , child]) => child === undefined))(
+    "the next process stops the endless compensation, and `undoAgain` can finish it later (case: %s)",
+    ([, pay]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        assert.deepStrictEqual(yield* terminated(bank, pay(bank)), [])
+      })
   )
 
   it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
-    "ends the refund of %s that a call of `work` has parked",
+    "a compensation that `Durable.work` has parked stops, and `undoAgain` can finish it later (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -181,11 +187,13 @@ describe("a termination while no process runs", () => {
       })
   )
 
-  it.effect.each(cases.slice(0, 2))("keeps what %s owes, also by code that cannot read it", ([, pay]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const newer = Durable.layer(Newer.implement({ Wait: ({ to }) => to.Done() }))
-      assert.deepStrictEqual(yield* terminated(bank, pay(bank), newer), [])
-    })
+  it.effect.each(cases.slice(0, 2))(
+    "the steps to undo of %s are preserved even if a newer, incompatible version handles the termination",
+    ([, pay]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const newer = Durable.layer(Newer.implement({ Wait: ({ to }) => to.Done() }))
+        assert.deepStrictEqual(yield* terminated(bank, pay(bank), newer), [])
+      })
   )
 })

@@ -1,4 +1,7 @@
-/** `retry` with an exit as `from` ends a run as a transition to that exit does. A parent says that its child is blocked. */
+/**
+ * `retry` with an exit as `from` ends a run just as a transition to that exit would. A parent reports when its child is
+ * blocked.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -16,7 +19,10 @@ class Sale extends Workflow.define("Sale")
   .failure(Down)
   .start("Reserve") {}
 
-/** The payment takes effect, and fails. After a retry it has another payload and lies in a loop, so the run is blocked, with a new reservation. */
+/**
+ * The payment takes effect but then fails. A retry makes a new reservation and reaches `Pay` with a different payload.
+ * Because `Pay` is in a loop, the run is then blocked.
+ */
 const sale = (shop: Shop) => {
   let holds = 0
   return Durable.layer(
@@ -47,29 +53,31 @@ const blocked = (id: string) =>
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("in %s", (_, journal) => {
+] as const)("`retry` with an exit as `from` (journal: %s)", (_, journal) => {
   it.live.each([
     [{ Sold: "by hand" }, "done", 1, ["hold"]],
     [{ Settled: "by hand" }, "done", 0, ["hold"]],
     [{ Declined: "by hand" }, "undone", 0, []]
-  ] as const)("a blocked run ends with %j", ([from, status, steps, kept]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop(journal)
-      const operating = Effect.gen(function* () {
-        yield* failed
-        assert.strictEqual((yield* blocked("s")).status, "blocked")
-        yield* Durable.retry(Sale, "s", { from })
-        const { _tag, payload } = yield* Durable.wait(Sale, "s")
-        assert.deepStrictEqual<unknown>({ [_tag]: payload }, from)
-        assert.strictEqual((yield* Durable.get(Sale, "s")).status, status)
-        assert.strictEqual((yield* Durable.toUndo(Sale, "s")).length, steps)
+  ] as const)(
+    "a blocked run retried from %j ends at that exit, which decides whether its steps are undone",
+    ([from, status, steps, kept]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop(journal)
+        const operating = Effect.gen(function* () {
+          yield* failed
+          assert.strictEqual((yield* blocked("s")).status, "blocked")
+          yield* Durable.retry(Sale, "s", { from })
+          const { _tag, payload } = yield* Durable.wait(Sale, "s")
+          assert.deepStrictEqual<unknown>({ [_tag]: payload }, from)
+          assert.strictEqual((yield* Durable.get(Sale, "s")).status, status)
+          assert.strictEqual((yield* Durable.toUndo(Sale, "s")).length, steps)
+        })
+        yield* shop.process(sale(shop), operating)
+        shop.bank.check("card", ...kept)
       })
-      yield* shop.process(sale(shop), operating)
-      shop.bank.check("card", ...kept)
-    })
   )
 
-  it.live("an exit is refused while an undo is owed", () =>
+  it.live("retrying from an exit is rejected while a failed compensation is still outstanding", () =>
     Effect.gen(function* () {
       const shop = yield* openShop(journal)
       shop.bank.isDown = true
@@ -89,20 +97,25 @@ describe.each([
       branch: Order.split("Pay", { sale: child }).join(Join.all, next),
       item: Order.forEach("Pay", () => ["a"], child).join(Join.all, next)
     })
-  )("a parent names the blocked child of its %s, and continues after the exit of that child", ([, Pay]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop(journal)
-      const operating = Effect.gen(function* () {
-        yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
-        yield* Durable.retry(Order, "o")
-        const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
-        const [callee] = yield* Durable.list(Sale, { status: "blocked" })
-        assert.strictEqual(stalled, `its child workflow '${callee!.id}' of 'Sale' is blocked: retry or cancel that run`)
-        yield* Durable.retry(Sale, callee!.id, { from: { Sold: "by hand" } })
-        yield* Durable.wait(Order, "o", { until: "Approve" })
-        assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
+  )(
+    "a parent names the blocked child of its %s, and continues once an operator moves the child to an exit",
+    ([, Pay]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop(journal)
+        const operating = Effect.gen(function* () {
+          yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
+          yield* Durable.retry(Order, "o")
+          const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
+          const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
+          assert.strictEqual(
+            stalled,
+            `its child workflow '${blockedChild!.id}' of 'Sale' is blocked: retry or cancel that run`
+          )
+          yield* Durable.retry(Sale, blockedChild!.id, { from: { Sold: "by hand" } })
+          yield* Durable.wait(Order, "o", { until: "Approve" })
+          assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
+        })
+        yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
       })
-      yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
-    })
   )
 })

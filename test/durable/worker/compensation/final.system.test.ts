@@ -1,4 +1,7 @@
-/** A journal forgets the steps before a final place, whatever happens around the transition. */
+/**
+ * Once a run reaches a final state or exit, its earlier steps can no longer be undone, whatever happens around that
+ * transition.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -51,7 +54,7 @@ describe.each([
   ["browser storage", storedJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("in %s", (_, kind) => {
+] as const)("final states of a durable run (journal: %s)", (_, kind) => {
   const setUp = Effect.gen(function* () {
     const journal = yield* yield* kind
     const undone: Array<string> = []
@@ -62,7 +65,7 @@ describe.each([
     return { journal, undone, note, over, deployed }
   })
 
-  it.live("settled months stay after a failure, a retry, a cancellation and an exit that rolls back", () =>
+  it.live("steps before a final state are not undone by a failure, a retry, a cancellation or a rollback exit", () =>
     Effect.gen(function* () {
       const { deployed, journal, undone } = yield* setUp
       yield* Effect.gen(function* () {
@@ -81,7 +84,7 @@ describe.each([
         yield* cancel()
         assert.deepStrictEqual(undone, [])
 
-        // An operator may go back behind a final place. The months of then stay.
+        // An operator may go back to before a final state. The months that were settled by then are still not undone.
         yield* Durable.retry(Billing, "b", { visit: 3 })
         yield* Billing.signal("b", "Refuse")
         yield* reaches("undone")
@@ -97,50 +100,54 @@ describe.each([
     })
   )
 
-  it.live("a cancellation that was confirmed before the write of the transition comes first", () =>
-    Effect.gen(function* () {
-      const { deployed, journal, undone } = yield* setUp
-      const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
-      const commit = (change: Change) =>
-        change.next?.place === "Active"
-          ? Effect.andThen(journal.send({ workflow: "Billing", id: "b" }, message), journal.commit(change))
-          : journal.commit(change)
-      yield* Effect.gen(function* () {
-        yield* settle(0)
-        yield* Billing.signal("b", "Settle")
-        assert.deepInclude(yield* reaches("cancelled"), { state: "Pending" })
-      }).pipe(deployed(true, { ...journal, commit }))
-      assert.deepStrictEqual(undone, ["unsettle 1", ...refundsOf(1)])
-    })
+  it.live(
+    "a cancellation accepted just before the transition to a final state is written still undoes the earlier steps",
+    () =>
+      Effect.gen(function* () {
+        const { deployed, journal, undone } = yield* setUp
+        const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
+        const commit = (change: Change) =>
+          change.next?.place === "Active"
+            ? Effect.andThen(journal.send({ workflow: "Billing", id: "b" }, message), journal.commit(change))
+            : journal.commit(change)
+        yield* Effect.gen(function* () {
+          yield* settle(0)
+          yield* Billing.signal("b", "Settle")
+          assert.deepInclude(yield* reaches("cancelled"), { state: "Pending" })
+        }).pipe(deployed(true, { ...journal, commit }))
+        assert.deepStrictEqual(undone, ["unsettle 1", ...refundsOf(1)])
+      })
   )
 
-  it.live("a deploy that adds `final` settles a run that is in the state, and continues the others", () =>
-    Effect.gen(function* () {
-      const { deployed, undone } = yield* setUp
-      yield* Effect.gen(function* () {
-        for (const id of ["b", "renewed"]) {
-          yield* settle(1, id, Before)
-          yield* Before.signal(id, "Settle")
-          yield* reaches("waiting", 5, id, Before)
-        }
-        yield* settle(1, "pending", Before)
-        assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
-      }).pipe(deployed(false))
-      yield* Effect.gen(function* () {
-        assert.deepStrictEqual(yield* toUndo, [])
-        yield* cancel()
-        assert.deepStrictEqual(undone, [])
-        yield* Billing.signal("renewed", "Renew")
-        yield* reaches("waiting", 7, "renewed")
-        yield* cancel("renewed")
-        assert.deepStrictEqual(undone.splice(0), refundsOf(3))
-        yield* cancel("pending")
-        assert.deepStrictEqual(undone, [...refundsOf(2), "unsettle 1", ...refundsOf(1)])
-      }).pipe(deployed())
-    })
+  it.live(
+    "after a deploy marks a state `final`, earlier steps become permanent only for runs that are in that state",
+    () =>
+      Effect.gen(function* () {
+        const { deployed, undone } = yield* setUp
+        yield* Effect.gen(function* () {
+          for (const id of ["b", "renewed"]) {
+            yield* settle(1, id, Before)
+            yield* Before.signal(id, "Settle")
+            yield* reaches("waiting", 5, id, Before)
+          }
+          yield* settle(1, "pending", Before)
+          assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
+        }).pipe(deployed(false))
+        yield* Effect.gen(function* () {
+          assert.deepStrictEqual(yield* toUndo, [])
+          yield* cancel()
+          assert.deepStrictEqual(undone, [])
+          yield* Billing.signal("renewed", "Renew")
+          yield* reaches("waiting", 7, "renewed")
+          yield* cancel("renewed")
+          assert.deepStrictEqual(undone.splice(0), refundsOf(3))
+          yield* cancel("pending")
+          assert.deepStrictEqual(undone, [...refundsOf(2), "unsettle 1", ...refundsOf(1)])
+        }).pipe(deployed())
+      })
   )
 
-  it.live("a fork has final places of its own", () =>
+  it.live("a forked run undoes only the steps after its own last final state", () =>
     Effect.gen(function* () {
       const { deployed, undone } = yield* setUp
       yield* Effect.gen(function* () {
@@ -156,7 +163,7 @@ describe.each([
     })
   )
 
-  it.live("each round reads and forgets only its own steps, and old visits can be deleted", () =>
+  it.live("each loop through a final state reads only that iteration's steps, and older history can be trimmed", () =>
     Effect.gen(function* () {
       const { deployed, journal } = yield* setUp
       const searched: Array<readonly [visits: number, steps: number]> = []
@@ -170,24 +177,26 @@ describe.each([
     })
   )
 
-  it.live.each(basketCases)("a caller undoes only what is not final in its callees: %s", ([way, expected]) =>
-    Effect.gen(function* () {
-      const { journal, note, over, undone } = yield* setUp
-      const layers = Layer.provideMerge(Durable.layer(basket(note)), Durable.layer(payment(note)))
-      yield* Effect.gen(function* () {
-        yield* Effect.exit(Basket.run(way))
-        assert.deepStrictEqual(undone, [...expected])
-        if (!way.startsWith("paid")) return
-        for (const { id, status } of yield* Durable.list(Payment)) {
-          assert.strictEqual(status, "done")
-          assert.deepStrictEqual(yield* journal.toUndo((yield* journal.find("Payment", id))!.key, undefined, 1), [])
-        }
-      }).pipe(Effect.provide(Layer.provide(layers, over(journal))))
-    })
+  it.live.each(basketCases)(
+    "a parent's rollback undoes only the steps of its children that are not final (case: %s)",
+    ([way, expected]) =>
+      Effect.gen(function* () {
+        const { journal, note, over, undone } = yield* setUp
+        const layers = Layer.provideMerge(Durable.layer(basket(note)), Durable.layer(payment(note)))
+        yield* Effect.gen(function* () {
+          yield* Effect.exit(Basket.run(way))
+          assert.deepStrictEqual(undone, [...expected])
+          if (!way.startsWith("paid")) return
+          for (const { id, status } of yield* Durable.list(Payment)) {
+            assert.strictEqual(status, "done")
+            assert.deepStrictEqual(yield* journal.toUndo((yield* journal.find("Payment", id))!.key, undefined, 1), [])
+          }
+        }).pipe(Effect.provide(Layer.provide(layers, over(journal))))
+      })
   )
 })
 
-describe("when processes die at every write", () => {
+describe("final states with a crash at every journal write", () => {
   const inMemory = (memory: MemoryDatabase) =>
     Effect.provide(
       Layer.provideMerge(
@@ -202,45 +211,49 @@ describe("when processes die at every write", () => {
     [["SettleLater"], 20, ["unsettle 1", ...refundsOf(1)]],
     [["SettleLater"], 30, []],
     [["SettleLater", "Renew"], 30, refundsOf(2)]
-  ] as const)("%j", ([signals, hours, expected]) =>
-    Effect.gen(function* () {
-      const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
-      const status = yield* Effect.gen(function* () {
-        yield* keepUp(memory, Durable.layer(billing((what) => deeds.add(what))), deeds, everywhere())
-        yield* Durable.start(Billing, 1, { id: "b" })
-        for (const signal of signals) yield* Billing.signal("b", signal)
-        yield* Effect.sleep(hours * 3_600_000)
-        yield* Durable.cancel(Billing, "b")
-        yield* Effect.sleep("1 hour")
-        return (yield* Durable.get(Billing, "b")).status
-      }).pipe(inMemory(memory), passing)
-      assert.strictEqual(status, "cancelled")
-      assert.deepStrictEqual(deeds.takeAll(), [...expected])
-    })
+  ] as const)(
+    "cancelling after the signals %j undoes only the steps since the last final state",
+    ([signals, hours, expected]) =>
+      Effect.gen(function* () {
+        const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
+        const status = yield* Effect.gen(function* () {
+          yield* keepUp(memory, Durable.layer(billing((what) => deeds.add(what))), deeds, everywhere())
+          yield* Durable.start(Billing, 1, { id: "b" })
+          for (const signal of signals) yield* Billing.signal("b", signal)
+          yield* Effect.sleep(hours * 3_600_000)
+          yield* Durable.cancel(Billing, "b")
+          yield* Effect.sleep("1 hour")
+          return (yield* Durable.get(Billing, "b")).status
+        }).pipe(inMemory(memory), passing)
+        assert.strictEqual(status, "cancelled")
+        assert.deepStrictEqual(deeds.takeAll(), [...expected])
+      })
   )
 
-  it.effect.each(basketCases)("callees: %s", ([way, expected]) =>
-    Effect.gen(function* () {
-      const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
-      const note = (what: string) => deeds.add(what)
-      yield* Effect.gen(function* () {
-        yield* keepUp(
-          memory,
-          Layer.provide(Durable.layer(basket(note)), Durable.layer(payment(note))),
-          deeds,
-          everywhere()
-        )
-        yield* Durable.start(Basket, way)
-        yield* Effect.sleep("1 day")
-      }).pipe(inMemory(memory), passing)
-      assert.deepStrictEqual(deeds.takeAll(), [...expected])
-    })
+  it.effect.each(basketCases)(
+    "a parent's rollback undoes only the steps of its children that are not final (case: %s)",
+    ([way, expected]) =>
+      Effect.gen(function* () {
+        const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
+        const note = (what: string) => deeds.add(what)
+        yield* Effect.gen(function* () {
+          yield* keepUp(
+            memory,
+            Layer.provide(Durable.layer(basket(note)), Durable.layer(payment(note))),
+            deeds,
+            everywhere()
+          )
+          yield* Durable.start(Basket, way)
+          yield* Effect.sleep("1 day")
+        }).pipe(inMemory(memory), passing)
+        assert.deepStrictEqual(deeds.takeAll(), [...expected])
+      })
   )
 })
 
 const fresh = () => Layer.merge(Layer.succeed(Durable.Journal, make()), quiet)
 
-it.live("a durable caller has nothing to store of a callee in memory with a final exit", () =>
+it.live("a durable parent's rollback skips an in-memory child that reached a final exit", () =>
   Effect.gen(function* () {
     const undone: Array<string> = []
     const note = (what: string) => void undone.push(what)
@@ -251,7 +264,7 @@ it.live("a durable caller has nothing to store of a callee in memory with a fina
 )
 
 it.live.each(basketCases)(
-  "a caller in memory undoes only what is not final in durable callees: %s",
+  "an in-memory parent undoes only the steps of its durable children that are not final (case: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []
@@ -261,7 +274,7 @@ it.live.each(basketCases)(
     })
 )
 
-it.live("a run that a migration moves into a final state enters it", () =>
+it.live("cancelling a run that a migration has moved into a final state undoes nothing", () =>
   Effect.gen(function* () {
     const Next = Workflow.define("Billing", { version: 2 })
       .signal("Renew")
@@ -285,7 +298,7 @@ it.live("a run that a migration moves into a final state enters it", () =>
   })
 )
 
-it("a fingerprint has `final` only for final places", () => {
+it("a definition's fingerprint mentions `final` only for the states and exits that are final", () => {
   assert.notInclude(JSON.stringify(fingerprint(Before.graph)), "final")
   assert.deepInclude(fingerprint(Billing.graph).places.Active, { final: true })
 })

@@ -1,4 +1,7 @@
-/** A delayed transition to a final state that hears signals meanwhile. */
+/**
+ * A delayed transition to a final state. The earlier steps can be undone until the delay ends, and the run handles
+ * signals in the meantime.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
@@ -19,7 +22,10 @@ class Order extends Workflow.define("Order")
   .exit("Cancelled", Schema.Void, { rollback: true })
   .start("Charge") {}
 
-/** `Cancel` has the number of hours that its handler takes. The work of the final state is undone unless it finishes. */
+/**
+ * The payload of `Cancel` is the number of hours that its handler takes. The final state's own payment is undone unless
+ * that state completes.
+ */
 const orderOf = (bank: Bank) =>
   Order.implement(
     {
@@ -44,17 +50,21 @@ const after = <A, E, R>(days: number, effect: Effect.Effect<A, E, R>) => Effect.
 const cancel = (hours = 0) => Order.signal(id, "Cancel", hours)
 
 const cases = [
-  ["a signal before the date undoes them", after(1, cancel()), []],
+  ["a cancelling signal during the delay undoes the earlier steps", after(1, cancel()), []],
   [
-    "so does one after a signal that has stayed",
+    "a cancelling signal during the delay undoes the earlier steps, even after another signal's handler called `stay`",
     Effect.andThen(after(1, Order.signal(id, "Note")), after(1, cancel())),
     []
   ],
-  ["so does one whose handler ends after the date", after(13, cancel(48)), []],
-  ["a signal after the date undoes only later work", after(15, cancel()), ["charge"]]
+  [
+    "a cancelling signal during the delay undoes the earlier steps, even if its handler finishes after the delay",
+    after(13, cancel(48)),
+    []
+  ],
+  ["a cancelling signal after the delay undoes only what the final state itself did", after(15, cancel()), ["charge"]]
 ] as const
 
-describe.each(["memory", ...durableHosts] as const)("the steps before a delayed final state, in %s", (host) => {
+describe.each(["memory", ...durableHosts] as const)("a delayed transition to a final state (host: %s)", (host) => {
   it.effect.each(cases)("%s", ([, act, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -73,29 +83,37 @@ describe.each(["memory", ...durableHosts] as const)("the steps before a delayed 
 })
 
 it.effect.each([
-  ["a signal before the date", after(1, cancel()), []],
-  ["a cancellation before the date", after(1, Durable.cancel(Order, id)), []],
-  ["a signal after the date", after(15, cancel()), ["charge"]],
-  ["a cancellation after the date", after(15, Durable.cancel(Order, id)), ["charge"]]
-] as const)("%s counts as such if the next process begins only later", ([, act, kept]) =>
-  Effect.gen(function* () {
-    const bank = new Bank()
-    const journal = Layer.succeed(Durable.Journal, make())
-    const process = Layer.provide(Durable.layer(orderOf(bank)), journal)
-    const scenario = Effect.gen(function* () {
-      yield* Effect.provide(Effect.andThen(Durable.start(Order, undefined, { id }), Effect.sleep("1 minute")), process)
-      yield* Effect.provide(Effect.asVoid<unknown, unknown, Order>(act), Layer.provide(Durable.client(Order), journal))
-      return yield* after(20, Effect.provide(Effect.exit(Durable.wait(Order, id)), process))
+  ["a signal during", after(1, cancel()), []],
+  ["a cancellation during", after(1, Durable.cancel(Order, id)), []],
+  ["a signal after", after(15, cancel()), ["charge"]],
+  ["a cancellation after", after(15, Durable.cancel(Order, id)), ["charge"]]
+] as const)(
+  "%s the delay before a final state is judged by when it was sent, even if no worker runs until later",
+  ([, act, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const journal = Layer.succeed(Durable.Journal, make())
+      const process = Layer.provide(Durable.layer(orderOf(bank)), journal)
+      const scenario = Effect.gen(function* () {
+        yield* Effect.provide(
+          Effect.andThen(Durable.start(Order, undefined, { id }), Effect.sleep("1 minute")),
+          process
+        )
+        yield* Effect.provide(
+          Effect.asVoid<unknown, unknown, Order>(act),
+          Layer.provide(Durable.client(Order), journal)
+        )
+        return yield* after(20, Effect.provide(Effect.exit(Durable.wait(Order, id)), process))
+      })
+      assert.isDefined(yield* passing(scenario))
+      bank.check(...kept)
     })
-    assert.isDefined(yield* passing(scenario))
-    bank.check(...kept)
-  })
 )
 
 describe.each([
-  ["hears signals", orderOf],
+  ["has `.on` handlers", orderOf],
   [
-    "hears none",
+    "has no `.on` handlers",
     (bank: Bank) =>
       Order.implement(
         {
@@ -107,13 +125,13 @@ describe.each([
         { policy: (step) => step.catch(({ to }) => to.Cancelled()) }
       )
   ]
-] as const)("a run without a process, on its way to a final state that %s", (_, implement) => {
+] as const)("a parked run with a 14-day delay before a final state that %s", (_, implement) => {
   it.effect.each([
     ["cancellation", 13, []],
     ["cancellation", 15, ["charge"]],
     ["deadline", 13, []],
     ["deadline", 15, ["charge"]]
-  ] as const)("has a %s on day %d", ([end, day, kept]) =>
+  ] as const)("a %s on day %d undoes the earlier steps only if the delay has not ended", ([end, day, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
       const journal = Layer.succeed(Durable.Journal, make())

@@ -1,4 +1,4 @@
-/** An async function succeeds after its attempt has ended. */
+/** An async handler succeeds after its attempt has already been cancelled or has timed out. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { StateTimeout, Workflow } from "sluice"
@@ -13,36 +13,40 @@ class Order extends Workflow.define("Order")
   .exit("Done", Schema.Array(Schema.String))
   .start("Pay") {}
 
-it.effect("a success after a cancellation gets `unfinished` and its compensation, each under a key of its own", () =>
-  Effect.gen(function* () {
-    const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("70 seconds"))
-    const requests = new Map<string, string>()
-    const Pay = Order.task("Pay", async ({ to }) => {
-      await answer
-      return to.Done([])
-    }).compensate(
-      { Done: ({ run }) => void requests.set(run.idempotencyKey, "refund") },
-      { unfinished: ({ run }) => void requests.set(run.idempotencyKey, "unlock") }
-    )
-    const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.cancel(Order, "o")])
-    yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
-    expect([...requests.values()].sort()).toEqual(["refund", "unlock"])
-  })
+it.effect(
+  "a task that succeeds after being cancelled runs both `unfinished` and its compensation, under different idempotency keys",
+  () =>
+    Effect.gen(function* () {
+      const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("70 seconds"))
+      const requests = new Map<string, string>()
+      const Pay = Order.task("Pay", async ({ to }) => {
+        await answer
+        return to.Done([])
+      }).compensate(
+        { Done: ({ run }) => void requests.set(run.idempotencyKey, "refund") },
+        { unfinished: ({ run }) => void requests.set(run.idempotencyKey, "unlock") }
+      )
+      const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.cancel(Order, "o")])
+      yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
+      expect([...requests.values()].sort()).toEqual(["refund", "unlock"])
+    })
 )
 
-it.effect("the store keeps what an undone attempt and its compensation have appended", () =>
-  Effect.gen(function* () {
-    const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("25 seconds"))
-    const Pay = Order.task("Pay", async ({ attempt, store, to }) => {
-      await store.append("log", "charge")
-      if (attempt === 1) await answer
-      return to.Done(await store.get("log"))
+it.effect(
+  "the store keeps the entries appended by an attempt that succeeded after its timeout, and by its compensation",
+  () =>
+    Effect.gen(function* () {
+      const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("25 seconds"))
+      const Pay = Order.task("Pay", async ({ attempt, store, to }) => {
+        await store.append("log", "charge")
+        if (attempt === 1) await answer
+        return to.Done(await store.get("log"))
+      })
+        .timeout("12 seconds")
+        .retry({ times: 2 })
+        .compensate({ Done: async ({ store }) => void (await store.append("log", "refund")) })
+      const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.get(Order, "o")])
+      const [, , run] = yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
+      expect(run).toMatchObject({ status: "done", payload: ["charge", "refund", "charge"] })
     })
-      .timeout("12 seconds")
-      .retry({ times: 2 })
-      .compensate({ Done: async ({ store }) => void (await store.append("log", "refund")) })
-    const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.get(Order, "o")])
-    const [, , run] = yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
-    expect(run).toMatchObject({ status: "done", payload: ["charge", "refund", "charge"] })
-  })
 )

@@ -1,4 +1,6 @@
-/** Work that has completed is undone, whatever a schema says of its result, and whatever its item is made of. */
+/**
+ * A completed step is undone even if its schema rejects its result, and whatever values its `forEach` item contains.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, DateTime, Effect, Exit, Layer, Schema, Stream } from "effect"
 import { InvalidPayload, Join, Workflow } from "sluice"
@@ -23,7 +25,7 @@ const split = (shop: Shop, receipt: typeof Receipt.Type) =>
 
 const onward = { cents: 1 }
 
-/** Orders whose work charges, and has `receipt` as its result. */
+/** Orders whose `Pay` state charges a card and produces `receipt`, one for each kind of handler. */
 const kinds = {
   "a task": (shop, receipt) =>
     layerOf(
@@ -71,51 +73,57 @@ const kinds = {
     )
 } satisfies Record<string, (shop: Shop, receipt: typeof Receipt.Type) => unknown>
 
-const refused = {
+const invalidReceipts = {
   "a rule": { cents: 19.99 * 100 },
   "a type": untyped<typeof Receipt.Type>({ cents: 1999n, at: new Date(5) })
 }
 
-describe.each(Object.entries(kinds))("%s", (_, kind) => {
-  it.live.each(Object.entries(refused))("is undone if its result breaks %s", ([, receipt]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), Effect.andThen(start, ended)), ["failed", 0])
-      assert.deepStrictEqual(shop.seen, [receipt])
-      shop.bank.check()
-    })
+describe.each(Object.entries(kinds))("%s whose result does not match its schema", (_, kind) => {
+  it.live.each(Object.entries(invalidReceipts))(
+    "the run fails, and the compensation receives the invalid result (violation: %s)",
+    ([, receipt]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), Effect.andThen(start, ended)), ["failed", 0])
+        assert.deepStrictEqual(shop.seen, [receipt])
+        shop.bank.check()
+      })
   )
 
-  it.live.each(Object.entries(refused))("is undone by another process if its result breaks %s", ([name, receipt]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop(name === "a rule" ? memoryJournal : sqliteJournal)
-      shop.bank.isDown = true
-      assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), Effect.andThen(start, ended)), ["failed", 1])
-      shop.bank.isDown = false
-      const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
-      assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), again), ["failed", 0])
-      assert.deepStrictEqual(shop.seen, [receipt])
-      shop.bank.check()
-    })
+  it.live.each(Object.entries(invalidReceipts))(
+    "`undoAgain` in a new process passes the invalid result to the compensation (violation: %s)",
+    ([name, receipt]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop(name === "a rule" ? memoryJournal : sqliteJournal)
+        shop.bank.isDown = true
+        assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), Effect.andThen(start, ended)), ["failed", 1])
+        shop.bank.isDown = false
+        const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+        assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), again), ["failed", 0])
+        assert.deepStrictEqual(shop.seen, [receipt])
+        shop.bank.check()
+      })
   )
 })
 
-it.live.each([0.5, 1e9])("a task is undone if the store cannot take its value: %s", (total) =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    const Pay = Order.task("Pay", (c) =>
-      Effect.as(Effect.andThen(shop.bank.pay("card", c), c.store.set("total", total)), c.to.Approve({ cents: 1 }))
-    ).compensate({ Approve: (c) => shop.refund(c) })
-    const layer = Durable.layer(Order.implement({ Pay, Approve }), { payloadLimit: total > 1 ? 8 : 100 })
-    assert.deepStrictEqual(yield* shop.process(layer, Effect.andThen(start, ended)), ["failed", 0])
-    assert.deepStrictEqual(shop.seen, ["refund"])
-  })
+it.live.each([0.5, 1e9])(
+  "a task is undone if the value that it puts in the store is invalid or too large: %s",
+  (total) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const Pay = Order.task("Pay", (c) =>
+        Effect.as(Effect.andThen(shop.bank.pay("card", c), c.store.set("total", total)), c.to.Approve({ cents: 1 }))
+      ).compensate({ Approve: (c) => shop.refund(c) })
+      const layer = Durable.layer(Order.implement({ Pay, Approve }), { payloadLimit: total > 1 ? 8 : 100 })
+      assert.deepStrictEqual(yield* shop.process(layer, Effect.andThen(start, ended)), ["failed", 0])
+      assert.deepStrictEqual(shop.seen, ["refund"])
+    })
 )
 
-it.live("a branch or an item is undone if the option `check` refuses its value, also in memory", () =>
+it.live("a branch or item is undone if the `check` option rejects its result, in both durable and in-memory runs", () =>
   Effect.gen(function* () {
     const shop = yield* openShop()
-    const receipt = refused["a rule"]
+    const receipt = invalidReceipts["a rule"]
     const branch = split(shop, receipt)
       .journal({ card: Receipt })
       .compensate({ card: (c) => shop.refund(c) })
@@ -141,45 +149,49 @@ it.live("a branch or an item is undone if the option `check` refuses its value, 
   })
 )
 
-it.live("a result that is no data stays owed, until a compensation does without it", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    const receipt = untyped<typeof Receipt.Type>({ cents: new WeakMap() })
-    shop.bank.isDown = true
-    yield* shop.process(kinds["a branch"](shop, receipt), Effect.andThen(start, ended))
-    shop.bank.isDown = false
-    const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
-    assert.deepStrictEqual(yield* shop.process(kinds["a branch"](shop, receipt), again), ["failed", 1])
-    const byKey = split(shop, receipt)
-      .journal({ card: Receipt })
-      .compensate({ card: (c) => shop.refund(c) })
-      .join(Join.all, ({ to }) => to.Approve(onward))
-    assert.deepStrictEqual(yield* shop.process(layerOf(byKey), again), ["failed", 0])
-    shop.bank.check()
-  })
+it.live(
+  "a step whose result cannot be serialized remains to be undone until its compensation no longer reads the result",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const receipt = untyped<typeof Receipt.Type>({ cents: new WeakMap() })
+      shop.bank.isDown = true
+      yield* shop.process(kinds["a branch"](shop, receipt), Effect.andThen(start, ended))
+      shop.bank.isDown = false
+      const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+      assert.deepStrictEqual(yield* shop.process(kinds["a branch"](shop, receipt), again), ["failed", 1])
+      const byKey = split(shop, receipt)
+        .journal({ card: Receipt })
+        .compensate({ card: (c) => shop.refund(c) })
+        .join(Join.all, ({ to }) => to.Approve(onward))
+      assert.deepStrictEqual(yield* shop.process(layerOf(byKey), again), ["failed", 0])
+      shop.bank.check()
+    })
 )
 
-it.live("a refused branch that was not undone is executed again under its key, and undone once", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    const Pay = split(shop, refused["a rule"])
-      .journal({ card: Receipt })
-      .compensate({ card: (c) => shop.refund(c) })
-      .join(Join.all, ({ to }) => to.Approve(onward))
-    const keeping = layerOf(Pay, { rollback: () => false })
-    assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
-    const mended = kinds["a branch"](shop, onward)
-    yield* shop.process(
-      mended,
-      Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
-    )
-    shop.bank.check("card")
-    assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
-    assert.deepStrictEqual(shop.seen, [onward])
-  })
+it.live(
+  "a branch with an invalid result that was not rolled back is retried under the same key, and later undone once",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const Pay = split(shop, invalidReceipts["a rule"])
+        .journal({ card: Receipt })
+        .compensate({ card: (c) => shop.refund(c) })
+        .join(Join.all, ({ to }) => to.Approve(onward))
+      const keeping = layerOf(Pay, { rollback: () => false })
+      assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
+      const mended = kinds["a branch"](shop, onward)
+      yield* shop.process(
+        mended,
+        Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
+      )
+      shop.bank.check("card")
+      assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
+      assert.deepStrictEqual(shop.seen, [onward])
+    })
 )
 
-describe("a streamed item", () => {
+describe("compensating a `forEach` item that came from a stream", () => {
   class Row {
     readonly id = "a"
     readonly due = new Date(7)
@@ -211,15 +223,17 @@ describe("a streamed item", () => {
     "with collections": () => ({ tags: new Set(["a"]), sums: new Map([[1, { at: new Date(1) }]]), pair: ["lost"] })
   }
 
-  it.live.each(Object.entries(rows))("is undone as it was before its work: %s", ([, make]) =>
-    Effect.map(
-      undoing<object>(make, (item) => item),
-      (result) => assert.deepStrictEqual(result, ["cancelled", 0, make()])
-    )
+  it.live.each(Object.entries(rows))(
+    "after a restart, the compensation receives the item as it was before the handler changed it (item: %s)",
+    ([, make]) =>
+      Effect.map(
+        undoing<object>(make, (item) => item),
+        (result) => assert.deepStrictEqual(result, ["cancelled", 0, make()])
+      )
   )
 
   it.live.each([{ id: "a" }, { due: new Date(7) }])(
-    "lets its compensation read a property that its work has added: %o",
+    "the compensation can read a property that the handler added to the item: %o",
     (row) =>
       Effect.map(
         undoing<object & { note?: string }>(
@@ -230,14 +244,16 @@ describe("a streamed item", () => {
       )
   )
 
-  it.live("gives what is stored of it, and fails the compensation that reads more", () =>
-    Effect.gen(function* () {
-      const nested = () => ({ id: "a", row: new Row() })
-      assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
-      assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
-      const row = () => new Row()
-      assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
-      assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
-    })
+  it.live(
+    "the compensation can read the item's stored fields, but fails if it reads a getter or a nested class instance",
+    () =>
+      Effect.gen(function* () {
+        const nested = () => ({ id: "a", row: new Row() })
+        assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
+        assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
+        const row = () => new Row()
+        assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
+        assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
+      })
   )
 })

@@ -1,4 +1,7 @@
-/** A failed run is the only record of the refunds that it owes. It outlasts its retention, its parent and a fork. */
+/**
+ * A failed run is the only record of its outstanding compensations, so it must survive its retention period, the
+ * deletion of its parent, and a fork.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger } from "effect"
 import { TestClock } from "effect/testing"
@@ -33,8 +36,8 @@ const refunded = (shop: Shop, id: string) =>
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("in %s", (_, journal) => {
-  it.effect("retention deletes a failed run only when it owes nothing", () =>
+] as const)("retention of runs with outstanding compensations (journal: %s)", (_, journal) => {
+  it.effect("a failed run is deleted only once it has no steps left to undo", () =>
     Effect.gen(function* () {
       const shop = yield* openShop(journal)
       shop.bank.isDown = true
@@ -50,7 +53,7 @@ describe.each([
     })
   )
 
-  it.effect("a child that owes a refund outlasts its parent", () =>
+  it.effect("a child with a step left to undo is kept after its parent is deleted", () =>
     Effect.gen(function* () {
       const shop = yield* openShop(journal)
       shop.bank.isDown = true
@@ -77,27 +80,29 @@ describe.each([
   )
 })
 
-it.effect("a fork pays again, warns of the refund, and leaves it with the first run", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    shop.bank.isDown = true
-    const logged: Array<unknown> = []
-    const fork = (id: string) =>
-      Effect.provide(
-        Durable.fork(Order, "o", { from: 0, id }),
-        Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
-      )
-    const operating = Effect.gen(function* () {
-      yield* Effect.all([paid, cancelled, fork("again"), Durable.wait(Order, "again", { until: "Approve" })])
-      shop.bank.check("card", "card")
-      assert.deepStrictEqual(yield* ended, ["failed", 1])
-      yield* refunded(shop, "o")
-      shop.bank.check("card")
-      yield* fork("later")
+it.effect(
+  "forking a run with a step left to undo logs a warning, and leaves the compensation to the original run",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      shop.bank.isDown = true
+      const logged: Array<unknown> = []
+      const fork = (id: string) =>
+        Effect.provide(
+          Durable.fork(Order, "o", { from: 0, id }),
+          Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
+        )
+      const operating = Effect.gen(function* () {
+        yield* Effect.all([paid, cancelled, fork("again"), Durable.wait(Order, "again", { until: "Approve" })])
+        shop.bank.check("card", "card")
+        assert.deepStrictEqual(yield* ended, ["failed", 1])
+        yield* refunded(shop, "o")
+        shop.bank.check("card")
+        yield* fork("later")
+      })
+      yield* shop.process(orders(shop), operating)
+      assert.deepStrictEqual(logged, [
+        "Run 'o' of workflow 'Order' still has steps to undo, which its fork 'again' does not undo. Use `undoAgain` or `resolve` for 'o'"
+      ])
     })
-    yield* shop.process(orders(shop), operating)
-    assert.deepStrictEqual(logged, [
-      "Run 'o' of workflow 'Order' still has steps to undo, which its fork 'again' does not undo. Use `undoAgain` or `resolve` for 'o'"
-    ])
-  })
 )

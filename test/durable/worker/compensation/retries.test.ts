@@ -1,4 +1,4 @@
-/** No operator and no migration moves a run away from a step that it has yet to undo. */
+/** Neither an operator nor a migration may move a run away from a step that it still has to undo. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -49,27 +49,31 @@ const kinds = {
 
 const atApproval = Durable.wait(Order, "o", { until: "Approve" })
 
-describe.each(Object.entries(kinds))("after a failed refund of %s", (_, kind) => {
-  it.live.each([{ from: { Pay: 100 } }, { visit: 0 }])("a retry with %o waits for the refund", (options) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      shop.bank.isDown = true
-      const retry =
-        "from" in options ? Durable.retry(Order, "o", { from: options.from! }) : Durable.retry(Order, "o", { visit: 0 })
-      const operating = Effect.gen(function* () {
-        assert.deepStrictEqual(yield* Effect.andThen(start, ended), ["failed", 1])
-        shop.bank.isDown = false
-        assert.include((yield* Effect.flip(retry)).message, "Use `undoAgain` or `resolve` first")
-        assert.deepStrictEqual(yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended), ["failed", 0])
-        yield* Effect.andThen(retry, atApproval)
+describe.each(Object.entries(kinds))("retrying a run after the compensation of %s has failed", (_, kind) => {
+  it.live.each([{ from: { Pay: 100 } }, { visit: 0 }])(
+    "`retry` with %o is rejected until `undoAgain` has completed the compensation",
+    (options) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        shop.bank.isDown = true
+        const retry =
+          "from" in options
+            ? Durable.retry(Order, "o", { from: options.from! })
+            : Durable.retry(Order, "o", { visit: 0 })
+        const operating = Effect.gen(function* () {
+          assert.deepStrictEqual(yield* Effect.andThen(start, ended), ["failed", 1])
+          shop.bank.isDown = false
+          assert.include((yield* Effect.flip(retry)).message, "Use `undoAgain` or `resolve` first")
+          assert.deepStrictEqual(yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended), ["failed", 0])
+          yield* Effect.andThen(retry, atApproval)
+        })
+        yield* shop.process(kind(shop), operating)
+        shop.bank.check("card")
       })
-      yield* shop.process(kind(shop), operating)
-      shop.bank.check("card")
-    })
   )
 })
 
-it.live("a retry in place refunds before it charges again", () =>
+it.live("a plain `retry` completes the outstanding refund before it charges again", () =>
   Effect.gen(function* () {
     for (const kind of [kinds["unfinished work"], kinds["a branch"], kinds["a child in memory"]]) {
       const shop = yield* openShop()
@@ -82,63 +86,67 @@ it.live("a retry in place refunds before it charges again", () =>
   })
 )
 
-it.live("a migration does not end a run whose work is unfinished, and no retry repeats that work", () =>
-  Effect.gen(function* () {
-    class Order2 extends Workflow.define("Order", { version: 2 })
-      .state("Pay", Schema.Int, ["Done"])
-      .exit("Done")
-      .failure(CompensationFailed)
-      .start("Pay") {}
-    const shop = yield* openShop()
-    const hasCharged = Latch.makeUnsafe()
-    const hanging = Order.task("Pay", (c) =>
-      Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
-    ).compensate({}, { unfinished: (c) => shop.refund(c) })
-    const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
-    yield* shop.process(before, Effect.andThen(start, hasCharged.await))
+it.live(
+  "a migration cannot end a run that has an unfinished step, and `retry` cannot repeat that step under a new key",
+  () =>
+    Effect.gen(function* () {
+      class Order2 extends Workflow.define("Order", { version: 2 })
+        .state("Pay", Schema.Int, ["Done"])
+        .exit("Done")
+        .failure(CompensationFailed)
+        .start("Pay") {}
+      const shop = yield* openShop()
+      const hasCharged = Latch.makeUnsafe()
+      const hanging = Order.task("Pay", (c) =>
+        Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
+      ).compensate({}, { unfinished: (c) => shop.refund(c) })
+      const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
+      yield* shop.process(before, Effect.andThen(start, hasCharged.await))
 
-    const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
-    const migrations = [
-      Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
-    ]
-    const operating = Effect.gen(function* () {
-      const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
-        until: ({ status }) => status !== "running",
-        schedule: Schedule.spaced(1),
-        times: 5000
+      const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
+      const migrations = [
+        Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
+      ]
+      const operating = Effect.gen(function* () {
+        const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
+          until: ({ status }) => status !== "running",
+          schedule: Schedule.spaced(1),
+          times: 5000
+        })
+        assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
+        const rejection = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
+        assert.include(rejection.message, "would repeat the unfinished work of state 'Pay' under a new key")
+        yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
       })
-      assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
-      const refusal = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
-      assert.include(refusal.message, "would repeat the unfinished work of state 'Pay' under a new key")
-      yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
+      yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
+      shop.bank.check()
     })
-    yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
-    shop.bank.check()
-  })
 )
 
-it.live("a run that an earlier release has terminated while it owed a refund is resolved before a retry", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    shop.bank.isDown = true
-    const operating = Effect.gen(function* () {
-      yield* Effect.andThen(start, ended)
-      const journal = yield* Durable.Journal
-      const run = (yield* journal.find("Order", "o"))!
-      yield* journal.revise({ run: run.key, seq: 0, standing: { ...run, status: "cancelled", reason: undefined } }, [
-        "failed"
-      ])
-      shop.bank.isDown = false
-      const refusal = yield* Effect.flip(Durable.retry(Order, "o", { visit: 0 }))
-      assert.include(refusal.message, "Undo them by hand, and use `resolve` first")
-      yield* Durable.resolve(Order, "o", "refunded by hand")
-      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), atApproval)
+it.live(
+  "a run that an older release terminated with a step left to undo needs `resolve` before it can be retried",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      shop.bank.isDown = true
+      const operating = Effect.gen(function* () {
+        yield* Effect.andThen(start, ended)
+        const journal = yield* Durable.Journal
+        const run = (yield* journal.find("Order", "o"))!
+        yield* journal.revise({ run: run.key, seq: 0, standing: { ...run, status: "cancelled", reason: undefined } }, [
+          "failed"
+        ])
+        shop.bank.isDown = false
+        const rejection = yield* Effect.flip(Durable.retry(Order, "o", { visit: 0 }))
+        assert.include(rejection.message, "Undo them by hand, and use `resolve` first")
+        yield* Durable.resolve(Order, "o", "refunded by hand")
+        yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), atApproval)
+      })
+      yield* shop.process(kinds["unfinished work"](shop), operating)
     })
-    yield* shop.process(kinds["unfinished work"](shop), operating)
-  })
 )
 
-it.live("`resolve` settles the failed child of a run, too, so that retention deletes both", () =>
+it.live("`resolve` on a parent also resolves its failed child, so that retention can delete both", () =>
   Effect.gen(function* () {
     const shop = yield* openShop()
     shop.bank.isDown = true

@@ -1,4 +1,7 @@
-/** The option `rollback` decides only about a failure that ends its run. */
+/**
+ * The `rollback` option applies only to a failure that ends the run. Attempts and branches that are discarded along the
+ * way are always undone.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -25,7 +28,7 @@ const never = { rollback: () => false }
 const hourly = { times: 2, schedule: Schedule.spaced("1 hour") }
 const done = ({ to }: Pick<Workflow.Context<typeof Order, "Pay">, "to">) => to.Done()
 
-/** Fails while the partner is down, which is for the first ten seconds. */
+/** An external service that fails for the first ten seconds. */
 const partner = Effect.flatMap(
   Effect.delay(
     Effect.clockWith((clock) => clock.currentTimeMillis),
@@ -75,22 +78,22 @@ const race = (bank: Bank, slow: Effect.Effect<void, string>) =>
 type Pay = Handler<typeof Order, "Pay", "Done", unknown, ServiceOf<typeof Card>>
 
 const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, kept: ReadonlyArray<string>]> = [
-  ["a split that is retried", (bank) => both(bank).retry({ times: 2 }), ["card"]],
-  ["a split that is retried an hour later", (bank) => both(bank).retry(hourly), ["card"]],
-  ["a split that is caught", (bank) => both(bank, down).catch(done), ["card"]],
-  ["a split whose timeout is caught", (bank) => both(bank).timeout("3 seconds").catch(done), ["card"]],
-  ["a split that a guard starts again", (bank) => both(bank).guard(Effect.retry({ times: 2 })), ["card"]],
-  ["a split that a timer ends", (bank) => both(bank).after("3 seconds", done), []],
-  ["unfinished work that is retried", (bank) => unsureTask(bank).retry(hourly), ["card"]],
-  ["unfinished work that is caught", (bank) => unsureTask(bank, down).catch(done), []],
-  ["the loser of a race", (bank) => race(bank, Effect.never).join(Join.any, done), ["fast"]],
+  ["a `split` is retried", (bank) => both(bank).retry({ times: 2 }), ["card"]],
+  ["a `split` is retried an hour later", (bank) => both(bank).retry(hourly), ["card"]],
+  ["the failure of a `split` is caught", (bank) => both(bank, down).catch(done), ["card"]],
+  ["the timeout of a `split` is caught", (bank) => both(bank).timeout("3 seconds").catch(done), ["card"]],
+  ["a guard restarts a `split`", (bank) => both(bank).guard(Effect.retry({ times: 2 })), ["card"]],
+  ["a timer ends a `split`", (bank) => both(bank).after("3 seconds", done), []],
+  ["a task with `unfinished` is retried", (bank) => unsureTask(bank).retry(hourly), ["card"]],
+  ["the failure of a task with `unfinished` is caught", (bank) => unsureTask(bank, down).catch(done), []],
+  ["a branch loses a race", (bank) => race(bank, Effect.never).join(Join.any, done), ["fast"]],
   [
-    "a failed branch of a join that proceeds",
+    "a join proceeds without a failed branch",
     (bank) => race(bank, Effect.fail("down")).join(Join.allSettled, done),
     ["fast"]
   ],
   [
-    "a branch that is retried",
+    "a branch is retried",
     (bank) =>
       Order.split("Pay", { card: unsure(bank) })
         .journal({ card: Schema.Void })
@@ -100,7 +103,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, kep
     ["card"]
   ],
   [
-    "a child that loses a race",
+    "a child loses a race",
     () =>
       Order.forEach(
         "Pay",
@@ -110,7 +113,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, kep
     ["fast"]
   ],
   [
-    "a child that has ended before its join fails",
+    "a join fails after its child has ended",
     () =>
       Order.split("Pay", { card: Workflow.call(Card, () => "card"), stock: () => down })
         .join(Join.all, done)
@@ -137,60 +140,65 @@ const durably = <A, E>(
     (journal) => Effect.provide(test, Layer.provide(Durable.client(Order), journal))
   )
 
-describe.each(["memory", ...durableHosts] as const)("in %s", (host) => {
-  it.effect.each(cases)("undoes once %s", ([, pay, kept]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
-      bank.check(...kept)
-    })
-  )
+describe.each(["memory", ...durableHosts] as const)(
+  "a workflow whose `rollback` option returns false (host: %s)",
+  (host) => {
+    it.effect.each(cases)("the run completes without a duplicate or stray payment when %s", ([, pay, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
+        bank.check(...kept)
+      })
+    )
 
-  it.effect("keeps the last attempt of a run that fails", () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
-      assert.isTrue(exit !== undefined && Exit.isFailure(exit) && Cause.hasFails(exit.cause))
-      bank.check("card")
-    })
-  )
+    it.effect("the last attempt is not undone when its failure ends the run", () =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
+        assert.isTrue(exit !== undefined && Exit.isFailure(exit) && Cause.hasFails(exit.cause))
+        bank.check("card")
+      })
+    )
 
-  it.effect.each<readonly [what: string, pay: (bank: Bank) => Pay]>([
-    ["a split", (bank) => both(bank, down).retry(hourly)],
-    ["a task", (bank) => unsureTask(bank, down).retry(hourly)],
-    [
-      "a branch",
-      (bank) =>
-        Order.split("Pay", { card: unsure(bank, down) })
-          .journal({ card: Schema.Void })
-          .compensate({ card: bank.refund }, { unfinished: true })
-          .policy({ card: (branch) => branch.retry(hourly) })
-          .join(Join.all, done)
-    ]
-  ])("keeps the last attempt, hours after the first, of %s", ([, pay]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
-      bank.check("card")
-    })
-  )
-})
+    it.effect.each<readonly [what: string, pay: (bank: Bank) => Pay]>([
+      ["a split", (bank) => both(bank, down).retry(hourly)],
+      ["a task", (bank) => unsureTask(bank, down).retry(hourly)],
+      [
+        "a branch",
+        (bank) =>
+          Order.split("Pay", { card: unsure(bank, down) })
+            .journal({ card: Schema.Void })
+            .compensate({ card: bank.refund }, { unfinished: true })
+            .policy({ card: (branch) => branch.retry(hourly) })
+            .join(Join.all, done)
+      ]
+    ])("when hourly retries of %s all fail, every attempt but the last is undone", ([, pay]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
+        bank.check("card")
+      })
+    )
+  }
+)
 
 it.effect.each([
   ["retry", "done", ["card"]],
   ["undoAgain", "failed", []]
-] as const)("lets an operator decide by %s about what it has kept", ([action, status, kept]) =>
-  Effect.gen(function* () {
-    const bank = new Bank()
-    const operate = Effect.gen(function* () {
-      const id = yield* Durable.start(Order, undefined)
-      yield* Effect.sleep("1 minute")
-      bank.check("card")
-      yield* action === "retry" ? Durable.retry(Order, id) : Durable.undoAgain(Order, id)
-      yield* Effect.sleep("1 minute")
-      return (yield* Durable.get(Order, id)).status
+] as const)(
+  "an operator can use `%s` to settle the steps that `rollback: () => false` left in place",
+  ([action, status, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const operate = Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        yield* Effect.sleep("1 minute")
+        bank.check("card")
+        yield* action === "retry" ? Durable.retry(Order, id) : Durable.undoAgain(Order, id)
+        yield* Effect.sleep("1 minute")
+        return (yield* Durable.get(Order, id)).status
+      })
+      assert.strictEqual(yield* passing(durably("one process", bank, both(bank), operate)), status)
+      bank.check(...kept)
     })
-    assert.strictEqual(yield* passing(durably("one process", bank, both(bank), operate)), status)
-    bank.check(...kept)
-  })
 )

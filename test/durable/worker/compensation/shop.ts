@@ -1,4 +1,7 @@
-/** An order that pays, waits for an approval, and is done. Tests give it the handler that pays, and deploy it over one journal. */
+/**
+ * An order workflow that pays and then waits for an approval. Each test supplies the `Pay` handler, and can deploy
+ * several versions on one journal.
+ */
 import { assert } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema, type Scope } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
@@ -26,7 +29,7 @@ export class Order extends define("Order").start("Pay") {}
 
 export const Approve = Order.wait("Approve", { Approval: ({ to }) => to.Done() })
 
-/** Layer of the order with a handler that pays. */
+/** The order's Layer, with the given `Pay` handler. */
 export const layerOf = (Pay: object, options?: object) =>
   untyped<Layer.Layer<Order, never, Durable.Journal>>(
     Durable.layer(
@@ -47,7 +50,7 @@ export class Shop {
     this.bank.isDown = false
   }
 
-  /** Refunds the work, and notes what `read` returns. */
+  /** Refunds the payment, and records what `read` returns. */
   refund(context: Parameters<Bank["refund"]>[0], read: () => unknown = () => "refund"): Effect.Effect<void, Down> {
     return Effect.suspend(() => {
       if (this.bank.isDown) return Effect.fail(new Down())

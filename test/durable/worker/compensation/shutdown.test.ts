@@ -1,4 +1,4 @@
-/** A shutdown during the compensations that a state executes before it continues. */
+/** A shutdown interrupts the compensations that a state has to run before it makes its transition. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -53,25 +53,31 @@ const handlers = (charges: Set<string>) => {
   }
 }
 
-describe("compensations that a shutdown cuts off", () => {
+describe("compensations that are interrupted by a shutdown", () => {
   const names = Object.keys(handlers(new Set())) as Array<keyof ReturnType<typeof handlers>>
 
-  it.effect.each(names)("are executed by the next process before %s", (name) =>
-    Effect.gen(function* () {
-      const charges = new Set<string>()
-      const layer = Durable.layer(handlers(charges)[name], { shutdownTimeout: 0 })
-      const ended = yield* beside(Durable.client(Order), layer, (up, memory) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Order, undefined)
-          yield* Effect.scoped(
-            Effect.all([upUntilStop(layer, memory), Effect.delay(Order.signal(id, "Leave"), 1000), Effect.sleep(4000)])
-          )
-          expect(charges.size).toBeGreaterThan(0)
-          yield* up
-          return yield* Durable.wait(Order, id)
-        })
-      )
-      expect({ exit: ended?._tag, charges: [...charges] }).toEqual({ exit: "Unpaid", charges: [] })
-    })
+  it.effect.each(names)(
+    "the next process finishes the compensations before the run leaves the state (trigger: %s)",
+    (name) =>
+      Effect.gen(function* () {
+        const charges = new Set<string>()
+        const layer = Durable.layer(handlers(charges)[name], { shutdownTimeout: 0 })
+        const ended = yield* beside(Durable.client(Order), layer, (up, memory) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Order, undefined)
+            yield* Effect.scoped(
+              Effect.all([
+                upUntilStop(layer, memory),
+                Effect.delay(Order.signal(id, "Leave"), 1000),
+                Effect.sleep(4000)
+              ])
+            )
+            expect(charges.size).toBeGreaterThan(0)
+            yield* up
+            return yield* Durable.wait(Order, id)
+          })
+        )
+        expect({ exit: ended?._tag, charges: [...charges] }).toEqual({ exit: "Unpaid", charges: [] })
+      })
   )
 })

@@ -1,4 +1,7 @@
-/** Work of a durable run that had begun and came to nothing, which the next process finds written down. */
+/**
+ * The journal records that a durable step has started, so the next process can undo the step if it ended without a
+ * result.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -31,7 +34,7 @@ const process = <R>(
 const start = Durable.start(Order, "card", { id: "o-1" })
 const ending = Effect.exit(Durable.wait(Order, "o-1"))
 
-describe("a run that is cancelled between two processes", () => {
+describe("a run that is cancelled between a shutdown and the next process", () => {
   const cancelled = <R>(order: Workflow.Workflow<typeof Order, Errors.CompensationFailed | "sold out", R>) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -41,7 +44,7 @@ describe("a run that is cancelled between two processes", () => {
       return yield* Effect.provide(ending, process(memory, order))
     }).pipe(passing)
 
-  it.effect("has the work undone that the first one had begun, and does not begin it again", () =>
+  it.effect("the next process calls `unfinished` for the interrupted task instead of restarting it", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const exit = yield* cancelled(Order.implement({ Charge: charging(log, Effect.never), Ship: ship }))
@@ -50,7 +53,7 @@ describe("a run that is cancelled between two processes", () => {
     })
   )
 
-  it.effect("has the branches undone that had begun, and those that had succeeded", () =>
+  it.effect("the next process undoes both the interrupted branch and the completed branch", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const Charge = Order.split("Charge", { card: () => "paid", cash: () => Effect.never })
@@ -67,9 +70,9 @@ describe("a run that is cancelled between two processes", () => {
 })
 
 it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { readonly name?: () => string }]>([
-  ["that the program names", ["card:a", "card:b"], { name: () => "card" }],
-  ["that JSON cannot restore", [new URL("card:a"), new URL("card:b")], {}]
-])("items %s are undone as unfinished by a process that does not begin them again", ([, items, options]) =>
+  ["that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
+  ["that are class instances", [new URL("card:a"), new URL("card:b")], {}]
+])("interrupted items %s are all undone by the next process when the step fails there", ([, items, options]) =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const memory = new MemoryDatabase()
@@ -98,7 +101,7 @@ it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { rea
   })
 )
 
-it.effect("work that has finished is not undone as unfinished when its run fails later", () =>
+it.effect("`unfinished` is not called for a completed step when the run fails later", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const order = Order.implement({
@@ -111,7 +114,7 @@ it.effect("work that has finished is not undone as unfinished when its run fails
   })
 )
 
-it.effect("work that the next process begins again is undone as that, and what it begins after it on its own", () =>
+it.effect("an interrupted attempt that restarts and then fails is undone only once", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const memory = new MemoryDatabase()
@@ -135,7 +138,7 @@ it.effect("work that the next process begins again is undone as that, and what i
   }).pipe(passing)
 )
 
-it.effect("an attempt that the option `rollback` spares is undone when another one follows, hours later", () =>
+it.effect("a failed attempt is undone before a retry an hour later, even if the `rollback` option returns false", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     let count = 0
@@ -157,26 +160,28 @@ class Invoice extends Workflow.define("Invoice")
   .exit("Settled", Schema.Void)
   .start("Send") {}
 
-it.effect("work that is undone while its run waits is undone once more when it has begun again", () =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
-      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
-      .timeout("1 hour")
-      .retry({ times: 1 })
-    const live = Layer.provide(
-      Durable.layer(Invoice.implement({ Send })),
-      Layer.sync(Durable.Journal, () => make())
-    )
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Invoice, undefined, { id: "i" })
-      yield* Effect.sleep("90 minutes")
-      assert.deepStrictEqual(log, ["i/0/undo/0"])
-      yield* Durable.cancel(Invoice, "i")
-      yield* Effect.exit(Durable.wait(Invoice, "i"))
-      assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
-    }).pipe(Effect.provide(live))
-  }).pipe(passing)
+it.effect(
+  "a wait that timed out and was retried calls `unfinished` again, under a new key, when the run is cancelled",
+  () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
+        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
+        .timeout("1 hour")
+        .retry({ times: 1 })
+      const live = Layer.provide(
+        Durable.layer(Invoice.implement({ Send })),
+        Layer.sync(Durable.Journal, () => make())
+      )
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Invoice, undefined, { id: "i" })
+        yield* Effect.sleep("90 minutes")
+        assert.deepStrictEqual(log, ["i/0/undo/0"])
+        yield* Durable.cancel(Invoice, "i")
+        yield* Effect.exit(Durable.wait(Invoice, "i"))
+        assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
+      }).pipe(Effect.provide(live))
+    }).pipe(passing)
 )
 
 class Purchase extends Workflow.define("Purchase")
@@ -186,8 +191,8 @@ class Purchase extends Workflow.define("Purchase")
   .exit("Returned", Schema.Void, { rollback: true })
   .start("Pay") {}
 
-describe("each time that the work of a state has come to nothing", () => {
-  /** Work that succeeds the third time, and ends as given before. */
+describe("`unfinished` with several unsuccessful attempts", () => {
+  /** A task whose first two attempts end with `end`, and whose third attempt succeeds. */
   const paying = (log: Array<string>, end: Effect.Effect<void, "declined">) => {
     let count = 0
     return Purchase.task("Pay", ({ to }) => {
@@ -198,7 +203,7 @@ describe("each time that the work of a state has come to nothing", () => {
       {},
       {
         unfinished: ({ run, workKey }) => {
-          // Each is another one to whoever is asked by that.
+          // Each compensation must have its own idempotency key, or an external service would ignore the second.
           assert.notInclude(log, short(run.idempotencyKey))
           log.push(short(run.idempotencyKey), `undo ${short(workKey)}`)
         }
@@ -211,23 +216,28 @@ describe("each time that the work of a state has come to nothing", () => {
   const kept = { rollback: () => false }
 
   it.effect.each<[what: string, end: Effect.Effect<void, "declined">, around: (pay: Paying) => Paying, object]>([
-    ["is tried again", Effect.fail("declined"), (pay) => pay.retry({ times: 2 }), {}],
-    ["is tried again an hour later", Effect.fail("declined"), (pay) => pay.retry(hourly), {}],
+    ["the task is retried immediately", Effect.fail("declined"), (pay) => pay.retry({ times: 2 }), {}],
+    ["the task is retried an hour later", Effect.fail("declined"), (pay) => pay.retry(hourly), {}],
     [
-      "is tried again after a failure that is not rolled back",
+      "the task is retried although the `rollback` option returns false",
       Effect.fail("declined"),
       (pay) => pay.retry({ times: 2 }),
       kept
     ],
-    ["is tried again an hour after such a failure", Effect.fail("declined"), (pay) => pay.retry(hourly), kept],
     [
-      "has lost against others",
+      "the task is retried an hour later although the `rollback` option returns false",
+      Effect.fail("declined"),
+      (pay) => pay.retry(hourly),
+      kept
+    ],
+    [
+      "a guard races three copies of the task",
       Effect.never,
       (pay) =>
         pay.guard((work) => Effect.raceAll([work, Effect.delay(work, "1 second"), Effect.delay(work, "2 seconds")])),
       {}
     ]
-  ])("it is undone, also that which %s", ([, end, around, options]) =>
+  ])("each unsuccessful attempt is undone under its own key when %s", ([, end, around, options]) =>
     Effect.gen(function* () {
       const journal = Layer.sync(Durable.Journal, () => make())
       const runs = [
@@ -250,7 +260,7 @@ describe("each time that the work of a state has come to nothing", () => {
   )
 })
 
-it.effect("attempts that were undone leave nothing behind, however many there are", () =>
+it.effect("the stored checkpoint keeps no record of undone attempts, even after 50 retries", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const memory = new MemoryDatabase()

@@ -1,4 +1,7 @@
-/** An order is paid, and its state ends before the approval. */
+/**
+ * Warnings about lost signals. A branch receives an order's payment signal, but the state ends before the approval
+ * arrives and the join runs.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -39,8 +42,8 @@ const orders: Record<string, Workflow.Workflow<typeof Order, unknown, never>> = 
   })
 }
 
-describe.each([true, false])("durable: %s", (isDurable) => {
-  it.effect("warns once of each signal that no branch accepts", () => {
+describe.each([true, false])("signals that a join never sees (durable: %s)", (isDurable) => {
+  it.effect("one warning is logged for each signal that no branch accepts", () => {
     const lines: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
     const order = Order.implement({
@@ -60,20 +63,23 @@ describe.each([true, false])("durable: %s", (isDurable) => {
     }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
   })
 
-  it.effect.each(Object.entries(orders))("warns unless code has seen the signal: %s", ([end, order]) => {
-    const lines: Array<string> = []
-    const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
-    const live = isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : Workflow.layer(order)
-    return Effect.gen(function* () {
-      const run = yield* Effect.forkChild(Order.run(undefined, { id: "o" }))
-      yield* TestClock.adjust("1 minute")
-      yield* Order.signal("o", "Paid", 5)
-      yield* TestClock.adjust("2 hours")
-      if (end === "cancellation") yield* isDurable ? Durable.cancel(Order, "o") : Fiber.interrupt(run)
-      yield* TestClock.adjust("1 minute")
-      const warnings = lines.filter((line) => line.includes("1 signal that its branches had taken: 'Paid'"))
-      expect(warnings).toHaveLength(end === "join" || end === "compensation" ? 0 : 1)
-      expect(refunds.splice(0)).toEqual(end === "compensation" ? [5] : [])
-    }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
-  })
+  it.effect.each(Object.entries(orders))(
+    "a warning is logged if a branch consumed a signal that neither the join nor a compensation saw (case: %s)",
+    ([end, order]) => {
+      const lines: Array<string> = []
+      const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+      const live = isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : Workflow.layer(order)
+      return Effect.gen(function* () {
+        const run = yield* Effect.forkChild(Order.run(undefined, { id: "o" }))
+        yield* TestClock.adjust("1 minute")
+        yield* Order.signal("o", "Paid", 5)
+        yield* TestClock.adjust("2 hours")
+        if (end === "cancellation") yield* isDurable ? Durable.cancel(Order, "o") : Fiber.interrupt(run)
+        yield* TestClock.adjust("1 minute")
+        const warnings = lines.filter((line) => line.includes("1 signal that its branches had taken: 'Paid'"))
+        expect(warnings).toHaveLength(end === "join" || end === "compensation" ? 0 : 1)
+        expect(refunds.splice(0)).toEqual(end === "compensation" ? [5] : [])
+      }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
+    }
+  )
 })

@@ -18,7 +18,10 @@ class Order extends Workflow.define("Order")
 type Answer = "ok" | "504" | "slow"
 type Keyed = { readonly run: { readonly idempotencyKey: string } }
 
-/** Gives the answers in turn, and then repeats the last one. Every request is booked, but after a 504 only half a second later. */
+/**
+ * A bank that gives the responses in order, and then repeats the last one. Every charge is booked, but after a 504 only
+ * half a second later.
+ */
 const makeBank = (answers: ReadonlyArray<Answer>, failingRefunds = 0) => {
   const calls: Array<string> = []
   const booked = new Set<string>()
@@ -188,56 +191,69 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
   }
 ]
 
-describe.each(scenarios)("when $name", ({ answers, calls, chain, paid }) => {
-  it.effect.each(["item", "branch", "undo first"])(`a run in memory makes the calls ${calls} (%s)`, (form) =>
-    Effect.gen(function* () {
-      const bank = makeBank(answers)
-      yield* Testing.run(makeOrder(bank, chain, form), undefined)
-      expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
-    }).pipe(quiet)
+describe.each(scenarios)("a branch with `.undo`, when $name", ({ answers, calls, chain, paid }) => {
+  it.effect.each(["item", "branch", "undo first"])(
+    `an in-memory run makes the bank calls "${calls}", where the number identifies the idempotency key (%s)`,
+    (form) =>
+      Effect.gen(function* () {
+        const bank = makeBank(answers)
+        yield* Testing.run(makeOrder(bank, chain, form), undefined)
+        expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
+      }).pipe(quiet)
   )
 
-  it.effect.each([0, 2])("a run that parks makes the same calls, and repeats %i failed refunds", (failingRefunds) =>
-    Effect.gen(function* () {
-      const bank = makeBank(answers, failingRefunds)
-      const id = yield* asClient(Durable.start(Order, undefined))
-      yield* work(makeOrder(bank, chain), 8)
-      const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
-      expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
-      expect((yield* asClient(Durable.get(Order, id))).status).toBe(paid || calls.includes("catch") ? "done" : "failed")
-    }).pipe(inJournal)
+  it.effect.each([0, 2])(
+    "a durable run that parks makes the same bank calls as an in-memory run, and retries %i failed refunds",
+    (failingRefunds) =>
+      Effect.gen(function* () {
+        const bank = makeBank(answers, failingRefunds)
+        const id = yield* asClient(Durable.start(Order, undefined))
+        yield* work(makeOrder(bank, chain), 8)
+        const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
+        expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
+        expect((yield* asClient(Durable.get(Order, id))).status).toBe(
+          paid || calls.includes("catch") ? "done" : "failed"
+        )
+      }).pipe(inJournal)
   )
 })
 
 it.effect.each([
   { answers: ["504", "slow", "ok"], paid: 1 },
   { answers: ["slow"], paid: 0 }
-] as const)("a crash at any point leaves $paid charges after the answers $answers", ({ answers, paid }) =>
-  Effect.gen(function* () {
-    const bank = makeBank(answers)
-    const order = makeOrder(bank, (branch) => branch.timeout("2 seconds").retry(retry).catch(bank.fallBack))
-    const { crashes, effects } = yield* Testing.crashes(order, undefined, { reset: bank.reset, effects: bank.effects })
-    expect([effects, crashes.length > 3]).toEqual([paid, true])
-  }).pipe(quiet)
+] as const)(
+  "under `Testing.crashes`, an item with `.undo` leaves $paid charges if the bank's responses are $answers",
+  ({ answers, paid }) =>
+    Effect.gen(function* () {
+      const bank = makeBank(answers)
+      const order = makeOrder(bank, (branch) => branch.timeout("2 seconds").retry(retry).catch(bank.fallBack))
+      const { crashes, effects } = yield* Testing.crashes(order, undefined, {
+        reset: bank.reset,
+        effects: bank.effects
+      })
+      expect([effects, crashes.length > 3]).toEqual([paid, true])
+    }).pipe(quiet)
 )
 
 it.effect.each([
   { action: "retry", last: "charge 1", paid: 1 },
   { action: "cancel", last: "refund 1", paid: 0 }
-] as const)("a blocked run has undone nothing, and a $action calls $last", ({ action, last, paid }) =>
-  Effect.gen(function* () {
-    const bank = makeBank(["504", "504", "504", "ok"])
-    const order = makeOrder(bank, retried, "item", { onFailure: "block" })
-    const id = yield* asClient(Durable.start(Order, undefined))
-    yield* work(order, 4)
-    expect((yield* asClient(Durable.get(Order, id))).status).toBe("blocked")
-    yield* asClient(action === "retry" ? Durable.retry(Order, id) : Durable.cancel(Order, id))
-    yield* work(order, 1)
-    expect([bank.calls, bank.effects()]).toEqual([["charge 1", "charge 1", "charge 1", last], paid])
-  }).pipe(inJournal)
+] as const)(
+  "a blocked run has not undone its failed item, and $action then makes the bank call $last with the original key",
+  ({ action, last, paid }) =>
+    Effect.gen(function* () {
+      const bank = makeBank(["504", "504", "504", "ok"])
+      const order = makeOrder(bank, retried, "item", { onFailure: "block" })
+      const id = yield* asClient(Durable.start(Order, undefined))
+      yield* work(order, 4)
+      expect((yield* asClient(Durable.get(Order, id))).status).toBe("blocked")
+      yield* asClient(action === "retry" ? Durable.retry(Order, id) : Durable.cancel(Order, id))
+      yield* work(order, 1)
+      expect([bank.calls, bank.effects()]).toEqual([["charge 1", "charge 1", "charge 1", last], paid])
+    }).pipe(inJournal)
 )
 
-it.effect("a cancellation in a parked retry delay refunds the failed attempt", () =>
+it.effect("cancelling a run that is parked in an item's retry delay refunds the failed attempt", () =>
   Effect.gen(function* () {
     const bank = makeBank(["504"])
     const order = makeOrder(bank, retried)
@@ -249,7 +265,7 @@ it.effect("a cancellation in a parked retry delay refunds the failed attempt", (
   }).pipe(inJournal)
 )
 
-it.effect.each(["in memory", "parked"])("a branch that loses a race in its retry delay is refunded (%s)", (mode) =>
+it.effect.each(["in memory", "parked"])("a branch that loses a race during its retry delay is refunded (%s)", (mode) =>
   Effect.gen(function* () {
     const bank = makeBank(["504"])
     const voucher = ({ attempt }: { readonly attempt: number }) =>
@@ -271,12 +287,14 @@ it.effect.each([
   { before: "compensate", after: "compensate", calls: "charge 1, refund 1, charge 2, refund 2, charge 3" },
   { before: "compensate", after: "item", calls: "charge 1, refund 1, charge 2, charge 2" },
   { before: "item", after: "compensate", calls: "charge 1, charge 1, refund 1, charge 2" }
-])("a run that began as $before and continues as $after calls $calls", ({ after, before, calls }) =>
-  Effect.gen(function* () {
-    const bank = makeBank(["504", "504", "ok"])
-    const id = yield* asClient(Durable.start(Order, undefined))
-    yield* work(makeOrder(bank, retried, before), 1)
-    yield* work(makeOrder(bank, retried, after), 3)
-    expect([bank.calls.join(", "), (yield* asClient(Durable.get(Order, id))).status]).toEqual([calls, "done"])
-  }).pipe(inJournal)
+])(
+  "a run completes across a deploy between `.compensate` and `.undo` (from $before to $after), with the bank calls $calls",
+  ({ after, before, calls }) =>
+    Effect.gen(function* () {
+      const bank = makeBank(["504", "504", "ok"])
+      const id = yield* asClient(Durable.start(Order, undefined))
+      yield* work(makeOrder(bank, retried, before), 1)
+      yield* work(makeOrder(bank, retried, after), 3)
+      expect([bank.calls.join(", "), (yield* asClient(Durable.get(Order, id))).status]).toEqual([calls, "done"])
+    }).pipe(inJournal)
 )

@@ -1,4 +1,7 @@
-/** A process dies while a charge is on its way. The next process must not let the refund overtake it. */
+/**
+ * A process crashes while a charge is in flight. The next process must wait out the grace period, so that the refund
+ * cannot overtake the charge.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Effect, Fiber, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -16,7 +19,7 @@ class Order extends Workflow.define("Order")
 
 type Form = "task" | "item" | "item with a policy" | "compensate"
 
-/** The first charge never answers, and later ones end as `repeated` does. */
+/** The first charge never gets a response, and later charges end as `repeated` does. */
 const makeShop = (form: Form, repeated: Effect.Effect<void, string>, grace?: number) => {
   const memory = new MemoryDatabase()
   /** Seconds since the restart, which is two seconds into each test. */
@@ -64,68 +67,73 @@ const passingTime = Effect.fnUntraced(function* <A, E, R>(effect: Effect.Effect<
   return yield* Fiber.join(fiber)
 })
 
-describe.each(["task", "item", "item with a policy"] as const)("after a crash during the charge of a %s", (form) => {
-  it.effect("a cancellation waits for the grace before it refunds", () =>
-    Effect.gen(function* () {
-      const shop = makeShop(form, Effect.never)
-      yield* Effect.andThen(shop.crashDuringCharge, shop.cancel)
-      yield* shop.inProcess(shop.workers, Effect.sleep("40 seconds"))
-      expect(shop.refundedAt).toEqual([30])
-    })
-  )
+describe.each(["task", "item", "item with a policy"] as const)(
+  "a crash while a charge with `.undo` is in flight (%s)",
+  (form) => {
+    it.effect("a cancelled run waits for the grace period before it refunds", () =>
+      Effect.gen(function* () {
+        const shop = makeShop(form, Effect.never)
+        yield* Effect.andThen(shop.crashDuringCharge, shop.cancel)
+        yield* shop.inProcess(shop.workers, Effect.sleep("40 seconds"))
+        expect(shop.refundedAt).toEqual([30])
+      })
+    )
 
-  it.effect("a repetition that fails is refunded only after the grace", () =>
-    Effect.gen(function* () {
-      const shop = makeShop(form, Effect.fail("in progress"))
-      yield* shop.crashDuringCharge
-      yield* shop.inProcess(shop.workers, Effect.sleep("40 seconds"))
-      expect(shop.refundedAt).toEqual([30])
-    })
-  )
-
-  it.effect("a repetition that succeeds is refunded without a wait", () =>
-    Effect.gen(function* () {
-      const shop = makeShop(form, Effect.void)
-      yield* shop.crashDuringCharge
-      yield* shop.inProcess(shop.workers, Effect.sleep("2 seconds"))
-      expect(shop.refundedAt).toEqual([0])
-    })
-  )
-
-  it.effect.each(["cancellation", "failure"])(
-    "short calls of `work` neither skip nor restart the wait after a %s",
-    (cause) =>
+    it.effect("if the repeated charge fails, the refund waits until the grace period has passed", () =>
       Effect.gen(function* () {
         const shop = makeShop(form, Effect.fail("in progress"))
         yield* shop.crashDuringCharge
-        if (cause === "cancellation") yield* shop.cancel
-        for (let call = 0; call < 8; call++) {
-          const working = Durable.work(shop.workers, { timeout: "3 seconds" })
-          yield* shop.inProcess(Layer.empty, Effect.andThen(working, Effect.sleep("5 seconds")))
-        }
-        expect(shop.refundedAt).toEqual([expect.toSatisfy((seconds) => seconds >= 30 && seconds < 38)])
+        yield* shop.inProcess(shop.workers, Effect.sleep("40 seconds"))
+        expect(shop.refundedAt).toEqual([30])
       })
-  )
+    )
 
-  it.effect("a second crash during the wait does not end it early", () =>
-    Effect.gen(function* () {
-      const shop = makeShop(form, Effect.never)
-      yield* Effect.andThen(shop.crashDuringCharge, shop.cancel)
-      yield* shop.inProcess(shop.workers, Effect.sleep("2 seconds"))
-      yield* shop.inProcess(shop.workers, Effect.sleep("40 seconds"))
-      expect(shop.refundedAt).toEqual([expect.toSatisfy((seconds) => seconds >= 30)])
-    })
-  )
-})
+    it.effect("if the repeated charge succeeds, a later rollback refunds it without waiting", () =>
+      Effect.gen(function* () {
+        const shop = makeShop(form, Effect.void)
+        yield* shop.crashDuringCharge
+        yield* shop.inProcess(shop.workers, Effect.sleep("2 seconds"))
+        expect(shop.refundedAt).toEqual([0])
+      })
+    )
+
+    it.effect.each(["cancellation", "failure"])(
+      "short calls of `Durable.work` neither skip nor restart the grace period after a %s",
+      (cause) =>
+        Effect.gen(function* () {
+          const shop = makeShop(form, Effect.fail("in progress"))
+          yield* shop.crashDuringCharge
+          if (cause === "cancellation") yield* shop.cancel
+          for (let call = 0; call < 8; call++) {
+            const working = Durable.work(shop.workers, { timeout: "3 seconds" })
+            yield* shop.inProcess(Layer.empty, Effect.andThen(working, Effect.sleep("5 seconds")))
+          }
+          expect(shop.refundedAt).toEqual([expect.toSatisfy((seconds) => seconds >= 30 && seconds < 38)])
+        })
+    )
+
+    it.effect("a second crash during the grace period does not end that period early", () =>
+      Effect.gen(function* () {
+        const shop = makeShop(form, Effect.never)
+        yield* Effect.andThen(shop.crashDuringCharge, shop.cancel)
+        yield* shop.inProcess(shop.workers, Effect.sleep("2 seconds"))
+        yield* shop.inProcess(shop.workers, Effect.sleep("40 seconds"))
+        expect(shop.refundedAt).toEqual([expect.toSatisfy((seconds) => seconds >= 30)])
+      })
+    )
+  }
+)
 
 it.effect.each([
   { form: "compensate", grace: undefined },
   { form: "task", grace: 0 }
-] as const)("work without a grace period ($form) is refunded immediately after a crash", ({ form, grace }) =>
-  Effect.gen(function* () {
-    const shop = makeShop(form, Effect.never, grace)
-    yield* Effect.andThen(shop.crashDuringCharge, shop.cancel)
-    yield* shop.inProcess(shop.workers, Effect.sleep("2 seconds"))
-    expect(shop.refundedAt).toEqual([0])
-  })
+] as const)(
+  "a charge without a grace period ($form) is refunded immediately when the run is cancelled after a crash",
+  ({ form, grace }) =>
+    Effect.gen(function* () {
+      const shop = makeShop(form, Effect.never, grace)
+      yield* Effect.andThen(shop.crashDuringCharge, shop.cancel)
+      yield* shop.inProcess(shop.workers, Effect.sleep("2 seconds"))
+      expect(shop.refundedAt).toEqual([0])
+    })
 )

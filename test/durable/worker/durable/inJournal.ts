@@ -1,4 +1,4 @@
-/** What `Workflow.durable` and `.undo` do in every journal. */
+/** Tests of `Workflow.durable` and `.undo` that run against every kind of journal. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Effect, type Layer, Logger, Schema } from "effect"
 import { SqlClient } from "effect/sql"
@@ -21,7 +21,7 @@ const recordWarnings = () => {
   return { warnings, provide: [Logger.layer([logger])] as const }
 }
 
-/** `newJournal` returns a Layer whose builds all have the same runs. */
+/** `newJournal` returns a Layer that connects to the same runs each time it is built. */
 export const durableIn = (newJournal: () => Layer.Layer<Durable.Journal, unknown>): void => {
   const openShop = async (shop = makeShop(), journal = newJournal(), options = {}) => {
     const { provide, warnings } = recordWarnings()
@@ -30,7 +30,7 @@ export const durableIn = (newJournal: () => Layer.Layer<Durable.Journal, unknown
     return { ...shop, orders, warnings }
   }
 
-  it("a failure blocks the run until it is retried, or refunds when it is cancelled", async () => {
+  it("a failure blocks the run, which then continues if it is retried and rolls back if it is cancelled", async () => {
     const { bank, carrier, orders } = await openShop()
     for (const id of ["cancelled", "retried"]) {
       await orders.start({ cents: 40, form: "async", isSlow: false }, { id })
@@ -44,7 +44,7 @@ export const durableIn = (newJournal: () => Layer.Layer<Durable.Journal, unknown
     expect(bank.entries()).toEqual(["0: 40", ...refunded])
   })
 
-  it.each(forms)("a charge (%s) that lands after a cancellation is refunded once", async (form) => {
+  it.each(forms)("a charge (%s) that takes effect after the run is cancelled is refunded once", async (form) => {
     const { bank, orders, warnings } = await openShop()
     await orders.start({ cents: 40, form, isSlow: true }, { id: "o" })
     await vi.waitUntil(() => bank.pending.length, patiently)
@@ -55,17 +55,20 @@ export const durableIn = (newJournal: () => Layer.Layer<Durable.Journal, unknown
     expect([bank.entries(), warnings]).toEqual([refunded, []])
   })
 
-  it.each(forms)("a charge (%s) that outlasts its grace is cut off, and a warning names its key", async (form) => {
-    const { bank, orders, warnings } = await openShop(makeShop({ grace: "50 millis" }))
-    await orders.start({ cents: 40, form, isSlow: true }, { id: "o" })
-    await vi.waitUntil(() => bank.pending.length, patiently)
-    await orders.cancel("o")
-    await expect(orders.wait("o")).rejects.toThrow("cancelled")
-    expect(warnings).toEqual([expect.stringMatching(/`grace` of 50ms has expired.*check the key 'o\/\w+\/0'$/)])
-  })
+  it.each(forms)(
+    "a charge (%s) that exceeds its grace period is abandoned, and a warning names its idempotency key",
+    async (form) => {
+      const { bank, orders, warnings } = await openShop(makeShop({ grace: "50 millis" }))
+      await orders.start({ cents: 40, form, isSlow: true }, { id: "o" })
+      await vi.waitUntil(() => bank.pending.length, patiently)
+      await orders.cancel("o")
+      await expect(orders.wait("o")).rejects.toThrow("cancelled")
+      expect(warnings).toEqual([expect.stringMatching(/`grace` of 50ms has expired.*check the key 'o\/\w+\/0'$/)])
+    }
+  )
 
   it.each(forms)(
-    "a shutdown does not wait out the grace of a charge (%s), which the next process repeats",
+    "a shutdown does not wait for the grace period of a charge (%s), and the next process repeats the charge",
     async (form) => {
       const [shop, journal] = [makeShop({ grace: "1 hour" }), newJournal()]
       const first = await openShop(shop, journal, { shutdownTimeout: 0 })
@@ -84,7 +87,7 @@ export const durableIn = (newJournal: () => Layer.Layer<Durable.Journal, unknown
   )
 
   it.each(forms)(
-    "a charge (%s) that lands after its process has shut down is still refunded within its grace",
+    "a charge (%s) that takes effect after a shutdown, but within its grace period, is still refunded",
     async (form) => {
       const [shop, journal] = [makeShop({ grace: "3 seconds" }), newJournal()]
       const first = await openShop(shop, journal, { shutdownTimeout: 0 })
@@ -101,7 +104,7 @@ export const durableIn = (newJournal: () => Layer.Layer<Durable.Journal, unknown
     }
   )
 
-  it("runs in flight continue after a switch to `durable` and back, with the same keys and no warning", async () => {
+  it("runs in flight survive a switch from `Workflow.define` to `Workflow.durable` and back, with the same keys and no warning", async () => {
     const [bank, journal, { provide, warnings }] = [makeBank(), newJournal(), recordWarnings()]
     class Down extends Schema.TaggedError<Down>()("Down", {}) {}
     class Before extends Workflow.define("Trip")
@@ -215,7 +218,7 @@ export const onceUnderGraceIn = (
     return Effect.runPromise(program.pipe(Effect.provide(newDatabase()), Effect.provide(provide[0])))
   }
 
-  it("`Durable.once` that commits within its grace is undone exactly once", async () => {
+  it("a `Durable.once` transaction that commits after its timeout, but within the grace period, is undone exactly once", async () => {
     expect(await play("undone", { grace: 60_000, millis: 600, retries: 0 })).toEqual({
       exit: "Late",
       cents: [40, -40],
@@ -224,7 +227,7 @@ export const onceUnderGraceIn = (
     })
   })
 
-  it("`Durable.once` that commits within its grace is not repeated by a retry", async () => {
+  it("a `Durable.once` transaction that commits within its grace period is not repeated by a retry", async () => {
     expect(await play("retried", { grace: 60_000, millis: 600, retries: 1 })).toEqual({
       exit: "Booked",
       cents: [40],
@@ -233,8 +236,8 @@ export const onceUnderGraceIn = (
     })
   })
 
-  // The grace is longer than three seconds, so the run records its wait while the transaction is still open.
-  it("`Durable.once` that outlasts its grace is rolled back", async () => {
+  // The grace period is longer than three seconds, so the run records its wait while the transaction is still open.
+  it("a `Durable.once` transaction that exceeds its grace period is rolled back", async () => {
     const played = await play("cut", { grace: 3500, millis: 3_600_000, retries: 0 })
     expect(played).toMatchObject({ exit: "Late", cents: [], warnings: [expect.stringContaining("has expired")] })
   }, 30_000)

@@ -14,13 +14,13 @@ const newFile = () => {
   return { filename: join(folder, "runs.db") }
 }
 
-describe("Workflow.durable, in a journal in memory", () =>
+describe("`Workflow.durable` with an in-memory journal", () =>
   durableIn(() => {
     const memory = new MemoryDatabase()
     return Layer.sync(Journal, () => make(memory))
   }))
 
-describe("Workflow.durable, in SQLite", () => {
+describe("`Workflow.durable` with SQLite", () => {
   durableIn(() => SqliteJournal.layer(newFile()))
   onceUnderGraceIn(() => {
     const file = newFile()

@@ -7,7 +7,7 @@ import { durableIn, onceUnderGraceIn } from "./inJournal.ts"
 
 const server = serverOfTests()
 
-describe("Workflow.durable, in PostgreSQL", () => {
+describe("`Workflow.durable` with PostgreSQL", () => {
   durableIn(() => {
     const schema = newSchema()
     return Layer.effect(Journal, openIn(server().url, { schema }))

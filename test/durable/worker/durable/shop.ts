@@ -1,4 +1,4 @@
-/** A durable order, and a bank whose slow charges land when the test says so. */
+/** A durable order workflow, and a fake bank whose slow charges take effect only when the test says so. */
 import { Effect } from "effect"
 import { Workflow } from "sluice"
 import type { UndoOptions, UndoRunInfo } from "sluice/types"
@@ -12,7 +12,10 @@ export class Order extends Workflow.durable("Order", { timeout: "7 days" })
   .exit("Shipped")
   .start("Charge") {}
 
-/** Books each key once. A slow charge lands when the test calls `land`, even if its sender has stopped waiting. */
+/**
+ * Books each idempotency key once. A slow charge takes effect when the test calls `land`, even if its sender has
+ * stopped waiting.
+ */
 export const makeBank = () => {
   const ledger = new Map<string, number>()
   const pending: Array<() => void> = []
@@ -21,7 +24,7 @@ export const makeBank = () => {
     land: () => {
       for (const book of pending.splice(0)) book()
     },
-    /** The bookings, without the random origin of their keys. */
+    /** The bookings, without the run id and the random part of their keys. */
     entries: () => [...ledger].map(([key, cents]) => `${key.split("/").slice(2).join("/")}: ${cents}`),
     charge: (cents: number, key: string, isSlow = false, signal?: AbortSignal) =>
       new Promise<void>((resolve, reject) => {

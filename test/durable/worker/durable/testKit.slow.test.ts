@@ -50,15 +50,17 @@ const order = Order.implement({
 const refunded = [-1, -2, -40, 1, 2, 40]
 const quiet = Effect.provide(Logger.layer([]))
 
-it.effect("`Testing.run` undoes a failed run and its child from `Testing.inMemory` immediately", () =>
-  Effect.gen(function* () {
-    world.reset()
-    const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
-    expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
-  })
+it.effect(
+  "`Testing.run` rolls back a failed run and its `Testing.inMemory` child immediately instead of blocking",
+  () =>
+    Effect.gen(function* () {
+      world.reset()
+      const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
+      expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
+    })
 )
 
-it.effect("`Testing.explore` finds no order of events in which a payment that was rolled back stays", () => {
+it.effect("`Testing.explore` finds no order of events in which a rolled-back run keeps its payment", () => {
   const bank = Testing.world({ charged: {} as Record<string, number> })
   const explored = Payment.implement({
     Charge: Payment.task("Charge", ({ payload, run, to }) =>
@@ -81,14 +83,16 @@ it.effect("`Testing.explore` finds no order of events in which a payment that wa
   return Effect.map(searching, ({ ends }) => expect(ends).toBeGreaterThan(1))
 })
 
-it.effect("`Testing.crashes` shows the block, and refunds everything once after a crash at any point", () =>
-  Effect.gen(function* () {
-    const blocked = new Set<string>()
-    const onBlocked = ({ state }: { readonly state: string }) => {
-      blocked.add(state)
-      return "cancel" as const
-    }
-    yield* Testing.crashes(order, 40, { ...world, onBlocked, process: Durable.layer(payment) })
-    expect([[...blocked], world.effects()]).toEqual([["Ship"], refunded])
-  }).pipe(quiet)
+it.effect(
+  "`Testing.crashes` reports the blocked state to `onBlocked`, and cancelling there refunds every charge once",
+  () =>
+    Effect.gen(function* () {
+      const blocked = new Set<string>()
+      const onBlocked = ({ state }: { readonly state: string }) => {
+        blocked.add(state)
+        return "cancel" as const
+      }
+      yield* Testing.crashes(order, 40, { ...world, onBlocked, process: Durable.layer(payment) })
+      expect([[...blocked], world.effects()]).toEqual([["Ship"], refunded])
+    }).pipe(quiet)
 )

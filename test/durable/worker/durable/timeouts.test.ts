@@ -40,8 +40,8 @@ const live = Durable.layer(plan).pipe(Layer.provideMerge(Durable.layer(hold)), L
 const deadlineOf = (id: string, workflow = "Hold") =>
   Durable.Journal.use((journal) => Effect.map(journal.find(workflow, id), (run) => run!.deadline))
 
-describe("the timeout of a durable definition", () => {
-  it.effect("ends a run that has none of its own", () =>
+describe("the default `timeout` of `Workflow.durable`", () => {
+  it.effect("a run without its own timeout fails with `RunTimeout` after the default timeout", () =>
     Effect.gen(function* () {
       const run = yield* Effect.forkChild(Effect.flip(Hold.run(1)), { startImmediately: true })
       yield* TestClock.adjust("2 days")
@@ -49,7 +49,7 @@ describe("the timeout of a durable definition", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("gives way to the run's own timeout, and counts from a delayed start", () =>
+  it.effect("a run's own timeout overrides the default, and a delayed run's timeout counts from its start time", () =>
     Effect.gen(function* () {
       const starts = [
         {},
@@ -62,14 +62,14 @@ describe("the timeout of a durable definition", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("applies to a run that a signal starts", () =>
+  it.effect("a run that is started by a signal gets the default timeout", () =>
     Effect.gen(function* () {
       yield* Durable.signal(Hold, "h", { signal: "Note", start: { input: 1 } })
       expect(yield* deadlineOf("h")).toBe(2 * day)
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("applies to a run that a schedule starts", () =>
+  it.effect("a run that is started by a scheduled job gets the default timeout", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", { daily: Scheduler.job(Hold, { cron: "0 0 2 1 *", input: 1 }) }) {}
       yield* Layer.build(Jobs.layer())
@@ -79,16 +79,18 @@ describe("the timeout of a durable definition", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("applies to a child, whose endless parent catches its RunTimeout", () =>
-    Effect.gen(function* () {
-      yield* Durable.start(Plan, undefined, { id: "p" })
-      expect(yield* deadlineOf("p", "Plan")).toBeUndefined()
-      yield* TestClock.adjust("3 days")
-      expect(yield* Durable.wait(Plan, "p")).toMatchObject({ _tag: "Lapsed" })
-    }).pipe(Effect.provide(live))
+  it.effect(
+    "a child gets its own default timeout, and a parent without a timeout can catch the child's `RunTimeout`",
+    () =>
+      Effect.gen(function* () {
+        yield* Durable.start(Plan, undefined, { id: "p" })
+        expect(yield* deadlineOf("p", "Plan")).toBeUndefined()
+        yield* TestClock.adjust("3 days")
+        expect(yield* Durable.wait(Plan, "p")).toMatchObject({ _tag: "Lapsed" })
+      }).pipe(Effect.provide(live))
   )
 
-  it("applies to a run that is started over HTTP", async () => {
+  it("a run that is started over HTTP gets the default timeout", async () => {
     const services = await Effect.runPromise(Effect.scoped(Layer.build(MemoryJournal.layer)))
     await using holds = await open.client(Hold, { journal: Layer.succeedContext(services) })
     const handle = holds.handler({ api: "/api", endpoints: ["start"] })
@@ -98,7 +100,7 @@ describe("the timeout of a durable definition", () => {
     expect(run!.deadline! - run!.startedAt).toBe(2 * day)
   })
 
-  it.effect("gives a fork as much time as the original run had", () =>
+  it.effect("a fork gets the same timeout as the original run, counted from the time of the fork", () =>
     Effect.gen(function* () {
       yield* Durable.start(Hold, 1, { id: "h", timeout: "5 days" })
       yield* TestClock.adjust("1 day")
@@ -106,7 +108,7 @@ describe("the timeout of a durable definition", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("is not inherited by a fork under `define`, which warns of that", () => {
+  it.effect("with `Workflow.define`, a fork does not inherit the run's timeout, and a warning says so", () => {
     class Loose extends Workflow.define("Loose").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
     const loose = Loose.implement({ Wait: ({ to }) => to.Done.after("9 days") })
     const warnings: Array<unknown> = []
@@ -123,17 +125,19 @@ describe("the timeout of a durable definition", () => {
     )
   })
 
-  it.effect("applies in `Testing.run`, also to a child from `Testing.inMemory` or `Testing.layer`", () =>
-    Effect.gen(function* () {
-      expect(yield* Testing.run(hold, 1)).toMatchObject({ error: { _tag: "RunTimeout" }, duration: Duration.days(2) })
-      for (const child of [Testing.inMemory(hold), Testing.layer(Hold, Effect.never)]) {
-        const report = yield* Effect.provide(Testing.run(plan, undefined), child)
-        expect(report).toMatchObject({ outcome: { _tag: "Lapsed" }, duration: Duration.days(2) })
-      }
-    })
+  it.effect(
+    "`Testing.run` applies the default timeout, including to a child from `Testing.inMemory` or `Testing.layer`",
+    () =>
+      Effect.gen(function* () {
+        expect(yield* Testing.run(hold, 1)).toMatchObject({ error: { _tag: "RunTimeout" }, duration: Duration.days(2) })
+        for (const child of [Testing.inMemory(hold), Testing.layer(Hold, Effect.never)]) {
+          const report = yield* Effect.provide(Testing.run(plan, undefined), child)
+          expect(report).toMatchObject({ outcome: { _tag: "Lapsed" }, duration: Duration.days(2) })
+        }
+      })
   )
 
-  it("must be a duration", () => {
+  it("the definition throws if `timeout` is missing or is not a valid duration", () => {
     const start = (options: unknown) =>
       Workflow.durable("Wrong", options as { timeout: 1 })
         .state("A", Schema.Void, ["B"])

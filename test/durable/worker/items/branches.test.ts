@@ -1,4 +1,4 @@
-/** Branches and called runs in a journal. */
+/** `forEach` items and child workflows of a durable run, across restarts. */
 import { assert, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,7 +24,7 @@ class Trip extends Workflow.define("Trip")
   .exit("Done", Schema.String)
   .start("Flights") {}
 
-it.effect("undoes branches and called runs of earlier processes", () =>
+it.effect("a rollback undoes the items and child runs that were started by an earlier process", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const say = (text: string) => Effect.sync(() => void log.push(text))
@@ -79,7 +79,7 @@ class Rest extends Workflow.define("Rest")
   .exit("Rested", Schema.String)
   .start("Sleep") {}
 
-it.effect("cancels a called run with its caller, also when the process of that has died as it began", () =>
+it.effect("cancelling a parent also cancels its child if the process crashed just after creating the child", () =>
   Effect.gen(function* () {
     const hotel = Hotel.implement({
       Book: ({ payload, to }) => to.Confirm(payload),
@@ -99,48 +99,50 @@ it.effect("cancels a called run with its caller, also when the process of that h
       memory,
       Layer.provideMerge(Durable.layer(rest), Durable.layer(hotel)),
       { written: () => {}, forget: () => Effect.runSync(cancel) },
-      // The caller itself is created by another one.
+      // Only the child's creation crashes the process, because the client creates the parent.
       ({ call, isWritten }) => call === "create" && isWritten
     )
     yield* Effect.gen(function* () {
       yield* Durable.start(Rest, "Ritz", { id: "r" })
       yield* Effect.sleep("1 minute")
-      const [caller, callee] = [yield* Durable.get(Rest, "r"), yield* called(Hotel, "r/0/1")]
-      assert.deepStrictEqual([caller.status, callee.status], ["cancelled", "cancelled"])
+      const [parent, child] = [yield* Durable.get(Rest, "r"), yield* called(Hotel, "r/0/1")]
+      assert.deepStrictEqual([parent.status, child.status], ["cancelled", "cancelled"])
     }).pipe(Effect.provide(outside))
   }).pipe(passing)
 )
 
-it.effect("tries once to undo an item whose state comes to nothing, also when that fails", () =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const trip = Trip.implement({
-      Flights: Trip.forEach(
-        "Flights",
-        ({ payload }) => payload,
-        ({ item }) => (item === "" ? Effect.fail("sold out") : Effect.succeed(1)),
-        { concurrency: 1 }
+it.effect(
+  "a completed item's compensation is called only once when its state fails, even if the compensation also fails",
+  () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const trip = Trip.implement({
+        Flights: Trip.forEach(
+          "Flights",
+          ({ payload }) => payload,
+          ({ item }) => (item === "" ? Effect.fail("sold out") : Effect.succeed(1)),
+          { concurrency: 1 }
+        )
+          .journal(Schema.Number)
+          .compensate(({ item }) => {
+            log.push(`unfly ${item}`)
+            return Effect.die("nobody answers")
+          })
+          .join(Join.all, ({ to }) => to.Hotel("Ritz")),
+        Hotel: ({ payload, to }) => to.Pay(payload),
+        Pay: ({ payload, to }) => to.Done(payload)
+      })
+      const live = Layer.provide(
+        Durable.layer(trip),
+        Layer.sync(Durable.Journal, () => make())
       )
-        .journal(Schema.Number)
-        .compensate(({ item }) => {
-          log.push(`unfly ${item}`)
-          return Effect.die("nobody answers")
-        })
-        .join(Join.all, ({ to }) => to.Hotel("Ritz")),
-      Hotel: ({ payload, to }) => to.Pay(payload),
-      Pay: ({ payload, to }) => to.Done(payload)
+      const error = yield* Effect.provide(Effect.flip(Trip.run(["a", ""])), live)
+      assert.instanceOf(error, Errors.CompensationFailed)
+      assert.deepStrictEqual(log, ["unfly a"])
     })
-    const live = Layer.provide(
-      Durable.layer(trip),
-      Layer.sync(Durable.Journal, () => make())
-    )
-    const error = yield* Effect.provide(Effect.flip(Trip.run(["a", ""])), live)
-    assert.instanceOf(error, Errors.CompensationFailed)
-    assert.deepStrictEqual(log, ["unfly a"])
-  })
 )
 
-it.effect("undoes an item as often as it was done, and each only once", () =>
+it.effect("an item that completed in two attempts of its state is undone once for each attempt", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const isSoldOut = (reason: Cause.Reason<unknown>) => Cause.isFailReason(reason) && reason.error === "sold out"
@@ -182,54 +184,56 @@ class Search extends Workflow.define("Search")
   .exit("Found", Schema.Array(Schema.Number))
   .start("Ask") {}
 
-it.effect("begins the policies of branches anew in the next process, but not what a journal has kept", () =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const memory = new MemoryDatabase()
-    const live = (answers: ReadonlyArray<string>) => {
-      const search = Search.implement({
-        Ask: Search.forEach(
-          "Ask",
-          ({ payload }) => payload,
-          ({ attempt, item }) => {
-            log.push(`${item} ${attempt}`)
-            if (attempt === 1) return Effect.fail("busy")
-            return answers.includes(item) ? Effect.succeed(item.length) : Effect.never
-          },
-          { name: ({ item }) => item }
-        )
-          .journal(Schema.Number)
-          .policy((item) =>
-            item
-              .retry({ times: 1 })
-              .timeout("1 hour")
-              .catch(() => 0)
+it.effect(
+  "after a restart, unfinished items start their retries and timeouts afresh, and stored items do not run again",
+  () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const memory = new MemoryDatabase()
+      const live = (answers: ReadonlyArray<string>) => {
+        const search = Search.implement({
+          Ask: Search.forEach(
+            "Ask",
+            ({ payload }) => payload,
+            ({ attempt, item }) => {
+              log.push(`${item} ${attempt}`)
+              if (attempt === 1) return Effect.fail("busy")
+              return answers.includes(item) ? Effect.succeed(item.length) : Effect.never
+            },
+            { name: ({ item }) => item }
           )
-          .join(Join.all, ({ results, to }) => to.Found(results))
-      })
-      return Layer.fresh(
-        Layer.provide(
-          Durable.layer(search, { shutdownTimeout: 0 }),
-          Layer.sync(Durable.Journal, () => make(memory))
+            .journal(Schema.Number)
+            .policy((item) =>
+              item
+                .retry({ times: 1 })
+                .timeout("1 hour")
+                .catch(() => 0)
+            )
+            .join(Join.all, ({ results, to }) => to.Found(results))
+        })
+        return Layer.fresh(
+          Layer.provide(
+            Durable.layer(search, { shutdownTimeout: 0 }),
+            Layer.sync(Durable.Journal, () => make(memory))
+          )
         )
-      )
-    }
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Search, ["a", "bb", "ccc"], { id: "s" })
-      yield* TestClock.adjust("59 minutes")
-    }).pipe(Effect.provide(live(["a"])))
-    assert.deepStrictEqual(log.splice(0).toSorted(), ["a 1", "a 2", "bb 1", "bb 2", "ccc 1", "ccc 2"])
-    const outcome = yield* Effect.gen(function* () {
-      const run = yield* Effect.forkChild(Durable.wait(Search, "s"))
-      yield* TestClock.adjust("2 hours")
-      return yield* Fiber.join(run)
-    }).pipe(Effect.provide(live(["bb"])))
-    assert.deepStrictEqual(log.toSorted(), ["bb 1", "bb 2", "ccc 1", "ccc 2"])
-    assert.deepStrictEqual(outcome.payload, [1, 2, 0])
-  })
+      }
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Search, ["a", "bb", "ccc"], { id: "s" })
+        yield* TestClock.adjust("59 minutes")
+      }).pipe(Effect.provide(live(["a"])))
+      assert.deepStrictEqual(log.splice(0).toSorted(), ["a 1", "a 2", "bb 1", "bb 2", "ccc 1", "ccc 2"])
+      const outcome = yield* Effect.gen(function* () {
+        const run = yield* Effect.forkChild(Durable.wait(Search, "s"))
+        yield* TestClock.adjust("2 hours")
+        return yield* Fiber.join(run)
+      }).pipe(Effect.provide(live(["bb"])))
+      assert.deepStrictEqual(log.toSorted(), ["bb 1", "bb 2", "ccc 1", "ccc 2"])
+      assert.deepStrictEqual(outcome.payload, [1, 2, 0])
+    })
 )
 
-it.effect("does all items again in the next attempt, also those that an earlier process had done", () =>
+it.effect("a retry of the state runs all items again, including those that an earlier process had completed", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const trip = (ends: ReadonlyArray<Effect.Effect<number, string>>) => {

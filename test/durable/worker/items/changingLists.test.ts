@@ -1,4 +1,6 @@
-/** A forEach over the unpaid rows restarts, and the journal has no results for the rows that are paid. */
+/**
+ * A `forEach` over the unpaid rows restarts. The paid rows have left the list, and the journal has no results for them.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -21,30 +23,33 @@ const lists = [
 ]
 const cases = lists.flatMap((later, at) => ["park", "stream", "stop"].map((how) => ({ later, how, hasLost: at < 2 })))
 
-it.effect.each(cases)("$how, then $later: warns $hasLost", ({ hasLost, how, later }) => {
-  const warnings: Array<string> = []
-  let rows = ["a", "b", "c"]
-  const payout = Payout.implement({
-    Pay: Payout.forEach(
-      "Pay",
-      (): Iterable<string> => (how === "stream" ? rows.values() : rows),
-      ({ item, run }) => {
-        if (item !== "c" || rows === later) return Effect.succeed(run.idempotencyKey)
-        return how === "stop" ? Effect.never : Effect.fail("busy")
-      }
-    )
-      .join(Join.all, ({ results, to }) => to.Paid(results.length))
-      .retry({ times: 1, delay: "1 minute" })
-  })
-  const worker = () => Effect.provide(Durable.layer(payout, { shutdownTimeout: 0 }))
-  const logger = Logger.make(({ message }) => void warnings.push(String(message)))
-  return Effect.gen(function* () {
-    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
-    rows = later
-    yield* TestClock.adjust("1 minute").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
-    expect(warnings.some((text) => text.includes("may have lost results"))).toBe(hasLost)
-  }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
-})
+it.effect.each(cases)(
+  "a restarted `forEach` warns of lost results only if a completed item has left the list ($how, new list $later, warns: $hasLost)",
+  ({ hasLost, how, later }) => {
+    const warnings: Array<string> = []
+    let rows = ["a", "b", "c"]
+    const payout = Payout.implement({
+      Pay: Payout.forEach(
+        "Pay",
+        (): Iterable<string> => (how === "stream" ? rows.values() : rows),
+        ({ item, run }) => {
+          if (item !== "c" || rows === later) return Effect.succeed(run.idempotencyKey)
+          return how === "stop" ? Effect.never : Effect.fail("busy")
+        }
+      )
+        .join(Join.all, ({ results, to }) => to.Paid(results.length))
+        .retry({ times: 1, delay: "1 minute" })
+    })
+    const worker = () => Effect.provide(Durable.layer(payout, { shutdownTimeout: 0 }))
+    const logger = Logger.make(({ message }) => void warnings.push(String(message)))
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
+      rows = later
+      yield* TestClock.adjust("1 minute").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+      expect(warnings.some((text) => text.includes("may have lost results"))).toBe(hasLost)
+    }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
+  }
+)
 
 class Batch extends Workflow.define("Batch")
   .failure(Schema.Unknown)
@@ -58,60 +63,65 @@ it.effect.each([
   { how: "stop", reads: "store", paid: 1 },
   { how: "rollback", reads: "results", paid: 1 },
   { how: "attempt", reads: "store", paid: 2 }
-])("warns of a row that has left the list: $how, and the join reads $reads", ({ how, paid, reads }) => {
-  const warnings: Array<string> = []
-  const unpaid = new Set(["a", "b"])
-  let calls = 0
-  const rows = Batch.forEach(
-    "Pay",
-    () => unpaid,
-    function* ({ item, store }) {
-      if (++calls === 2) yield* how === "stop" ? Effect.never : Effect.fail("busy")
-      unpaid.delete(item)
-      yield* store.update("paid", (paid) => paid + 1)
-    },
-    { concurrency: 1 }
-  )
-  const Pay =
-    reads === "store"
-      ? rows.join(Join.all, ({ store, to }) => Effect.map(store.get("paid"), to.Paid)).retry({ times: 1 })
-      : rows.join(Join.all, ({ results, to }) => to.Paid(results.length))
-  const Lock = Batch.task("Lock", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void })
-  const worker = () => Effect.provide(Durable.layer(Batch.implement({ Lock, Pay }), { shutdownTimeout: 0 }))
-  const logger = Logger.make(({ message }) => void warnings.push(String(message)))
-  return Effect.gen(function* () {
-    const id = yield* Durable.start(Batch, undefined).pipe(
-      Effect.tap((id) => (how === "stop" ? TestClock.adjust("10 seconds") : Effect.ignore(Durable.wait(Batch, id)))),
-      worker()
-    )
-    const { payload } = yield* Effect.gen(function* () {
-      if (how === "rollback") yield* Durable.retry(Batch, id)
-      return yield* Durable.wait(Batch, id)
-    }).pipe(worker())
-    expect(payload).toBe(paid)
-    expect(warnings.some((text) => text.includes("may have lost"))).toBe(true)
-  }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
-})
-
-it.effect("forEach warns of a lost total, also if a helper changes the store", () =>
-  Effect.gen(function* () {
-    const office = new Office()
+])(
+  "a warning is logged if a completed item has left the list when the `forEach` runs again (after: $how, join reads: $reads)",
+  ({ how, paid, reads }) => {
+    const warnings: Array<string> = []
     const unpaid = new Set(["a", "b"])
     let calls = 0
-    const add = (values: Workflow.Context<typeof Batch, "Pay">["store"]) => values.update("paid", (paid) => paid + 1)
-    const Pay = Batch.forEach(
+    const rows = Batch.forEach(
       "Pay",
       () => unpaid,
       function* ({ item, store }) {
-        if (++calls === 2) yield* Effect.never
+        if (++calls === 2) yield* how === "stop" ? Effect.never : Effect.fail("busy")
         unpaid.delete(item)
-        yield* add(store)
+        yield* store.update("paid", (paid) => paid + 1)
       },
       { concurrency: 1 }
-    ).join(Join.all, ({ store, to }) => Effect.map(store.get("paid"), to.Paid))
-    const layer = Durable.layer(Batch.implement({ Lock: ({ to }) => to.Pay(), Pay }), options)
-    const id = yield* office.process(layer, Durable.start(Batch, undefined), "crash")
-    yield* office.process(layer, Effect.andThen(minute, Durable.wait(Batch, id)))
-    expect(office.warnings).toContainEqual(expect.stringContaining("may have lost"))
-  })
+    )
+    const Pay =
+      reads === "store"
+        ? rows.join(Join.all, ({ store, to }) => Effect.map(store.get("paid"), to.Paid)).retry({ times: 1 })
+        : rows.join(Join.all, ({ results, to }) => to.Paid(results.length))
+    const Lock = Batch.task("Lock", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void })
+    const worker = () => Effect.provide(Durable.layer(Batch.implement({ Lock, Pay }), { shutdownTimeout: 0 }))
+    const logger = Logger.make(({ message }) => void warnings.push(String(message)))
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Batch, undefined).pipe(
+        Effect.tap((id) => (how === "stop" ? TestClock.adjust("10 seconds") : Effect.ignore(Durable.wait(Batch, id)))),
+        worker()
+      )
+      const { payload } = yield* Effect.gen(function* () {
+        if (how === "rollback") yield* Durable.retry(Batch, id)
+        return yield* Durable.wait(Batch, id)
+      }).pipe(worker())
+      expect(payload).toBe(paid)
+      expect(warnings.some((text) => text.includes("may have lost"))).toBe(true)
+    }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
+  }
+)
+
+it.effect(
+  "a restarted `forEach` warns of lost store changes even if its items changed the store through a helper function",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const unpaid = new Set(["a", "b"])
+      let calls = 0
+      const add = (values: Workflow.Context<typeof Batch, "Pay">["store"]) => values.update("paid", (paid) => paid + 1)
+      const Pay = Batch.forEach(
+        "Pay",
+        () => unpaid,
+        function* ({ item, store }) {
+          if (++calls === 2) yield* Effect.never
+          unpaid.delete(item)
+          yield* add(store)
+        },
+        { concurrency: 1 }
+      ).join(Join.all, ({ store, to }) => Effect.map(store.get("paid"), to.Paid))
+      const layer = Durable.layer(Batch.implement({ Lock: ({ to }) => to.Pay(), Pay }), options)
+      const id = yield* office.process(layer, Durable.start(Batch, undefined), "crash")
+      yield* office.process(layer, Effect.andThen(minute, Durable.wait(Batch, id)))
+      expect(office.warnings).toContainEqual(expect.stringContaining("may have lost"))
+    })
 )

@@ -1,4 +1,7 @@
-/** Three unpaid rows have one name. The process stops after the first payment, whose row leaves the list. */
+/**
+ * Several `forEach` items have the same name. If some of them leave the list, the others must not inherit their
+ * idempotency keys or results.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -13,62 +16,68 @@ class Payout extends Workflow.define("Payout")
   .exit("Paid")
   .start("Pay") {}
 
-it.effect.each([false, true])("no row gets the key or the result of another, with `.journal`: %s", (isStored) => {
-  const bank = new Bank()
-  const all = ["may", "june", "july"]
-  let rows = all
-  const each = Payout.forEach(
-    "Pay",
-    () => rows,
-    ({ index, item, run }) => (bank.isDown && index === 1 ? Effect.never : bank.pay(item, { run })),
-    { concurrency: 1, name: () => "rent" }
-  )
-  const Pay = (isStored ? each.journal(Schema.Void) : each).join(Join.all, ({ to }) => to.Paid())
-  const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
-  return Effect.gen(function* () {
-    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
-    rows = all.slice(1)
-    bank.isDown = false
-    const run = yield* TestClock.adjust("1 minute").pipe(Effect.andThen(Durable.get(Payout, id)), worker())
-    expect(run).toMatchObject({
-      status: "blocked",
-      reason: expect.stringContaining("had 3 items with the name 'rent'")
-    })
-    bank.check("may")
-    rows = all
-    yield* Durable.retry(Payout, id).pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
-    bank.check(...all)
-  }).pipe(Effect.provide(MemoryJournal.layer))
-})
+it.effect.each([false, true])(
+  "a run is blocked after a restart if one of several items with the same name has left the list (with `.journal`: %s)",
+  (isStored) => {
+    const bank = new Bank()
+    const all = ["may", "june", "july"]
+    let rows = all
+    const each = Payout.forEach(
+      "Pay",
+      () => rows,
+      ({ index, item, run }) => (bank.isDown && index === 1 ? Effect.never : bank.pay(item, { run })),
+      { concurrency: 1, name: () => "rent" }
+    )
+    const Pay = (isStored ? each.journal(Schema.Void) : each).join(Join.all, ({ to }) => to.Paid())
+    const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
+      rows = all.slice(1)
+      bank.isDown = false
+      const run = yield* TestClock.adjust("1 minute").pipe(Effect.andThen(Durable.get(Payout, id)), worker())
+      expect(run).toMatchObject({
+        status: "blocked",
+        reason: expect.stringContaining("had 3 items with the name 'rent'")
+      })
+      bank.check("may")
+      rows = all
+      yield* Durable.retry(Payout, id).pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+      bank.check(...all)
+    }).pipe(Effect.provide(MemoryJournal.layer))
+  }
+)
 
 it.effect.each([
-  ["have not begun", [7, 50, 50], "kept", "done"],
+  ["had not started", [7, 50, 50], "kept", "done"],
   ["were undone", [50, 50, 7], "undone", "done"],
-  ["were undone before the run has parked", [50, 50, 7], "parked", "done"],
-  ["remain", [50, 50, 7], "kept", "blocked"]
-] as const)("a retry finds fewer equal items, which %s", ([, before, kind, status]) => {
-  const bank = new Bank()
-  const each = Payout.forEach(
-    "Pay",
-    ({ attempt }): ReadonlyArray<number> => (attempt === 1 ? before : [50]),
-    ({ item, run }) => (item === 7 ? Effect.fail("sold out") : bank.pay("fifty", { run })),
-    { concurrency: 1 }
-  ).journal(Schema.Void)
-  const refund = (context: Parameters<Bank["refund"]>[0] & { readonly item: number }) =>
-    context.item === 7 ? Effect.void : bank.refund(context)
-  const join = ({ to }: Workflow.Context<typeof Payout, "Pay">) => to.Paid()
-  const Pay = {
-    kept: each.join(Join.all, join).retry({ times: 1 }),
-    undone: each.compensate(refund).join(Join.all, join).retry({ times: 1 }),
-    parked: each
-      .compensate(refund, { unfinished: true })
-      .join(Join.all, join)
-      .retry({ schedule: Schedule.spaced("5 minutes") })
-  }[kind]
-  return Effect.gen(function* () {
-    const id = yield* Durable.start(Payout, undefined)
-    yield* TestClock.adjust("6 minutes")
-    expect((yield* Durable.get(Payout, id)).status).toBe(status)
-    bank.check(...(status === "done" ? ["fifty"] : ["fifty", "fifty"]))
-  }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
-})
+  ["were undone before the run parked", [50, 50, 7], "parked", "done"],
+  ["were paid and not undone", [50, 50, 7], "kept", "blocked"]
+] as const)(
+  "a retry with fewer identical items is blocked only if earlier payments remain (the earlier items %s)",
+  ([, before, kind, status]) => {
+    const bank = new Bank()
+    const each = Payout.forEach(
+      "Pay",
+      ({ attempt }): ReadonlyArray<number> => (attempt === 1 ? before : [50]),
+      ({ item, run }) => (item === 7 ? Effect.fail("sold out") : bank.pay("fifty", { run })),
+      { concurrency: 1 }
+    ).journal(Schema.Void)
+    const refund = (context: Parameters<Bank["refund"]>[0] & { readonly item: number }) =>
+      context.item === 7 ? Effect.void : bank.refund(context)
+    const join = ({ to }: Workflow.Context<typeof Payout, "Pay">) => to.Paid()
+    const Pay = {
+      kept: each.join(Join.all, join).retry({ times: 1 }),
+      undone: each.compensate(refund).join(Join.all, join).retry({ times: 1 }),
+      parked: each
+        .compensate(refund, { unfinished: true })
+        .join(Join.all, join)
+        .retry({ schedule: Schedule.spaced("5 minutes") })
+    }[kind]
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Payout, undefined)
+      yield* TestClock.adjust("6 minutes")
+      expect((yield* Durable.get(Payout, id)).status).toBe(status)
+      bank.check(...(status === "done" ? ["fifty"] : ["fifty", "fifty"]))
+    }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
+  }
+)

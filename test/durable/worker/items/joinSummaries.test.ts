@@ -57,8 +57,8 @@ const lines = Effect.map(lastJoin, ({ branches }) =>
   )
 )
 
-describe("a summary", () => {
-  play("has the outcome, start, duration, attempts and error of each branch", function* (world) {
+describe("the summary of a join's branches in `lastJoin`", () => {
+  play("the summary has the outcome, start time, duration, attempts and error of each branch", function* (world) {
     const Book = Trip.split("Book", {
       flight: () => takes(100),
       hotel: () => failAfter(50, new RangeError("no rooms")),
@@ -84,7 +84,7 @@ describe("a summary", () => {
     ["failed", {}],
     ["blocked", { onFailure: "block" }]
   ] as const)
-    play(`of a run that is ${status} shows the state's last attempt, including a defect`, function* (world) {
+    play(`the summary of a ${status} run shows the state's last attempt, including a defect`, function* (world) {
       const Book = Trip.split("Book", {
         hotel: ({ attempt }) => (attempt === 1 ? failAfter(10, "busy") : Effect.delay(Effect.die("bug"), 30)),
         car: () => takes(9000)
@@ -96,7 +96,7 @@ describe("a summary", () => {
       expect(yield* lines).toEqual(["hotel failed 30 x1 bug", "car interrupted 30 x1"])
     })
 
-  play("of a hedged split shows the start that won", function* (world) {
+  play("if a guard races two copies of a `split`, the summary shows the copy that won", function* (world) {
     const Book = Trip.split("Book", { flight: () => takes(100) })
       .join(Join.all, done)
       .guard((work) => Effect.race(work, Effect.delay(work, 50)))
@@ -104,7 +104,7 @@ describe("a summary", () => {
     expect(yield* lines).toEqual(["flight succeeded 100 x1"])
   })
 
-  play("of 1,000 items counts all, but stores five of each outcome and stays small", function* (world) {
+  play("a summary of 1,000 items counts them all, but lists only five per outcome and stays small", function* (world) {
     const Book = Trip.forEach(
       "Book",
       () => Array.range(0, 999),
@@ -122,31 +122,34 @@ describe("a summary", () => {
     expect((yield* world.journal.find("Trip", "t"))!.cells[lastJoinEntryName]!.length).toBeLessThan(2500)
   })
 
-  play("has no secrets, even where an error or a name is cut in the middle of one", function* (world) {
-    const url = `https://ada:hunter2${"x".repeat(200)}@bank.example/pay`
-    const errors = [
-      new Error(`${"a".repeat(120)} ${url}`),
-      `POST https://bank.example/pay?key=hunter2 failed`,
-      new Error("Authorization: Bearer hunter2hunter2"),
-      { code: 7, password: "hunter2", card: Redacted.make("hunter2"), request: { body: "hunter2" } },
-      Redacted.make("hunter2")
-    ]
-    const Book = Trip.forEach(
-      "Book",
-      () => errors,
-      ({ item }) => Effect.fail(item),
-      {
-        name: ({ index }) => `${index} ${url}`
-      }
-    ).join(Join.allSettled, done)
-    yield* world.work(Trip.implement({ Book }))
-    expect((yield* world.journal.find("Trip", "t"))!.cells[lastJoinEntryName]).not.toContain("hunter")
-    expect((yield* lines)[1]).toBe(
-      "1 https://<redacted>@bank.example/pay failed 0 x1 POST https://bank.example/pay?<redacted> failed"
-    )
-  })
+  play(
+    "the summary contains no secrets, even if an error or name is truncated in the middle of a secret",
+    function* (world) {
+      const url = `https://ada:hunter2${"x".repeat(200)}@bank.example/pay`
+      const errors = [
+        new Error(`${"a".repeat(120)} ${url}`),
+        `POST https://bank.example/pay?key=hunter2 failed`,
+        new Error("Authorization: Bearer hunter2hunter2"),
+        { code: 7, password: "hunter2", card: Redacted.make("hunter2"), request: { body: "hunter2" } },
+        Redacted.make("hunter2")
+      ]
+      const Book = Trip.forEach(
+        "Book",
+        () => errors,
+        ({ item }) => Effect.fail(item),
+        {
+          name: ({ index }) => `${index} ${url}`
+        }
+      ).join(Join.allSettled, done)
+      yield* world.work(Trip.implement({ Book }))
+      expect((yield* world.journal.find("Trip", "t"))!.cells[lastJoinEntryName]).not.toContain("hunter")
+      expect((yield* lines)[1]).toBe(
+        "1 https://<redacted>@bank.example/pay failed 0 x1 POST https://bank.example/pay?<redacted> failed"
+      )
+    }
+  )
 
-  play("needs no write of its own", function* (world) {
+  play("the summary is stored together with the transition, without an extra journal write", function* (world) {
     const changes: Array<unknown> = []
     const journal = make(world.memory)
     const commit: typeof journal.commit = (change) => {
@@ -160,14 +163,14 @@ describe("a summary", () => {
   })
 })
 
-describe("across a restart, a summary", () => {
+describe("the summary of a join's branches across restarts", () => {
   const voting = Trip.implement({
     Book: Trip.split("Book", { flight: () => takes(100), vote: Workflow.signal("Vote") })
       .journal({ flight: Schema.Void, vote: Schema.String })
       .join(Join.all, done)
   })
 
-  play("keeps the timings of branches that ended before the run parked", function* (world) {
+  play("the summary keeps the timings of branches that ended before the run parked", function* (world) {
     yield* world.work(voting)
     expect(yield* lines).toEqual(["flight succeeded 100 x1", "vote running ? x1"])
     yield* Durable.signal(Trip, "t", { signal: "Vote", payload: "yes" })
@@ -175,13 +178,13 @@ describe("across a restart, a summary", () => {
     expect(yield* lines).toEqual(["flight succeeded 100 x1", "vote succeeded 60000 x1"])
   })
 
-  play("shows a waiting branch as interrupted once its run is cancelled", function* (world) {
+  play("the summary shows a waiting branch as interrupted once the run is cancelled", function* (world) {
     yield* world.work(voting)
     yield* Effect.andThen(Durable.cancel(Trip, "t"), world.work(voting))
     expect(yield* lines).toEqual(["flight succeeded 100 x1", "vote interrupted ? x1"])
   })
 
-  play("counts the attempts of a branch through shutdowns", function* (world) {
+  play("the summary counts a branch's attempts correctly across shutdowns", function* (world) {
     const attempts: Array<number> = []
     const trip = Trip.implement({
       Book: Trip.split("Book", { hotel: ({ attempt }) => Effect.fail(`attempt ${attempts.push(attempt)}`) })
@@ -195,16 +198,19 @@ describe("across a restart, a summary", () => {
     expect(yield* lines).toEqual(["hotel failed 75000 x4 attempt 4"])
   })
 
-  play("appears while a run is idle in its process", function* (world) {
-    const Book = Trip.split("Book", { flight: () => takes(100), hotel: () => Effect.fail("busy") })
-      .policy({ hotel: (branch) => branch.retry({ schedule: Schedule.spaced("1 hour") }) })
-      .join(Join.all, done)
-    yield* Layer.build(world.worker(Trip.implement({ Book })))
-    yield* takes(10_000)
-    expect(yield* lines).toEqual(["flight succeeded 100 x1", "hotel running ? x1"])
-  })
+  play(
+    "the summary is available while the run is idle in its process, before the join has finished",
+    function* (world) {
+      const Book = Trip.split("Book", { flight: () => takes(100), hotel: () => Effect.fail("busy") })
+        .policy({ hotel: (branch) => branch.retry({ schedule: Schedule.spaced("1 hour") }) })
+        .join(Join.all, done)
+      yield* Layer.build(world.worker(Trip.implement({ Book })))
+      yield* takes(10_000)
+      expect(yield* lines).toEqual(["flight succeeded 100 x1", "hotel running ? x1"])
+    }
+  )
 
-  play("invents no timing for a branch that a crashed process has completed", function* (world) {
+  play("the summary has no duration for a branch that was completed by a process that then crashed", function* (world) {
     const Book = Trip.split("Book", { flight: () => takes(100), hotel: () => takes(3000) })
       .journal({ flight: Schema.Void })
       .join(Join.all, done)
@@ -213,7 +219,7 @@ describe("across a restart, a summary", () => {
     expect(yield* lines).toEqual(["flight succeeded ? x1", "hotel succeeded 3000 x1"])
   })
 
-  play("is replaced when an operator retries the step", function* (world) {
+  play("the summary is updated when an operator retries the step", function* (world) {
     let isDown = true
     const Book = Trip.split("Book", {
       flight: () => takes(100),
@@ -241,7 +247,7 @@ describe("`history` with `joins`", () => {
   const itemsOf = (id: string, options: Parameters<typeof Durable.history>[2]) =>
     Effect.map(Durable.history(Trip, id, options), (visits) => visits.map(({ join }) => join?.counts.succeeded))
 
-  play("gives each step its own summary, and only on request", function* (world) {
+  play("`history` returns each step's own summary, but only if `joins` is set", function* (world) {
     yield* world.work(looping)
     expect(yield* itemsOf("t", { joins: true })).toEqual([1, 2, 3, 4, undefined])
     expect(yield* itemsOf("t", { joins: true, from: 1, limit: 2 })).toEqual([2, 3])
@@ -249,7 +255,7 @@ describe("`history` with `joins`", () => {
     expect(yield* itemsOf("t", { limit: 2 })).toEqual([undefined, undefined])
   })
 
-  play("does not give a fork the summaries of its original", function* (world) {
+  play("a fork does not inherit the summaries of the original run", function* (world) {
     yield* world.work(looping)
     const id = yield* Durable.fork(Trip, "t", { from: 2 })
     expect(yield* Durable.get(Trip, id)).not.toHaveProperty("lastJoin")
@@ -258,7 +264,7 @@ describe("`history` with `joins`", () => {
   })
 })
 
-it.live("a store key that has the name of the entry keeps its value", () => {
+it.live('a user\'s store key named "last join" keeps its value instead of being overwritten by the summary', () => {
   class Old extends Workflow.define("Old")
     .store({ "last join": Schema.String }, { "last join": "" })
     .state("Ask", Schema.Void, ["Done"])

@@ -1,4 +1,7 @@
-/** An item that has begun stays an item, and a new item that may be an earlier one blocks the run. */
+/**
+ * A `forEach` restarts with a list that has changed. An item that has started still counts even if it has left the
+ * list. A new item blocks the run if it might be an earlier item under a different name.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema, Stream } from "effect"
 import { Join, Workflow } from "sluice"
@@ -77,7 +80,7 @@ const later = Effect.andThen(minute, Durable.get(Batch, "b"))
 const abc = (more: Omit<Row, "id"> = {}) => ["A", "B", "C"].map((id) => ({ id, ...more }))
 const byId = ({ id }: Row) => id
 
-/** Lets a first process pay A, and end while it pays B. Returns the run in the second process. */
+/** The first process pays A and ends while it is paying B. Returns the run as the second process leaves it. */
 const restarted = (office: Office, before: Program, after: Program, end: "stop" | "crash" = "crash") => {
   office.hanging.add("B")
   return Effect.andThen(
@@ -86,113 +89,128 @@ const restarted = (office: Office, before: Program, after: Program, end: "stop" 
   )
 }
 
-describe.each(Object.keys(sources) as Array<keyof typeof sources>)("of %s", (source) => {
-  describe.each(["stored", "compensated", "unfinished", "child"] as const)("of unpaid rows, with %s work", (work) => {
-    const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
-    const program = (office: Office): Program => ({
-      rows: () => abc({ due: new Date(0) }).filter(({ id }) => !office.paid.has(id)),
-      name: byId,
-      source,
-      work
-    })
-    // Without `unfinished`, no record says that B has begun.
-    const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
-
-    it.effect.each(ends)("the items that have left the list stay paid after a %s, and are in the results", (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const run = yield* restarted(office, program(office), program(office), end)
-        assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
-        office.bank.check("A", "B", "C", ...fees)
+describe.each(Object.keys(sources) as Array<keyof typeof sources>)("restarting a `forEach` over %s", (source) => {
+  describe.each(["stored", "compensated", "unfinished", "child"] as const)(
+    "paid rows leave the list (item kind: %s)",
+    (work) => {
+      const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
+      const program = (office: Office): Program => ({
+        rows: () => abc({ due: new Date(0) }).filter(({ id }) => !office.paid.has(id)),
+        name: byId,
+        source,
+        work
       })
-    )
+      // Without `unfinished`, the journal does not record that B has started.
+      const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
 
-    it.effect("a rule that decides early counts them", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
-        const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
-        const run = yield* restarted(office, early, early)
-        assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
-        office.bank.check("A", "B", "C", ...fees)
-      })
-    )
+      it.effect.each(ends)(
+        "after a %s, recorded items that have left the list are not paid again and still appear in the results",
+        (end) =>
+          Effect.gen(function* () {
+            const office = new Office()
+            const run = yield* restarted(office, program(office), program(office), end)
+            assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
+            office.bank.check("A", "B", "C", ...fees)
+          })
+      )
 
-    it.effect("another `name` blocks the run, although the rows have changed, too", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
-        assertBlocked(yield* restarted(office, before, { ...before, name: ({ id }) => `row ${id}` }), /may be the same/)
-        office.bank.check("A", "B", ...fees.slice(0, 2))
-      })
-    )
-
-    it.effect("a later rollback undoes them", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.failing.add("book")
-        assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "failed")
-        office.bank.check(...(work === "stored" ? ["A", "B", "C"] : work === "compensated" ? ["B"] : fees))
-      })
-    )
-  })
-
-  describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)("with %s work", (work) => {
-    const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
-    const same: Program = { rows: abc, source, work }
-    const changes: Readonly<Record<string, readonly [Program, Program]>> = {
-      "another content": [same, { ...same, rows: () => abc({ readAt: 1 }) }],
-      "a name": [same, { ...same, name: byId }],
-      "no name any more": [
-        { ...same, name: byId },
-        { ...same, rows: () => abc({ readAt: 1 }) }
-      ],
-      "another name": [
-        { ...same, name: byId },
-        { ...same, name: ({ id }) => `row ${id}` }
-      ]
-    }
-
-    it.effect.each(Object.entries(changes))(
-      "items with %s block the run until they are restored",
-      ([, [before, after]]) =>
+      it.effect("`Join.atLeast` counts the recorded items that have left the list", () =>
         Effect.gen(function* () {
           const office = new Office()
-          assertBlocked(yield* restarted(office, before, after), /has begun item .* may be the same/)
-          office.bank.check(...kept("A", "B"))
-          assert.match(office.warnings.join(), /Run 'b' of workflow 'Batch' is blocked/)
-          const again = Effect.andThen(Durable.retry(Batch, "b"), later)
-          assertBlocked(yield* office.process(layerOf(office, after), again), /may be the same/)
-          const run = yield* office.process(layerOf(office, before), again)
-          assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
-          office.bank.check(...kept("A", "B", "C"))
+          const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
+          const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
+          const run = yield* restarted(office, early, early)
+          assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
+          office.bank.check("A", "B", "C", ...fees)
         })
-    )
+      )
 
-    it.effect.each(ends)("a row without a name may arrive while a paid one has left, after a %s", (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        // The name of a long row is a hash, so only its stored part shows its id.
-        const more = work === "plain" ? "" : "long".repeat(20)
-        const of = (ids: string) => ({ ...same, rows: () => Array.from(ids, (id) => ({ more, id })) })
-        const run = yield* restarted(office, of("ABC"), of("DBC"), end)
-        assert.strictEqual(run.status, "done", run.reason)
-        office.bank.check(...kept("A", "B", "C", "D"))
-      })
-    )
+      it.effect("changing the `name` function blocks the run, even if the rows' contents have changed as well", () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
+          assertBlocked(
+            yield* restarted(office, before, { ...before, name: ({ id }) => `row ${id}` }),
+            /may be the same/
+          )
+          office.bank.check("A", "B", ...fees.slice(0, 2))
+        })
+      )
 
-    it.effect("rows without a name may come in another order, with other order of columns, behind a new row", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
-        const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
-        assert.strictEqual(run.status, "done")
-        office.bank.check(...kept("A", "B", "C", "D"))
-      })
-    )
-  })
+      it.effect("a later rollback undoes the items with compensations, including those that have left the list", () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          office.failing.add("book")
+          assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "failed")
+          office.bank.check(...(work === "stored" ? ["A", "B", "C"] : work === "compensated" ? ["B"] : fees))
+        })
+      )
+    }
+  )
 
-  it.effect("items that read no key are not held up by another content", () =>
+  describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
+    "rows that change between processes (item kind: %s)",
+    (work) => {
+      const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
+      const same: Program = { rows: abc, source, work }
+      const changes: Readonly<Record<string, readonly [Program, Program]>> = {
+        "changed contents": [same, { ...same, rows: () => abc({ readAt: 1 }) }],
+        "a newly added `name`": [same, { ...same, name: byId }],
+        "their `name` removed": [
+          { ...same, name: byId },
+          { ...same, rows: () => abc({ readAt: 1 }) }
+        ],
+        "a different `name`": [
+          { ...same, name: byId },
+          { ...same, name: ({ id }) => `row ${id}` }
+        ]
+      }
+
+      it.effect.each(Object.entries(changes))(
+        "items with %s block the run until the original items are back",
+        ([, [before, after]]) =>
+          Effect.gen(function* () {
+            const office = new Office()
+            assertBlocked(yield* restarted(office, before, after), /has begun item .* may be the same/)
+            office.bank.check(...kept("A", "B"))
+            assert.match(office.warnings.join(), /Run 'b' of workflow 'Batch' is blocked/)
+            const again = Effect.andThen(Durable.retry(Batch, "b"), later)
+            assertBlocked(yield* office.process(layerOf(office, after), again), /may be the same/)
+            const run = yield* office.process(layerOf(office, before), again)
+            assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+            office.bank.check(...kept("A", "B", "C"))
+          })
+      )
+
+      it.effect.each(ends)(
+        "after a %s, an unnamed row with a new id can replace a paid row without blocking the run",
+        (end) =>
+          Effect.gen(function* () {
+            const office = new Office()
+            // A long row is named by a hash, so its id can only be found in the stored copy of the item.
+            const more = work === "plain" ? "" : "long".repeat(20)
+            const of = (ids: string) => ({ ...same, rows: () => Array.from(ids, (id) => ({ more, id })) })
+            const run = yield* restarted(office, of("ABC"), of("DBC"), end)
+            assert.strictEqual(run.status, "done", run.reason)
+            office.bank.check(...kept("A", "B", "C", "D"))
+          })
+      )
+
+      it.effect(
+        "unnamed rows are recognized even if the rows and their properties are reordered and a new row comes first",
+        () =>
+          Effect.gen(function* () {
+            const office = new Office()
+            const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
+            const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
+            assert.strictEqual(run.status, "done")
+            office.bank.check(...kept("A", "B", "C", "D"))
+          })
+      )
+    }
+  )
+
+  it.effect("items that never read their idempotency key do not block the run when their contents change", () =>
     Effect.gen(function* () {
       const office = new Office()
       const program: Program = { rows: abc, source, work: "no key" }
@@ -203,7 +221,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)("of %s", (sou
   )
 })
 
-describe.each(["by itself", "as a child in memory"])("an outbox without names that is retried %s", (how) => {
+describe.each(["by itself", "as a child in memory"])("a `forEach` over unnamed rows that is retried %s", (how) => {
   class Flush extends Workflow.define("Flush")
     .failure(Failure)
     .state("Send", Schema.Void, ["Sent"])
@@ -212,12 +230,36 @@ describe.each(["by itself", "as a child in memory"])("an outbox without names th
   type Ids = Readonly<Record<string, number | string | undefined>>
 
   it.effect.each<readonly [string, Ids, Ids, string, string]>([
-    ["sends a row with a new id", { A: 1, B: 2 }, { B: 2, C: 3 }, "done", "ABC"],
-    ["is blocked by a changed row", { A: 1, B: 2 }, { B: 2, a: "1" }, "blocked", "AB"],
-    ["is blocked if each reading makes new ids", { A: 1, B: 2 }, { A: 3, B: 4 }, "blocked", "AB"],
-    ["is blocked if the ids are positions", { A: 1, B: 2 }, { B: 3, C: 2, A: 1 }, "blocked", "AB"],
-    ["is blocked if the missing row had no id", { A: undefined, B: 2 }, { B: 2, A: 1 }, "blocked", "AB"],
-    ["is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
+    ["a row with a new id is processed normally", { A: 1, B: 2 }, { B: 2, C: 3 }, "done", "ABC"],
+    [
+      "the run is blocked if a row has the same id but different contents",
+      { A: 1, B: 2 },
+      { B: 2, a: "1" },
+      "blocked",
+      "AB"
+    ],
+    [
+      "the run is blocked if the rows get new ids each time they are read",
+      { A: 1, B: 2 },
+      { A: 3, B: 4 },
+      "blocked",
+      "AB"
+    ],
+    [
+      "the run is blocked if the same ids now belong to different rows",
+      { A: 1, B: 2 },
+      { B: 3, C: 2, A: 1 },
+      "blocked",
+      "AB"
+    ],
+    [
+      "the run is blocked if the row that disappeared had no id",
+      { A: undefined, B: 2 },
+      { B: 2, A: 1 },
+      "blocked",
+      "AB"
+    ],
+    ["the run is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
   ])("%s", ([, first, next, status, sent]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -253,7 +295,7 @@ describe.each(["by itself", "as a child in memory"])("an outbox without names th
   )
 })
 
-it.effect("unpaid rows of a list need no name", () =>
+it.effect("a `forEach` over unpaid rows continues after a crash without needing a `name`", () =>
   Effect.gen(function* () {
     const office = new Office()
     const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
@@ -263,7 +305,7 @@ it.effect("unpaid rows of a list need no name", () =>
   })
 )
 
-it.effect("unpaid ids may be their own names, also in a new version", () =>
+it.effect("a `forEach` over unpaid ids that serve as their own names continues after a migration", () =>
   Effect.gen(function* () {
     const office = new Office()
     const V2 = Workflow.define("Batch", { version: 2 })
@@ -291,7 +333,7 @@ it.effect("unpaid ids may be their own names, also in a new version", () =>
 )
 
 it.effect.each(["stored", "unfinished"] as const)(
-  "a %s item that has left the list, and cannot be restored, blocks the run",
+  "a started item (kind: %s) blocks the run if it has left the list and cannot be restored from the journal",
   (work) =>
     Effect.gen(function* () {
       class Invoice {
@@ -308,7 +350,7 @@ it.effect.each(["stored", "unfinished"] as const)(
     })
 )
 
-it.effect("`retry` of a failed run blocks it if the rows have changed since", () =>
+it.effect("retrying a failed run blocks the run if its unnamed rows have changed in the meantime", () =>
   Effect.gen(function* () {
     const office = new Office()
     let readAt = 0
@@ -329,7 +371,7 @@ it.effect("`retry` of a failed run blocks it if the rows have changed since", ()
 )
 
 describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
-  "of %s of rows that change, without `.journal`",
+  "a `forEach` without `.journal` over %s whose rows change",
   (source) => {
     const program = (office: Office): Program => ({
       rows: () => abc({ due: new Date(office.paid.size) }),
@@ -338,21 +380,23 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
     })
     const renamed = (office: Office): Program => ({ ...program(office), name: ({ id }) => `row ${id}` })
 
-    it.effect.each(ends)("another `name` blocks the run after a %s, until it is restored", (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        assertBlocked(yield* restarted(office, program(office), renamed(office), end), /may be the same/)
-        office.bank.check("A", "B")
-        const run = yield* office.process(
-          layerOf(office, program(office)),
-          Effect.andThen(Durable.retry(Batch, "b"), later)
-        )
-        assert.strictEqual(run.status, "done")
-        office.bank.check("A", "B", "C")
-      })
+    it.effect.each(ends)(
+      "changing the `name` function blocks the run after a %s, until the old function is back",
+      (end) =>
+        Effect.gen(function* () {
+          const office = new Office()
+          assertBlocked(yield* restarted(office, program(office), renamed(office), end), /may be the same/)
+          office.bank.check("A", "B")
+          const run = yield* office.process(
+            layerOf(office, program(office)),
+            Effect.andThen(Durable.retry(Batch, "b"), later)
+          )
+          assert.strictEqual(run.status, "done")
+          office.bank.check("A", "B", "C")
+        })
     )
 
-    it.effect("the same `name` continues with the unpaid rows", () =>
+    it.effect("with an unchanged `name` function, a restarted run continues with the unpaid rows", () =>
       Effect.gen(function* () {
         const office = new Office()
         const all = program(office)
@@ -362,7 +406,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
       })
     )
 
-    it.effect("another `name` blocks the retry of a failed run", () =>
+    it.effect("changing the `name` function blocks a failed run when it is retried", () =>
       Effect.gen(function* () {
         const office = new Office()
         office.failing.add("B")
@@ -375,7 +419,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
   }
 )
 
-describe("of unpaid items, without `.journal`,", () => {
+describe("restarting a `forEach` without `.journal` over the unpaid items", () => {
   class ObjectId {
     readonly #text: string
     constructor(text: string) {
@@ -404,18 +448,20 @@ describe("of unpaid items, without `.journal`,", () => {
   }
 
   const named = <Item>(what: string, itemOf: (id: string) => Item, name: (item: Item) => string, other: typeof name) =>
-    it.effect(`${what} continue with the same \`name\`, and are blocked with another`, () =>
-      Effect.gen(function* () {
-        const [same, changed] = [new Office(), new Office()]
-        assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
-        same.bank.check("A", "B", "C")
-        assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
-        changed.bank.check("A", "B")
-      })
+    it.effect(
+      `a run over ${what} continues if the \`name\` function is unchanged, and is blocked if the function has changed`,
+      () =>
+        Effect.gen(function* () {
+          const [same, changed] = [new Office(), new Office()]
+          assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
+          same.bank.check("A", "B", "C")
+          assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
+          changed.bank.check("A", "B")
+        })
     )
 
   named(
-    "texts",
+    "strings",
     (id) => id,
     (id) => id,
     (id) => `invoice ${id}`
@@ -427,7 +473,7 @@ describe("of unpaid items, without `.journal`,", () => {
     (id) => `invoice ${id}`
   )
   named(
-    "rows with an instance as id",
+    "rows whose id is a class instance",
     (id) => ({ _id: new ObjectId(id), email: `${id}@example.org` }),
     ({ _id }) => _id.toString(),
     ({ email }) => email
@@ -441,7 +487,7 @@ describe("of unpaid items, without `.journal`,", () => {
 })
 
 describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-  "a named item with %s work",
+  "inspecting the contents of a named `forEach` item (item kind: %s)",
   (work) => {
     const play = (more: unknown) =>
       Effect.gen(function* () {
@@ -453,7 +499,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
         assert.strictEqual(run.status, "done", run.reason)
       })
 
-    it.effect("does not read all that it links to", () =>
+    it.effect("the engine reads only a small part of a huge object graph that an item links to", () =>
       Effect.gen(function* () {
         let reads = 0
         const rowAt = (at: number): object => ({
@@ -468,7 +514,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
       })
     )
 
-    it.effect("does not read its bytes", () =>
+    it.effect("the engine does not serialize a large byte array inside an item", () =>
       Effect.gen(function* () {
         let reads = 0
         class File extends Uint8Array {
@@ -481,7 +527,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
       })
     )
 
-    it.effect("may hold what cannot be read", () =>
+    it.effect("the run completes even if an item contains a value whose `toJSON` throws", () =>
       play(Object.assign(new Date(0), { toJSON: () => assert.fail("closed") }))
     )
   }

@@ -1,4 +1,7 @@
-/** Each reservation has seats with new numbers. They are paid, the shipment fails, and an operator retries the run. */
+/**
+ * Each reservation produces seats with new numbers. The seats are paid for, shipping fails, and an operator retries the
+ * run.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -15,62 +18,70 @@ class Order extends Workflow.define("Order")
   .exit("Done")
   .start("Reserve") {}
 
-describe.each(["a catch", "allSettled"] as const)("items with %s", (kind) => {
-  it.effect.each([
-    ["are paid again if all were refunded", undefined, "done", ["a2", "b2"]],
-    ["block the run if the answer for one was lost", "a1", "blocked", ["a1"]]
-  ] as const)("%s", ([, lost, status, paid]) => {
+describe.each(["a catch", "allSettled"] as const)(
+  "retrying a run whose `forEach` gets new items (failures handled by %s)",
+  (kind) => {
+    it.effect.each([
+      ["the new items are paid if all earlier items were refunded", undefined, "done", ["a2", "b2"]],
+      ["the run is blocked if an earlier item failed and may still have been paid", "a1", "blocked", ["a1"]]
+    ] as const)("%s", ([, lost, status, paid]) => {
+      const bank = new Bank()
+      let reservations = 0
+      const seats = Order.forEach(
+        "Pay",
+        ({ payload }) => [`a${payload}`, `b${payload}`],
+        ({ item, run }) =>
+          Effect.andThen(bank.pay(item, { run }), item === lost ? Effect.fail("no answer") : Effect.void)
+      ).journal(Schema.Void)
+      const order = Order.implement({
+        Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
+        Pay:
+          kind === "a catch"
+            ? seats
+                .policy((seat) => seat.catch(() => null))
+                .compensate(bank.refund)
+                .join(Join.all, ({ to }) => to.Ship())
+            : seats.compensate(bank.refund).join(Join.allSettled, ({ to }) => to.Ship()),
+        Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
+      })
+      return Effect.gen(function* () {
+        yield* Effect.exit(Order.run(undefined, { id: "o" }))
+        yield* Durable.retry(Order, "o")
+        yield* TestClock.adjust("1 minute")
+        expect(yield* Durable.get(Order, "o")).toMatchObject({ status })
+        bank.check(...paid)
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
+    })
+  }
+)
+
+it.effect(
+  "a failed item that may have been paid blocks a later retry, even if another item replaced it in the list",
+  () => {
     const bank = new Bank()
     let reservations = 0
-    const seats = Order.forEach(
-      "Pay",
-      ({ payload }) => [`a${payload}`, `b${payload}`],
-      ({ item, run }) => Effect.andThen(bank.pay(item, { run }), item === lost ? Effect.fail("no answer") : Effect.void)
-    ).journal(Schema.Void)
+    let readings = 0
     const order = Order.implement({
       Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
-      Pay:
-        kind === "a catch"
-          ? seats
-              .policy((seat) => seat.catch(() => null))
-              .compensate(bank.refund)
-              .join(Join.all, ({ to }) => to.Ship())
-          : seats.compensate(bank.refund).join(Join.allSettled, ({ to }) => to.Ship()),
+      Pay: Order.forEach(
+        "Pay",
+        () => (++readings === 2 ? ["b", "c"] : ["a", "b"]),
+        ({ item, run }) =>
+          Effect.andThen(bank.pay(item, { run }), item === "a" ? Effect.fail("no answer") : Effect.void)
+      )
+        .journal(Schema.Void)
+        .compensate(bank.refund)
+        .join(Join.allSettled, ({ to }) => (readings === 1 ? Effect.fail("down") : Effect.succeed(to.Ship())))
+        .retry({ times: 1 }),
       Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
     })
     return Effect.gen(function* () {
-      yield* Effect.exit(Order.run(undefined, { id: "o" }))
+      yield* Durable.start(Order, undefined, { id: "o" })
+      yield* TestClock.adjust("1 minute")
       yield* Durable.retry(Order, "o")
       yield* TestClock.adjust("1 minute")
-      expect(yield* Durable.get(Order, "o")).toMatchObject({ status })
-      bank.check(...paid)
+      expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked" })
+      bank.check("a")
     }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
-  })
-})
-
-it.effect("an item without an answer blocks the run, also if another has taken its place in the list", () => {
-  const bank = new Bank()
-  let reservations = 0
-  let readings = 0
-  const order = Order.implement({
-    Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
-    Pay: Order.forEach(
-      "Pay",
-      () => (++readings === 2 ? ["b", "c"] : ["a", "b"]),
-      ({ item, run }) => Effect.andThen(bank.pay(item, { run }), item === "a" ? Effect.fail("no answer") : Effect.void)
-    )
-      .journal(Schema.Void)
-      .compensate(bank.refund)
-      .join(Join.allSettled, ({ to }) => (readings === 1 ? Effect.fail("down") : Effect.succeed(to.Ship())))
-      .retry({ times: 1 }),
-    Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
-  })
-  return Effect.gen(function* () {
-    yield* Durable.start(Order, undefined, { id: "o" })
-    yield* TestClock.adjust("1 minute")
-    yield* Durable.retry(Order, "o")
-    yield* TestClock.adjust("1 minute")
-    expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked" })
-    bank.check("a")
-  }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
-})
+  }
+)

@@ -1,4 +1,4 @@
-/** Changes of the store by branches: each counts once, wherever the process dies or stops. */
+/** Each store change made by a branch is applied exactly once, wherever the process crashes or shuts down. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Random, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -51,100 +51,108 @@ const billed = (
 
 const options = { shutdownTimeout: 0 }
 
-describe("stored branches, other branches, the join and a function beside them", () => {
-  it.effect.each(Array.from({ length: 120 }, (_, seed) => seed))("change the store once each: seed %i", (seed) =>
-    Effect.gen(function* () {
-      const number = (below: number) => Random.nextIntBetween(0, below - 1)
-      const timed = (amount: number) =>
-        Effect.map(Effect.all([number(10), number(10)]), ([before, after]) => ({ amount, before, after }))
-      const [a, b, c, join, tip] = yield* Effect.all([timed(1), timed(10), timed(100), timed(1000), timed(10_000)])
-      const [how, at] = [["death", "stop", "none"][yield* number(3)]!, 0.5 + (yield* number(30))]
-      const tips = ways[(yield* Random.nextBoolean) ? "set" : "update"]
-      const book =
-        ({ after, amount, before }: typeof a, add = ways.update) =>
-        ({ store }: { readonly store: Totals }) =>
-          Effect.all([seconds(before), add(store, amount), store.append("lines", amount), seconds(after)], {
-            discard: true
-          })
-      const bill = Bill.implement({
-        Serve: Bill.split("Serve", { a: book(a), b: book(b), c: book(c) })
-          .journal({ a: Schema.Void, b: Schema.Void })
-          .join(Join.all, (context) => Effect.as(Effect.andThen(book(join)(context), seconds(10)), context.to.Sum()))
-          .on({ Tip: (context) => Effect.as(book({ ...tip, before: 0 }, tips)(context), context.stay()) }),
-        Sum
-      })
-      const send = (id: string) => Effect.andThen(seconds(tip.before + 0.2), Bill.signal(id, "Tip", 0))
-      const paid = yield* billed(Durable.layer(bill, options), send, { how, at })
-      expect(paid?.total).toBe(11_111)
-      expect(paid?.lines.toSorted()).toEqual([1, 10, 100, 1000, 10_000])
-    }).pipe(Random.withSeed(seed))
+describe("concurrent store changes by branches, the join and a signal handler", () => {
+  it.effect.each(Array.from({ length: 120 }, (_, seed) => seed))(
+    "each change is applied exactly once, with random timing and a random crash or shutdown (seed %i)",
+    (seed) =>
+      Effect.gen(function* () {
+        const number = (below: number) => Random.nextIntBetween(0, below - 1)
+        const timed = (amount: number) =>
+          Effect.map(Effect.all([number(10), number(10)]), ([before, after]) => ({ amount, before, after }))
+        const [a, b, c, join, tip] = yield* Effect.all([timed(1), timed(10), timed(100), timed(1000), timed(10_000)])
+        const [how, at] = [["death", "stop", "none"][yield* number(3)]!, 0.5 + (yield* number(30))]
+        const tips = ways[(yield* Random.nextBoolean) ? "set" : "update"]
+        const book =
+          ({ after, amount, before }: typeof a, add = ways.update) =>
+          ({ store }: { readonly store: Totals }) =>
+            Effect.all([seconds(before), add(store, amount), store.append("lines", amount), seconds(after)], {
+              discard: true
+            })
+        const bill = Bill.implement({
+          Serve: Bill.split("Serve", { a: book(a), b: book(b), c: book(c) })
+            .journal({ a: Schema.Void, b: Schema.Void })
+            .join(Join.all, (context) => Effect.as(Effect.andThen(book(join)(context), seconds(10)), context.to.Sum()))
+            .on({ Tip: (context) => Effect.as(book({ ...tip, before: 0 }, tips)(context), context.stay()) }),
+          Sum
+        })
+        const send = (id: string) => Effect.andThen(seconds(tip.before + 0.2), Bill.signal(id, "Tip", 0))
+        const paid = yield* billed(Durable.layer(bill, options), send, { how, at })
+        expect(paid?.total).toBe(11_111)
+        expect(paid?.lines.toSorted()).toEqual([1, 10, 100, 1000, 10_000])
+      }).pipe(Random.withSeed(seed))
   )
 })
 
 const endings = ["death", "stop"].flatMap((how) => [1.5, 3.5, 5.5, 7.5].map((at) => ({ how, at })))
 
-describe("stored items", () => {
-  it.effect.each(endings)("that read and set a key one after the other count once: %j", (ends) =>
-    Effect.gen(function* () {
-      const bill = Bill.implement({
-        Serve: Bill.forEach(
-          "Serve",
-          () => [1, 10, 100, 1000],
-          ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
-          { concurrency: 1 }
-        )
-          .journal(Schema.Void)
-          .join(Join.all, ({ to }) => to.Sum()),
-        Sum
+describe("store changes by items with stored results", () => {
+  it.effect.each(endings)(
+    "sequential items that read and then set a store key each take effect once across a restart: %j",
+    (ends) =>
+      Effect.gen(function* () {
+        const bill = Bill.implement({
+          Serve: Bill.forEach(
+            "Serve",
+            () => [1, 10, 100, 1000],
+            ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
+            { concurrency: 1 }
+          )
+            .journal(Schema.Void)
+            .join(Join.all, ({ to }) => to.Sum()),
+          Sum
+        })
+        expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
       })
-      expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
-    })
   )
 })
 
-describe("a stored branch", () => {
-  it.effect.each(endings)("that was undone for a retry has its change taken back once: %j", (ends) =>
-    Effect.gen(function* () {
-      let hasFailed = false
-      const bill = Bill.implement({
-        Serve: Bill.split("Serve", {
-          a: ({ store }) => Effect.andThen(seconds(1), ways.update(store, 10)),
-          b: function* () {
-            yield* seconds(3)
-            if (hasFailed) return
-            hasFailed = true
-            yield* Effect.fail("down")
-          }
+describe("store changes by a branch with a stored result", () => {
+  it.effect.each(endings)(
+    "a compensation before a retry reverts the branch's change exactly once across a restart: %j",
+    (ends) =>
+      Effect.gen(function* () {
+        let hasFailed = false
+        const bill = Bill.implement({
+          Serve: Bill.split("Serve", {
+            a: ({ store }) => Effect.andThen(seconds(1), ways.update(store, 10)),
+            b: function* () {
+              yield* seconds(3)
+              if (hasFailed) return
+              hasFailed = true
+              yield* Effect.fail("down")
+            }
+          })
+            .journal({ a: Schema.Void })
+            .compensate({ a: ({ store }) => ways.update(store, -10) })
+            .join(Join.all, ({ to }) => to.Sum())
+            .retry({ times: 1 })
+            .catch(({ error }) => Effect.die(error)),
+          Sum
         })
-          .journal({ a: Schema.Void })
-          .compensate({ a: ({ store }) => ways.update(store, -10) })
-          .join(Join.all, ({ to }) => to.Sum())
-          .retry({ times: 1 })
-          .catch(({ error }) => Effect.die(error)),
-        Sum
+        const layer = Durable.layer(bill, options)
+        expect((yield* billed(layer, () => Effect.void, ends))?.total).toBe(10)
       })
-      const layer = Durable.layer(bill, options)
-      expect((yield* billed(layer, () => Effect.void, ends))?.total).toBe(10)
-    })
   )
 
-  it.effect.each(endings)("and a slow function that both read and set a key count once: %j", (ends) =>
-    Effect.gen(function* () {
-      const bill = Bill.implement({
-        Serve: Bill.split("Serve", {
-          a: ({ store }) => Effect.andThen(seconds(2), ways.set(store, 10)),
-          b: () => seconds(20)
+  it.effect.each(endings)(
+    "a branch and a slow signal handler that both read and set a key each take effect once across a restart: %j",
+    (ends) =>
+      Effect.gen(function* () {
+        const bill = Bill.implement({
+          Serve: Bill.split("Serve", {
+            a: ({ store }) => Effect.andThen(seconds(2), ways.set(store, 10)),
+            b: () => seconds(20)
+          })
+            .journal({ a: Schema.Void })
+            .join(Join.all, ({ to }) => to.Sum())
+            .on({
+              Tip: ({ signal, stay, store }) => Effect.as(Effect.andThen(ways.set(store, signal), seconds(3)), stay())
+            }),
+          Sum
         })
-          .journal({ a: Schema.Void })
-          .join(Join.all, ({ to }) => to.Sum())
-          .on({
-            Tip: ({ signal, stay, store }) => Effect.as(Effect.andThen(ways.set(store, signal), seconds(3)), stay())
-          }),
-        Sum
+        const send = (id: string) => Effect.andThen(seconds(1), Bill.signal(id, "Tip", 5))
+        expect((yield* billed(Durable.layer(bill, options), send, ends))?.total).toBe(15)
       })
-      const send = (id: string) => Effect.andThen(seconds(1), Bill.signal(id, "Tip", 5))
-      expect((yield* billed(Durable.layer(bill, options), send, ends))?.total).toBe(15)
-    })
   )
 
   const warningsOf = (layer: Layer.Layer<Bill, unknown, Durable.Journal>) =>
@@ -164,7 +172,7 @@ describe("a stored branch", () => {
       return { total: paid?.payload.total, warnings }
     })
 
-  it.effect("is warned if it sets a key from the change of an unfinished branch", () =>
+  it.effect("a warning is logged if the branch reads and sets a key that an unfinished branch has changed", () =>
     Effect.gen(function* () {
       const bill = Bill.implement({
         Serve: Bill.split("Serve", {
@@ -184,59 +192,63 @@ describe("a stored branch", () => {
     })
   )
 
-  it.effect("is warned if its change cannot be stored, and the join may still replace it", () =>
-    Effect.gen(function* () {
-      const bill = Bill.implement({
-        Serve: Bill.split("Serve", { a: ({ store }) => store.set("total", 0.5) })
-          .journal({ a: Schema.Void })
-          .join(Join.all, ({ store, to }) => Effect.as(store.update("total", Math.ceil), to.Sum())),
-        Sum
+  it.effect(
+    "a warning is logged if the branch sets a value that cannot be stored, and the join can still replace the value",
+    () =>
+      Effect.gen(function* () {
+        const bill = Bill.implement({
+          Serve: Bill.split("Serve", { a: ({ store }) => store.set("total", 0.5) })
+            .journal({ a: Schema.Void })
+            .join(Join.all, ({ store, to }) => Effect.as(store.update("total", Math.ceil), to.Sum())),
+          Sum
+        })
+        expect(yield* warningsOf(Durable.layer(bill))).toEqual({
+          total: 1,
+          warnings: [expect.stringMatching(/cannot store its change of store key 'total', which a crash would lose/)]
+        })
       })
-      expect(yield* warningsOf(Durable.layer(bill))).toEqual({
-        total: 1,
-        warnings: [expect.stringMatching(/cannot store its change of store key 'total', which a crash would lose/)]
-      })
-    })
   )
 })
 
-describe("the function for a time, in a state without signals", () => {
-  it.effect("keeps its key if its process dies in it, and a deploy changes its limit", () =>
-    Effect.gen(function* () {
-      const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
-      const withLimit = (limit: number) =>
-        Durable.layer(
-          Bill.implement({
-            Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).after(limit, ({ run, stay }) => {
-              keys.add(run.idempotencyKey)
-              return Effect.as(seconds(10), stay())
+describe("a timer handler in a state without signals", () => {
+  it.effect(
+    "the handler keeps its idempotency key if the process crashes during it and a deploy changes the timer's duration",
+    () =>
+      Effect.gen(function* () {
+        const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
+        const withLimit = (limit: number) =>
+          Durable.layer(
+            Bill.implement({
+              Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).after(limit, ({ run, stay }) => {
+                keys.add(run.idempotencyKey)
+                return Effect.as(seconds(10), stay())
+              }),
+              Sum
             }),
-            Sum
-          }),
-          options
-        )
-      const [before, after] = [withLimit(5000), withLimit(6000)]
-      let deployed = before
-      const paid = yield* passing(
-        Effect.gen(function* () {
-          const kill = yield* keepUp(
-            memory,
-            Layer.suspend(() => deployed)
+            options
           )
-          const id = yield* Durable.start(Bill, undefined)
-          yield* seconds(8)
-          deployed = after
-          kill()
-          return yield* Durable.wait(Bill, id)
-        }).pipe(
-          Effect.provide([
-            Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory))),
-            Logger.layer([])
-          ])
+        const [before, after] = [withLimit(5000), withLimit(6000)]
+        let deployed = before
+        const paid = yield* passing(
+          Effect.gen(function* () {
+            const kill = yield* keepUp(
+              memory,
+              Layer.suspend(() => deployed)
+            )
+            const id = yield* Durable.start(Bill, undefined)
+            yield* seconds(8)
+            deployed = after
+            kill()
+            return yield* Durable.wait(Bill, id)
+          }).pipe(
+            Effect.provide([
+              Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory))),
+              Logger.layer([])
+            ])
+          )
         )
-      )
-      expect(paid?._tag).toBe("Paid")
-      expect([...keys]).toEqual([expect.stringMatching(/after\/5000$/)])
-    })
+        expect(paid?._tag).toBe("Paid")
+        expect([...keys]).toEqual([expect.stringMatching(/after\/5000$/)])
+      })
   )
 })

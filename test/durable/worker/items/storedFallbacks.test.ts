@@ -1,4 +1,7 @@
-/** A card is down, its catch pays by cheque, and the process stops in the join. After the restart, the card is up. */
+/**
+ * What the journal stores of the value from a branch's `catch`. A card payment fails, the catch pays by cheque, and the
+ * process stops during the join. After the restart, the card works again.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Option, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -18,64 +21,70 @@ class Payout extends Workflow.define("Payout")
 
 type Context = Workflow.Context<typeof Payout, "Pay">
 
-describe.each(["split", "signal", "items", "compensated", "unfinished", "compensated later"] as const)("%s", (kind) => {
-  it.effect.each([
-    ["a value of the schema", { by: Option.some("cheque") }],
-    ["other data", { at: new Date(5) }],
-    ["nothing", undefined]
-  ] as const)("keeps %s from a catch, and does not undo it", ([, value]) => {
-    const log: Array<unknown> = []
-    let isDown = true
-    const card = () => {
-      log.push("card")
-      return isDown ? Effect.fail("down") : Effect.succeed({ by: Option.some("card") })
-    }
-    const cheque = ({ store }: Pick<Context, "store">) => {
-      log.push("cheque")
-      return Effect.as(
-        store.update("cheques", (n) => n + 1),
-        value
-      )
-    }
-    const refund = () => void log.push("refund")
-    const join = ({ results, store, to }: Context & { readonly results: object }) =>
-      Effect.gen(function* () {
-        if (isDown) yield* Effect.never
-        log.push(...Object.values(results), yield* store.get("cheques"))
-        yield* Effect.fail("roll back")
-        return to.Done()
-      })
-    const items = Payout.forEach("Pay", () => ["a"], card)
-      .policy((item) => item.catch(cheque))
-      .journal(Receipt)
-    const worker = () => {
-      const Pay = {
-        split: Payout.split("Pay", { card })
-          .policy({ card: (branch) => branch.catch(cheque) })
-          .journal({ card: Receipt })
-          .join(Join.all, join),
-        signal: Payout.split("Pay", { paid: Workflow.signal("Paid") })
-          .policy({ paid: (branch) => branch.timeout("1 second").catch(cheque) })
-          .join(Join.all, join),
-        items: items.join(Join.all, join),
-        compensated: items.compensate(refund).join(Join.all, join),
-        unfinished: items.compensate(refund, { unfinished: true }).join(Join.all, join),
-        "compensated later": isDown ? items.join(Join.all, join) : items.compensate(refund).join(Join.all, join)
-      }[kind]
-      return Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
-    }
-    return Effect.gen(function* () {
-      const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
-      expect(log.splice(0).at(-1)).toBe("cheque")
-      isDown = false
-      const failure = yield* TestClock.adjust("1 minute").pipe(
-        Effect.andThen(Effect.flip(Durable.wait(Payout, id))),
-        worker()
-      )
-      expect([failure, ...log]).toEqual(["roll back", value, 1])
-    }).pipe(Effect.provide(MemoryJournal.layer))
-  })
-})
+describe.each(["split", "signal", "items", "compensated", "unfinished", "compensated later"] as const)(
+  "the fallback value of a branch's `catch` (branch kind: %s)",
+  (kind) => {
+    it.effect.each([
+      ["a value that matches the branch's schema", { by: Option.some("cheque") }],
+      ["a value outside the branch's schema", { at: new Date(5) }],
+      ["undefined", undefined]
+    ] as const)(
+      "a catch that returned %s is neither repeated after a restart nor undone by a rollback",
+      ([, value]) => {
+        const log: Array<unknown> = []
+        let isDown = true
+        const card = () => {
+          log.push("card")
+          return isDown ? Effect.fail("down") : Effect.succeed({ by: Option.some("card") })
+        }
+        const cheque = ({ store }: Pick<Context, "store">) => {
+          log.push("cheque")
+          return Effect.as(
+            store.update("cheques", (n) => n + 1),
+            value
+          )
+        }
+        const refund = () => void log.push("refund")
+        const join = ({ results, store, to }: Context & { readonly results: object }) =>
+          Effect.gen(function* () {
+            if (isDown) yield* Effect.never
+            log.push(...Object.values(results), yield* store.get("cheques"))
+            yield* Effect.fail("roll back")
+            return to.Done()
+          })
+        const items = Payout.forEach("Pay", () => ["a"], card)
+          .policy((item) => item.catch(cheque))
+          .journal(Receipt)
+        const worker = () => {
+          const Pay = {
+            split: Payout.split("Pay", { card })
+              .policy({ card: (branch) => branch.catch(cheque) })
+              .journal({ card: Receipt })
+              .join(Join.all, join),
+            signal: Payout.split("Pay", { paid: Workflow.signal("Paid") })
+              .policy({ paid: (branch) => branch.timeout("1 second").catch(cheque) })
+              .join(Join.all, join),
+            items: items.join(Join.all, join),
+            compensated: items.compensate(refund).join(Join.all, join),
+            unfinished: items.compensate(refund, { unfinished: true }).join(Join.all, join),
+            "compensated later": isDown ? items.join(Join.all, join) : items.compensate(refund).join(Join.all, join)
+          }[kind]
+          return Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+        }
+        return Effect.gen(function* () {
+          const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
+          expect(log.splice(0).at(-1)).toBe("cheque")
+          isDown = false
+          const failure = yield* TestClock.adjust("1 minute").pipe(
+            Effect.andThen(Effect.flip(Durable.wait(Payout, id))),
+            worker()
+          )
+          expect([failure, ...log]).toEqual(["roll back", value, 1])
+        }).pipe(Effect.provide(MemoryJournal.layer))
+      }
+    )
+  }
+)
 
 const wrapped =
   (f: (context: Context) => unknown) =>
@@ -83,33 +92,36 @@ const wrapped =
     f(...given)
 
 it.effect.each([
-  ["gives a default within a wrapper", wrapped(() => null), 2],
-  ["gives a default and is bound", (() => null).bind(null), 2],
-  ["gives a default as an Effect within a wrapper", wrapped(() => Effect.succeed(null)), 2],
-  ["reads its key within a wrapper", wrapped(({ run }) => run.idempotencyKey), 1],
-  ["makes a key of its own within a wrapper", wrapped(({ run }) => `${run.id}/cheque`), 1],
+  ["is wrapped and returns a constant", wrapped(() => null), 2],
+  ["is bound and returns a constant", (() => null).bind(null), 2],
+  ["is wrapped and returns a constant Effect", wrapped(() => Effect.succeed(null)), 2],
+  ["is wrapped and reads its idempotency key", wrapped(({ run }) => run.idempotencyKey), 1],
+  ["is wrapped and builds a key from the run id", wrapped(({ run }) => `${run.id}/cheque`), 1],
   ["passes `run` to a function that reads it later", ({ run }: Context) => void setImmediate(() => run.id), 1],
   ["clones `run`", ({ run }: Context) => structuredClone(run).id, 1],
-  ["changes the store within a wrapper", wrapped(({ store }) => store.set("cheques", 1)), 1],
-  ["only gives a default", () => null, 2],
-  ["gives it as an Effect", () => Effect.succeed(null), 2],
+  ["is wrapped and changes the store", wrapped(({ store }) => store.set("cheques", 1)), 1],
+  ["returns a constant", () => null, 2],
+  ["returns a constant Effect", () => Effect.succeed(null), 2],
   ["is async", async () => null, 1],
-  ["reads its key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
-] as const)("after a catch that %s, a retry executes the branch again or not", ([, fallback, expected]) => {
-  let calls = 0
-  const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
-  const Pay = Payout.split("Pay", { card })
-    // The cases differ only in the type of a value that nothing reads.
-    .policy({ card: (branch) => branch.catch(fallback as () => null) })
-    .journal({ card: Receipt })
-    .join(Join.all, ({ to }) => Effect.as(Effect.fail("no receipt"), to.Done()))
-  return Effect.gen(function* () {
-    yield* Effect.flip(Payout.run(undefined, { id: "p" }))
-    yield* Durable.retry(Payout, "p")
-    yield* Effect.flip(Durable.wait(Payout, "p"))
-    expect(calls).toBe(expected)
-  }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
-})
+  ["reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
+] as const)(
+  "a retry runs a failed branch again only if its `catch` cannot have had side effects (the catch %s)",
+  ([, fallback, expected]) => {
+    let calls = 0
+    const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
+    const Pay = Payout.split("Pay", { card })
+      // The cases differ only in the type of a value that nothing reads.
+      .policy({ card: (branch) => branch.catch(fallback as () => null) })
+      .journal({ card: Receipt })
+      .join(Join.all, ({ to }) => Effect.as(Effect.fail("no receipt"), to.Done()))
+    return Effect.gen(function* () {
+      yield* Effect.flip(Payout.run(undefined, { id: "p" }))
+      yield* Durable.retry(Payout, "p")
+      yield* Effect.flip(Durable.wait(Payout, "p"))
+      expect(calls).toBe(expected)
+    }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
+  }
+)
 
 class Skipped extends Schema.Class<Skipped>("Skipped")({ id: Schema.String }) {}
 
@@ -118,20 +130,23 @@ class Declined {
   readonly id = "a"
 }
 
-it.effect.each([new Skipped({ id: "a" }), new Declined()])("a restart does not take %o for a result", (value) => {
-  const seen: Array<unknown> = []
-  const card = (): Effect.Effect<{ readonly id: string }, string> => Effect.fail("down")
-  const Pay = Payout.split("Pay", { card })
-    .policy({ card: (branch) => branch.catch(() => Effect.sync(() => value)) })
-    .journal({ card: Schema.Struct({ id: Schema.String }) })
-    .join(Join.all, ({ results, to }) => Effect.as(Effect.fail(seen.push(results.card)), to.Done()))
-  return Effect.gen(function* () {
-    yield* Effect.flip(Payout.run(undefined, { id: "p" }))
-    yield* Durable.retry(Payout, "p")
-    yield* Effect.flip(Durable.wait(Payout, "p"))
-    expect(seen).toStrictEqual([value, value])
-  }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
-})
+it.effect.each([new Skipped({ id: "a" }), new Declined()])(
+  "a class instance returned by a `catch` is not decoded with the branch's schema on retry: %o",
+  (value) => {
+    const seen: Array<unknown> = []
+    const card = (): Effect.Effect<{ readonly id: string }, string> => Effect.fail("down")
+    const Pay = Payout.split("Pay", { card })
+      .policy({ card: (branch) => branch.catch(() => Effect.sync(() => value)) })
+      .journal({ card: Schema.Struct({ id: Schema.String }) })
+      .join(Join.all, ({ results, to }) => Effect.as(Effect.fail(seen.push(results.card)), to.Done()))
+    return Effect.gen(function* () {
+      yield* Effect.flip(Payout.run(undefined, { id: "p" }))
+      yield* Durable.retry(Payout, "p")
+      yield* Effect.flip(Durable.wait(Payout, "p"))
+      expect(seen).toStrictEqual([value, value])
+    }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
+  }
+)
 
 class Quote extends Workflow.define("Quote")
   .failure(Schema.String)
@@ -141,11 +156,11 @@ class Quote extends Workflow.define("Quote")
   .start("Ask") {}
 
 it.effect.each([
-  ["a default", () => "none", 2],
-  ["a default as an Effect", () => Effect.succeed("none"), 2],
-  ["its key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
+  ["a constant", () => "none", 2],
+  ["a constant Effect", () => Effect.succeed("none"), 2],
+  ["its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "in a run with a stream, a bound catch that gives %s is stored like a plain one",
+  "in a run with an event stream, a bound `catch` function that returns %s is treated like an unbound function on retry",
   ([, fallback, expected]) => {
     let calls = 0
     const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })

@@ -1,4 +1,7 @@
-/** One provider is down, later ones have paid, and the process stops in the join. After the restart, the first one is up. */
+/**
+ * The first payment provider is down, later providers have paid, and the process stops during the join. After the
+ * restart the first provider works again, but must not be used.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -13,55 +16,61 @@ class Payout extends Workflow.define("Payout")
   .exit("Paid", Schema.Array(Schema.String))
   .start("Pay") {}
 
-describe.each(["split", "list", "stream", "list with policies"] as const)("the stored results of a %s", (source) => {
-  it.effect.each([
-    ["one", Join.atLeast(1), ["b"]],
-    ["two", Join.atLeast(2), ["b", "c"]],
-    ["a deadline", Join.allSettled({ within: "1 minute" }), ["b", "c"]]
-  ] as const)("count first for %s", ([, rule, paid]) => {
-    const bank = new Bank()
-    const pay = (by: string) => (context: Context) =>
-      by === "a" && bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay(by, context), "1 second"), by)
-    const join = ({
-      results,
-      to
-    }: Workflow.Context<typeof Payout, "Pay"> & {
-      readonly results: { readonly successes: ReadonlyArray<{ readonly value: string }> }
-    }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid(results.successes.map(({ value }) => value))))
-    const inTurn = { concurrency: 1 }
-    const list = Payout.forEach(
-      "Pay",
-      () => ["a", "b", "c"],
-      (context) => pay(context.item)(context),
-      inTurn
-    ).journal(Schema.String)
-    const Pay = {
-      split: Payout.split("Pay", { a: pay("a"), b: pay("b"), c: pay("c") }, inTurn)
-        .journal({ a: Schema.String, b: Schema.String, c: Schema.String })
-        .join(rule, join),
-      list: list.join(rule, join),
-      stream: Payout.forEach(
+describe.each(["split", "list", "stream", "list with policies"] as const)(
+  "stored branch results after a restart (source: %s)",
+  (source) => {
+    it.effect.each([
+      ["`Join.atLeast(1)`", Join.atLeast(1), ["b"]],
+      ["`Join.atLeast(2)`", Join.atLeast(2), ["b", "c"]],
+      ["a join with a deadline", Join.allSettled({ within: "1 minute" }), ["b", "c"]]
+    ] as const)("the stored results satisfy %s, so the branch that had failed does not run again", ([, rule, paid]) => {
+      const bank = new Bank()
+      const pay = (by: string) => (context: Context) =>
+        by === "a" && bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay(by, context), "1 second"), by)
+      const join = ({
+        results,
+        to
+      }: Workflow.Context<typeof Payout, "Pay"> & {
+        readonly results: { readonly successes: ReadonlyArray<{ readonly value: string }> }
+      }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid(results.successes.map(({ value }) => value))))
+      const inTurn = { concurrency: 1 }
+      const list = Payout.forEach(
         "Pay",
-        () => Stream.make("a", "b", "c"),
+        () => ["a", "b", "c"],
         (context) => pay(context.item)(context),
         inTurn
-      )
-        .journal(Schema.String)
-        .join(rule, join),
-      "list with policies": list.policy((item) => item.timeout("5 seconds").retry({ times: 1 })).join(rule, join)
-    }[source]
-    const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
-    return Effect.gen(function* () {
-      const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
-      bank.isDown = false
-      const { payload } = yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
-      expect(payload).toEqual(paid)
-      bank.check(...paid)
-    }).pipe(Effect.provide(MemoryJournal.layer))
-  })
-})
+      ).journal(Schema.String)
+      const Pay = {
+        split: Payout.split("Pay", { a: pay("a"), b: pay("b"), c: pay("c") }, inTurn)
+          .journal({ a: Schema.String, b: Schema.String, c: Schema.String })
+          .join(rule, join),
+        list: list.join(rule, join),
+        stream: Payout.forEach(
+          "Pay",
+          () => Stream.make("a", "b", "c"),
+          (context) => pay(context.item)(context),
+          inTurn
+        )
+          .journal(Schema.String)
+          .join(rule, join),
+        "list with policies": list.policy((item) => item.timeout("5 seconds").retry({ times: 1 })).join(rule, join)
+      }[source]
+      const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+      return Effect.gen(function* () {
+        const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+        bank.isDown = false
+        const { payload } = yield* TestClock.adjust("2 minutes").pipe(
+          Effect.andThen(Durable.wait(Payout, id)),
+          worker()
+        )
+        expect(payload).toEqual(paid)
+        bank.check(...paid)
+      }).pipe(Effect.provide(MemoryJournal.layer))
+    })
+  }
+)
 
-it.effect("no stored item starts after the deadline of its join", () => {
+it.effect("a failed item does not run again after a restart if the join's deadline has passed", () => {
   const bank = new Bank()
   const Pay = Payout.forEach(
     "Pay",
@@ -84,25 +93,28 @@ it.effect("no stored item starts after the deadline of its join", () => {
   }).pipe(Effect.provide(MemoryJournal.layer))
 })
 
-it.effect("a loser whose success only a repetition shows is still undone", () => {
-  const bank = new Bank()
-  const Pay = Payout.forEach(
-    "Pay",
-    () => ["a", "b"],
-    ({ item, run }) =>
-      Effect.andThen(
-        bank.pay(item, { run }),
-        item === "a" && bank.isDown ? Effect.fail("no answer") : Effect.sleep("1 second")
-      )
-  )
-    .journal(Schema.Void)
-    .compensate(bank.refund, { uninterruptible: true })
-    .join(Join.any, ({ to }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))))
-  const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
-  return Effect.gen(function* () {
-    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
-    bank.isDown = false
-    yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
-    bank.check("b")
-  }).pipe(Effect.provide(MemoryJournal.layer))
-})
+it.effect(
+  "an item that lost a race and failed without a response is repeated after a restart, so its payment can be undone",
+  () => {
+    const bank = new Bank()
+    const Pay = Payout.forEach(
+      "Pay",
+      () => ["a", "b"],
+      ({ item, run }) =>
+        Effect.andThen(
+          bank.pay(item, { run }),
+          item === "a" && bank.isDown ? Effect.fail("no answer") : Effect.sleep("1 second")
+        )
+    )
+      .journal(Schema.Void)
+      .compensate(bank.refund, { uninterruptible: true })
+      .join(Join.any, ({ to }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))))
+    const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+      bank.isDown = false
+      yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+      bank.check("b")
+    }).pipe(Effect.provide(MemoryJournal.layer))
+  }
+)

@@ -1,4 +1,7 @@
-/** A compensation that a deploy adds undoes the work that was completed before, or says that it cannot. */
+/**
+ * A compensation that a deploy adds also undoes steps that completed before the deploy. If it cannot, the run fails and
+ * says so.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -45,7 +48,7 @@ const both = (before: object, after: object) => [layerOf(before), layerOf(after)
 
 const refundOfCard = (shop: Shop) => ({ card: (c: Parameters<Shop["refund"]>[0]) => shop.refund(c) })
 
-/** Deploys, with what their compensations read. */
+/** Pairs of deploys, each followed by the values that the added compensations receive. */
 const undone: Readonly<Record<string, readonly [Deploy, ...seen: ReadonlyArray<unknown>]>> = {
   "a task": [(shop) => both(task(shop), task(shop).compensate(refunding(shop))), receipt],
   "a task with a catch": [
@@ -103,69 +106,75 @@ const atApprovalAgain = Effect.repeat(Durable.get(Order, "o"), {
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("in %s", (_, journal) => {
-  it.live.each(Object.entries(undone))("an added compensation undoes %s, once", ([, [deploy, ...seen]]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop(journal)
-      const [before, after] = deploy(shop)
-      yield* shop.process(before, paid)
-      const operating = Effect.gen(function* () {
-        assert.strictEqual((yield* Durable.toUndo(Order, "o")).length, seen.length)
-        assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
-        assert.deepStrictEqual(shop.seen, seen)
+] as const)("a compensation added by a deploy (journal: %s)", (_, journal) => {
+  it.live.each(Object.entries(undone))(
+    "cancelling a run undoes the earlier payment of %s exactly once",
+    ([, [deploy, ...seen]]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop(journal)
+        const [before, after] = deploy(shop)
+        yield* shop.process(before, paid)
+        const operating = Effect.gen(function* () {
+          assert.strictEqual((yield* Durable.toUndo(Order, "o")).length, seen.length)
+          assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
+          assert.deepStrictEqual(shop.seen, seen)
+          shop.bank.check()
+          yield* Effect.andThen(Durable.retry(Order, "o"), atApprovalAgain)
+          shop.bank.check(...seen.map(() => "card"))
+          assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
+        })
+        yield* shop.process(after, operating)
+        assert.strictEqual(shop.seen.length, 2 * seen.length)
         shop.bank.check()
-        yield* Effect.andThen(Durable.retry(Order, "o"), atApprovalAgain)
-        shop.bank.check(...seen.map(() => "card"))
-        assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
       })
-      yield* shop.process(after, operating)
-      assert.strictEqual(shop.seen.length, 2 * seen.length)
-      shop.bank.check()
-    })
   )
 })
 
-it.live("it is called for a cancellation that the new process finds at its start, and again after a failure", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    const [before, after] = undone["a task"]![0](shop)
-    yield* shop.process(before, paid)
-    yield* shop.process(Durable.client(Order), Durable.cancel(Order, "o"))
-    shop.bank.isDown = true
-    assert.deepStrictEqual(yield* shop.process(after, ended), ["failed", 1])
-    shop.bank.isDown = false
-    assert.deepStrictEqual(yield* shop.process(after, Effect.andThen(Durable.undoAgain(Order, "o"), ended)), [
-      "failed",
-      0
-    ])
-    assert.deepStrictEqual(shop.seen, [receipt])
-  })
+it.live(
+  "an added compensation runs for a cancellation sent between deploys, and `undoAgain` repeats it after a failure",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const [before, after] = undone["a task"]![0](shop)
+      yield* shop.process(before, paid)
+      yield* shop.process(Durable.client(Order), Durable.cancel(Order, "o"))
+      shop.bank.isDown = true
+      assert.deepStrictEqual(yield* shop.process(after, ended), ["failed", 1])
+      shop.bank.isDown = false
+      assert.deepStrictEqual(yield* shop.process(after, Effect.andThen(Durable.undoAgain(Order, "o"), ended)), [
+        "failed",
+        0
+      ])
+      assert.deepStrictEqual(shop.seen, [receipt])
+    })
 )
 
-it.live("it is not called if a later catch, a later handler or an operator has chosen its target", () =>
-  Effect.gen(function* () {
-    const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
-    const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
-    const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
-    yield* shops[0].process(layerOf(failing().catch(join)), paid)
-    yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
-    yield* shops[2].process(layerOf(failing()), moved)
-    for (const shop of shops) {
-      const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
-      assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
-      assert.deepStrictEqual(shop.seen, [])
-    }
-  })
+it.live(
+  "an added compensation is not called if the transition came from an outer catch, an outer timer or an operator",
+  () =>
+    Effect.gen(function* () {
+      const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
+      const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
+      const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
+      yield* shops[0].process(layerOf(failing().catch(join)), paid)
+      yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
+      yield* shops[2].process(layerOf(failing()), moved)
+      for (const shop of shops) {
+        const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
+        assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
+        assert.deepStrictEqual(shop.seen, [])
+      }
+    })
 )
 
-describe("the run fails, and asks for an operator", () => {
+describe("an added compensation that cannot be applied to an earlier step", () => {
   const asking = Effect.gen(function* () {
     assert.deepStrictEqual(yield* cancelled, ["failed", 1])
     assert.include((yield* Durable.get(Order, "o")).reason, "State 'Pay' has got a compensation since step 0")
     yield* Durable.resolve(Order, "o", "refunded by hand")
   })
 
-  it.live("if items were not stored", () =>
+  it.live("the rollback fails and needs an operator if the step's `forEach` items were not stored", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
@@ -177,7 +186,7 @@ describe("the run fails, and asks for an operator", () => {
     })
   )
 
-  it.live("if a handler had a key of its own", () =>
+  it.live("the rollback fails and needs an operator if a timer handler paid under its own idempotency key", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
@@ -188,7 +197,7 @@ describe("the run fails, and asks for an operator", () => {
     })
   )
 
-  it.live("if the visit was deleted", () =>
+  it.live("the rollback fails and needs an operator if the step has been trimmed from the history", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task"]![0](shop)
@@ -201,29 +210,33 @@ describe("the run fails, and asks for an operator", () => {
     })
   )
 
-  it.live("if an earlier release has not stored whether a catch has chosen the target", () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const [before, after] = undone["a task with a catch"]![0](shop)
-      const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
-        journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
-      )
-      yield* shop.process(before, Effect.andThen(paid, unmarked))
-      yield* shop.process(after, asking)
-    })
+  it.live(
+    "the rollback fails and needs an operator if an older release did not record whether a catch made the transition",
+    () =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        const [before, after] = undone["a task with a catch"]![0](shop)
+        const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
+          journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
+        )
+        yield* shop.process(before, Effect.andThen(paid, unmarked))
+        yield* shop.process(after, asking)
+      })
   )
 })
 
-it.live("a compensation that a deploy has removed fails the rollback, also in a child", () =>
-  Effect.gen(function* () {
-    for (const name of ["a task", "stored items", "a child"]) {
-      const shop = yield* openShop()
-      const [without, withRefund] = undone[name]![0](shop)
-      yield* shop.process(withRefund, paid)
-      const [status] = yield* shop.process(without, cancelled)
-      assert.strictEqual(status, "failed")
-      yield* shop.process(withRefund, Effect.andThen(Durable.undoAgain(Order, "o"), ended))
-      shop.bank.check()
-    }
-  })
+it.live(
+  "a rollback fails if a deploy has removed a needed compensation, and succeeds once the compensation is restored",
+  () =>
+    Effect.gen(function* () {
+      for (const name of ["a task", "stored items", "a child"]) {
+        const shop = yield* openShop()
+        const [without, withRefund] = undone[name]![0](shop)
+        yield* shop.process(withRefund, paid)
+        const [status] = yield* shop.process(without, cancelled)
+        assert.strictEqual(status, "failed")
+        yield* shop.process(withRefund, Effect.andThen(Durable.undoAgain(Order, "o"), ended))
+        shop.bank.check()
+      }
+    })
 )

@@ -61,7 +61,7 @@ it.effect.each([
   [false, "task", "task with .on"],
   [false, "task", "wait with a reminder"]
 ] as const)(
-  "an added compensation stops at the last final state (final before: %s; %s; %s)",
+  "a compensation added by a deploy undoes nothing before the last final state (already final: %s; payment: %s; final state: %s)",
   ([final, charge, active]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -76,7 +76,7 @@ it.effect.each([
 )
 
 it.effect.each(["signal", "cancellation"])(
-  "an added compensation refunds at a %s before the date of a final state",
+  "a compensation added by a deploy runs if a %s arrives during the delay before a final state",
   (how) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -92,7 +92,7 @@ it.effect.each(["signal", "cancellation"])(
     })
 )
 
-it.effect("a step whose target has lost its compensation is not undone by that of another target", () =>
+it.effect("a rollback fails rather than call another target's compensation if a deploy removed the step's own", () =>
   Effect.gen(function* () {
     const office = new Office()
     const calls: Array<string> = []

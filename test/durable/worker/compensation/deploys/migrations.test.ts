@@ -1,4 +1,4 @@
-/** A migration moves runs, and leaves them their steps to undo. */
+/** A migration that moves runs to other states preserves their steps to undo. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -32,31 +32,33 @@ const cancelled = Effect.gen(function* () {
   return [(yield* Durable.get(Order2, "o")).status, (yield* Durable.toUndo(Order2, "o")).length]
 })
 
-describe("after a migration that moves runs", () => {
+describe("rolling back after a migration has moved the run to another state", () => {
   it.live.each([
     [["Approve"], { cents: 5 }],
     [["Approve", "Review"], { cents: 5 }],
     [["Review"], "paid"]
-  ] as const)("a step is undone by the compensation of its own target, if there is one: %s", ([targets, payload]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const before = Order.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve({ cents: 5 })))
-      const Pay = before.compensate({ Approve: (c) => shop.refund(c) })
-      yield* shop.process(Durable.layer(Order.implement({ Pay, Approve })), paid)
-      const refund = (c: Parameters<typeof shop.refund>[0] & { readonly payload: unknown }) =>
-        shop.refund(c, () => c.payload)
-      const cases = Object.fromEntries(targets.map((target) => [target, refund]))
-      const after = Order2.task("Pay", ({ payload, to }) =>
-        payload > 0 ? to.Review("new") : to.Approve({ cents: 0 })
-      ).compensate(untyped<{ Approve: typeof refund }>(cases))
-      const layer = Durable.layer(Order2.implement({ Pay: after, ...waits }), { migrations })
-      assert.deepStrictEqual(yield* shop.process(layer, cancelled), ["cancelled", 0])
-      assert.deepStrictEqual(shop.seen, [payload])
-      shop.bank.check()
-    })
+  ] as const)(
+    "a step uses the compensation for its original target if there is one, else for the migrated target (compensated: %s)",
+    ([targets, payload]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        const before = Order.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve({ cents: 5 })))
+        const Pay = before.compensate({ Approve: (c) => shop.refund(c) })
+        yield* shop.process(Durable.layer(Order.implement({ Pay, Approve })), paid)
+        const refund = (c: Parameters<typeof shop.refund>[0] & { readonly payload: unknown }) =>
+          shop.refund(c, () => c.payload)
+        const cases = Object.fromEntries(targets.map((target) => [target, refund]))
+        const after = Order2.task("Pay", ({ payload, to }) =>
+          payload > 0 ? to.Review("new") : to.Approve({ cents: 0 })
+        ).compensate(untyped<{ Approve: typeof refund }>(cases))
+        const layer = Durable.layer(Order2.implement({ Pay: after, ...waits }), { migrations })
+        assert.deepStrictEqual(yield* shop.process(layer, cancelled), ["cancelled", 0])
+        assert.deepStrictEqual(shop.seen, [payload])
+        shop.bank.check()
+      })
   )
 
-  it.live("a branch is undone with the payload of its own state", () =>
+  it.live("a branch's compensation receives the payload of the state in which the branch ran", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const before = Order.split("Pay", { card: (c) => shop.bank.pay("card", c) })

@@ -1,4 +1,7 @@
-/** Old code executes a forEach without `.journal` after a new process has noted its compensation. */
+/**
+ * During a rolling deploy, old code may execute a `forEach` without `.journal` after a new process has recorded that
+ * the state has a compensation.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -13,7 +16,7 @@ class Payout extends Workflow.define("Payout")
   .exit("Done")
   .start("Pay") {}
 
-/** A process that started before the deploy does not write its handlers again. */
+/** A process that started before the deploy does not record its compensations in the journal again. */
 const startedEarlier = Layer.effect(
   Durable.Journal,
   Durable.Journal.useSync((journal): Durable.Journal => ({ ...journal, note: (name) => journal.note(name) }))
@@ -25,30 +28,35 @@ it.effect.each([
   ["new", [], "cancelled"],
   ["new", ["a", "b"], "cancelled"],
   ["new", ["a", "refused"], "cancelled"]
-] as const)("after %s code has had the items %j, a cancelled run is %s", ([code, items, status]) =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const layerOf = (hasRefund: boolean) => {
-      const each = Payout.forEach(
-        "Pay",
-        ({ payload }) => payload,
-        (c) => (c.item === "refused" ? Effect.fail("down") : office.pay(c.item, c)),
-        { concurrency: 1 }
-      )
-      const Pay = hasRefund
-        ? each
-            .journal(Schema.String)
-            .compensate(office.bank.refund)
-            .join(Join.all, ({ to }) => to.Wait())
-            .catch(({ to }) => to.Wait())
-        : each.join(Join.all, ({ to }) => to.Wait()).catch(({ to }) => to.Wait())
-      return Durable.layer(Payout.implement({ Pay, Wait: Payout.wait("Wait", { Go: ({ to }) => to.Done() }) }), options)
-    }
-    yield* office.process(layerOf(false), Effect.void)
-    yield* office.process(layerOf(true), Effect.void)
-    const paying = Layer.provide(layerOf(code === "new"), startedEarlier)
-    yield* office.process(paying, Durable.start(Payout, items, { id: "o" }))
-    const cancelling = Effect.all([Durable.cancel(Payout, "o"), minute, Durable.get(Payout, "o")])
-    expect((yield* office.process(layerOf(true), cancelling))[2].status).toBe(status)
-  })
+] as const)(
+  "during a deploy that adds a compensation, if %s code ran the items %j, cancelling leaves the run %s",
+  ([code, items, status]) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const layerOf = (hasRefund: boolean) => {
+        const each = Payout.forEach(
+          "Pay",
+          ({ payload }) => payload,
+          (c) => (c.item === "refused" ? Effect.fail("down") : office.pay(c.item, c)),
+          { concurrency: 1 }
+        )
+        const Pay = hasRefund
+          ? each
+              .journal(Schema.String)
+              .compensate(office.bank.refund)
+              .join(Join.all, ({ to }) => to.Wait())
+              .catch(({ to }) => to.Wait())
+          : each.join(Join.all, ({ to }) => to.Wait()).catch(({ to }) => to.Wait())
+        return Durable.layer(
+          Payout.implement({ Pay, Wait: Payout.wait("Wait", { Go: ({ to }) => to.Done() }) }),
+          options
+        )
+      }
+      yield* office.process(layerOf(false), Effect.void)
+      yield* office.process(layerOf(true), Effect.void)
+      const paying = Layer.provide(layerOf(code === "new"), startedEarlier)
+      yield* office.process(paying, Durable.start(Payout, items, { id: "o" }))
+      const cancelling = Effect.all([Durable.cancel(Payout, "o"), minute, Durable.get(Payout, "o")])
+      expect((yield* office.process(layerOf(true), cancelling))[2].status).toBe(status)
+    })
 )

@@ -1,4 +1,6 @@
-/** A compensation that a deploy adds is not lost behind a retry, or with the old name of its state. */
+/**
+ * A compensation that a deploy adds still applies to an earlier step after the run is retried or the state is renamed.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -43,7 +45,7 @@ const sale = (shop: Shop, kind: (typeof kinds)[number], hasRefund: boolean, fail
   return Durable.layer(untyped<Workflow.Workflow<typeof Sale, never, never>>(workflow))
 }
 
-/** Returns the states of the steps that are left at the end of the sale. */
+/** Waits for the run to end, and returns the states of the steps that still have to be undone. */
 const owed = Effect.andThen(
   Effect.exit(Durable.wait(Sale, "s")),
   Effect.map(Durable.toUndo(Sale, "s"), (steps) => steps.map(({ state }) => state))
@@ -56,11 +58,11 @@ const retried = Effect.andThen(Durable.retry(Sale, "s"), owed)
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("after a retry in %s", (_, journal) => {
-  describe.each(kinds)("for %s", (kind) => {
+] as const)("retrying a run after a deploy adds a compensation (journal: %s)", (_, journal) => {
+  describe.each(kinds)("compensation for %s", (kind) => {
     const first = kind === "unfinished work" ? "after Pay" : "Ship"
 
-    it.live("an operator is asked for a payment that was not repeated", () =>
+    it.live("the run needs an operator if the retry fails before repeating a payment from before the deploy", () =>
       Effect.gen(function* () {
         for (const failing of kind === "unfinished work"
           ? ["Reserve" as const]
@@ -78,7 +80,7 @@ describe.each([
       })
     )
 
-    it.live("a payment that was repeated is refunded once, and is not owed in later retries", () =>
+    it.live("a payment that the retry repeats is refunded once, and later retries have nothing left to undo", () =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
         yield* shop.process(sale(shop, kind, false, first), Effect.andThen(started, retried))
@@ -92,7 +94,7 @@ describe.each([
   })
 })
 
-describe("items without `.journal` ask for an operator", () => {
+describe("`forEach` items that ran without `.journal` before a compensation was added", () => {
   class Renamed extends Workflow.define("Order", { version: 2 })
     .signal("Approval")
     .store({ total: Schema.Int })
@@ -132,15 +134,17 @@ describe("items without `.journal` ask for an operator", () => {
     ["unstored", "renamed"],
     ["added", "renamed"],
     ["stored", "added"]
-  ] as const)("after the deploys '%s' and '%s'", ([between, last]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const deploys = deploysOf(shop)
-      yield* shop.process(deploys.unstored, paid)
-      yield* shop.process(deploys[between], Durable.get(Order, "o"))
-      const ending =
-        last === "added" ? shop.process(deploys.added, cancelled) : shop.process(deploys.renamed, cancelledRenamed)
-      assert.deepStrictEqual(yield* ending, ["failed", 1])
-    })
+  ] as const)(
+    "the rollback still fails with a step left to undo after two more deploys ('%s', then '%s')",
+    ([between, last]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        const deploys = deploysOf(shop)
+        yield* shop.process(deploys.unstored, paid)
+        yield* shop.process(deploys[between], Durable.get(Order, "o"))
+        const ending =
+          last === "added" ? shop.process(deploys.added, cancelled) : shop.process(deploys.renamed, cancelledRenamed)
+        assert.deepStrictEqual(yield* ending, ["failed", 1])
+      })
   )
 })

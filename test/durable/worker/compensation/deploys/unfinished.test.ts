@@ -1,4 +1,7 @@
-/** Branches and items that have begun before a deploy gave them `unfinished` are undone, or an operator is asked. */
+/**
+ * Branches and items that started before a deploy added `unfinished` are undone if possible. Otherwise the run fails
+ * and needs an operator.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -44,7 +47,7 @@ const sale = (office: Office, kind: (typeof kinds)[number], unfinished: boolean)
 
 const start = Durable.start(Sale, undefined, { id: "s" })
 
-/** Returns the status of the sale, and the states of the steps that it has left. */
+/** Returns the run's status, followed by the states of the steps that still have to be undone. */
 const owed = Effect.gen(function* () {
   yield* minute
   const steps = yield* Durable.toUndo(Sale, "s")
@@ -53,8 +56,8 @@ const owed = Effect.gen(function* () {
 
 const retried = minute.pipe(Effect.andThen(Durable.retry(Sale, "s")), Effect.andThen(owed))
 
-describe.each(kinds)("%s", (kind) => {
-  /** Lets a first process end while it pays B. */
+describe.each(kinds)("%s that started before a deploy added `unfinished`", (kind) => {
+  /** Ends the first process while payment B is in flight. */
   const cutOff = (office: Office, end: (typeof ends)[number], unfinished = false) => {
     office.hanging.add("B")
     return office.process(sale(office, kind, unfinished), start, end)
@@ -67,26 +70,30 @@ describe.each(kinds)("%s", (kind) => {
     return office.process(sale(office, kind, unfinished), start)
   }
 
-  it.effect.each(ends)("that a %s has cut off ask an operator if the run is cancelled before they restart", (end) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      yield* Effect.andThen(cutOff(office, end), cancel(office))
-      assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed", "Pay"])
-      office.bank.check("B")
-    })
+  it.effect.each(ends)(
+    "a payment interrupted by a %s is left for an operator if the run is cancelled before it restarts",
+    (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        yield* Effect.andThen(cutOff(office, end), cancel(office))
+        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed", "Pay"])
+        office.bank.check("B")
+      })
   )
 
-  it.effect.each(["B", "Ship"])("that restart are undone if '%s' fails", (failing) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      yield* cutOff(office, "crash")
-      office.failing.add(failing)
-      assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed"])
-      office.bank.check()
-    })
+  it.effect.each(["B", "Ship"])(
+    "an interrupted payment that restarts after the deploy is undone if '%s' then fails",
+    (failing) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        yield* cutOff(office, "crash")
+        office.failing.add(failing)
+        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed"])
+        office.bank.check()
+      })
   )
 
-  it.effect("that a retry has gone behind ask an operator if they are not repeated", () =>
+  it.effect("a failed payment is left for an operator if a retry from an earlier state does not repeat it", () =>
     Effect.gen(function* () {
       const office = new Office()
       yield* failed(office)
@@ -96,20 +103,22 @@ describe.each(kinds)("%s", (kind) => {
     })
   )
 
-  it.effect.each(["B", "Ship"])("that a retry repeats are undone if '%s' fails, and are not owed later", (failing) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      yield* failed(office)
-      office.failing.clear()
-      for (const state of [failing, "Reserve"]) {
-        office.failing.add(state)
-        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed"])
-        office.bank.check()
-      }
-    })
+  it.effect.each(["B", "Ship"])(
+    "a payment that a retry repeats is undone if '%s' fails, and later retries have nothing left to undo",
+    (failing) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        yield* failed(office)
+        office.failing.clear()
+        for (const state of [failing, "Reserve"]) {
+          office.failing.add(state)
+          assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed"])
+          office.bank.check()
+        }
+      })
   )
 
-  it.effect("that had `unfinished` from the start ask nothing", () =>
+  it.effect("no operator is needed if `unfinished` was there from the start", () =>
     Effect.gen(function* () {
       const [cancelled, behind] = [new Office(), new Office()]
       yield* Effect.andThen(cutOff(cancelled, "crash", true), cancel(cancelled))
