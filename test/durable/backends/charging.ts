@@ -1,4 +1,7 @@
-/** A workflow that charges once. As a program, this file is a function: it calls `work` for each message of its parent. */
+/**
+ * A workflow that makes one charge. When forked, this file acts as a serverless function: it calls `Durable.work`
+ * whenever the parent process sends "work".
+ */
 import { PgClient } from "@effect/sql-pg"
 import { Effect, Layer, Redacted, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -10,12 +13,14 @@ export class Sale extends Workflow.define("Sale")
   .exit("Paid", Schema.Void)
   .start("Charge") {}
 
-/** What the function says. The parent confirms a charge with its key. */
-export type Said = { readonly _tag: "Charge"; readonly run: string; readonly key: string } | { readonly _tag: "Answer" }
+/** A message to the parent process. The parent confirms a charge by sending its key back. */
+export type ChildMessage =
+  | { readonly _tag: "Charge"; readonly run: string; readonly key: string }
+  | { readonly _tag: "Answer" }
 
 if (process.argv[1] === import.meta.filename) {
   const [url, schema] = process.argv.slice(2)
-  const say = (said: Said) => process.send!(said)
+  const say = (said: ChildMessage) => process.send!(said)
   const unconfirmed = new Map<string, () => void>()
   const sale = Sale.implement({
     Charge: function* ({ run, to }) {

@@ -1,4 +1,4 @@
-/** Workflows for several pages on one storage. */
+/** Workflows for tests in which several browser tabs share one storage. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,4 +1,4 @@
-/** A form that is filled in over several pages of an assistant, and reserves a number at first. */
+/** A workflow for a multi-page form. Its first step stands for a reservation, which is released if the form expires. */
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 
@@ -13,7 +13,7 @@ export class Form extends Workflow.define("Form")
   .exit("Expired", Schema.Void, { rollback: true })
   .start("Begin") {}
 
-/** `released` are the numbers that were given back. */
+/** `released` collects the ids of the runs whose reservation was released. */
 export const formWith = (released: Array<string>) =>
   Form.implement({
     Begin: Form.task("Begin", ({ payload, to }) => to.Edit(payload)).compensate({

@@ -1,4 +1,7 @@
-/** A list costs what its best index does, and a little more, whatever the others would cost. */
+/**
+ * Checks that listing runs costs little more than scanning the most selective index, however large the other indexes
+ * are.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import fc from "fast-check"
@@ -9,12 +12,12 @@ const tables: Tables = { schema: "main", ownedCondition: "held", unownedConditio
 
 const filter: RunFilter = { tags: { customer: "Ada" }, statuses: ["failed"] }
 
-/** Runs that were started one after the other: which of them are Ada's, and which have failed. */
+/** Runs in start order. Each may belong to the customer Ada, and may have failed. */
 const runs = fc
   .array(fc.record({ isAdas: fc.boolean(), hasFailed: fc.boolean(), times: fc.nat(500) }), { maxLength: 20 })
   .map((rows) => rows.flatMap(({ times, ...run }) => Array.from({ length: times }, () => run)))
 
-it("the newest runs are found among four times as many as the best index has before them", () => {
+it("listing runs by tag and status scans at most about four times as many rows as the better of the two indexes needs", () => {
   fc.assert(
     fc.property(runs, fc.integer({ min: 1, max: 10 }), (runs, limit) => {
       const keys = Array.from(runs, (_, key) => key).reverse()
@@ -35,7 +38,8 @@ it("the newest runs are found among four times as many as the best index has bef
       expect(found).toEqual(keys.filter(isWanted).slice(0, limit))
       const last = found.length < limit ? 0 : found.at(-1)!
       const best = Math.min(...[byTag, byStatus].map((keys) => keys.filter((key) => key >= last).length))
-      // The first share of an index has four pages. The best index may be read to the end of its last share, which doubles its part.
+      // The first batch from an index is four times `limit`. The best index may be read to the end of its last batch,
+      // which can double its cost.
       expect(looked).toBeLessThanOrEqual(4 * best + 8 * limit)
     })
   )

@@ -1,4 +1,7 @@
-/** A message in an open transaction counts from its call. Only its own run waits for the commit. */
+/**
+ * Tests signals and cancellations that are sent in a transaction that is still open. They count from the moment of the
+ * call, and only the target run waits for the commit.
+ */
 import { PgClient } from "@effect/sql-pg"
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Effect, Exit, Fiber, Latch, Layer, Logger, Redacted, Schema, Scope } from "effect"
@@ -29,7 +32,10 @@ class Order extends Workflow.define("Order")
   .failure(CompensationFailed)
   .start("Begin") {}
 
-/** A workflow whose charges end when `charged` opens, and whose deadlines come when the clock is set ahead. */
+/**
+ * A workflow whose charges finish when the `charged` latch opens, and whose timers fire when the test moves the clock
+ * forward.
+ */
 const makeShop = Effect.gen(function* () {
   const real = yield* Clock.Clock
   const [charging, charged] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
@@ -101,8 +107,8 @@ const journals = {
   SQLite: inSqlite
 } satisfies Record<string, Effect.Effect<Layer.Layer<Journal | SqlClient.SqlClient, unknown>, never, Scope.Scope>>
 
-describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
-  /** `restart` ends the worker, which executes one run at a time, and starts another one. */
+describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in an open %s transaction", (kind) => {
+  /** `restart` replaces the worker with a new one. A worker executes one run at a time. */
   const withShop = <E>(
     test: (
       shop: Shop,
@@ -129,7 +135,10 @@ describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
     }).pipe(Effect.provide(Logger.layer([])), Effect.scoped)
   const client = Durable.client(Order)
 
-  /** Lets the run come to the point at which it has to wait. In a server, a later run ends meanwhile. */
+  /**
+   * Gives the run time to start waiting for the transaction. On PostgreSQL, also checks that another run can finish in
+   * the meantime.
+   */
   const meanwhile =
     kind === "SQLite"
       ? Effect.sleep(100)
@@ -143,20 +152,22 @@ describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
     { way: "Charge", end: "commit", status: "cancelled", balance: 0 },
     { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
     { way: "Charge", end: "rollback", status: "done", balance: 1 }
-  ] as const)("a cancellation during $way, with a $end, leaves the run $status", ({ balance, end, status, way }) =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Order, way, { id: "o" })
-        yield* shop.charging.await
-        const transaction = yield* leaveOpen(Durable.cancel(Order, "o"))
-        yield* Effect.andThen(shop.charged.open, meanwhile)
-        yield* Effect.asVoid<unknown, unknown, never>(transaction[end])
-        expect([(yield* ended("o")).status, shop.balance]).toEqual([status, balance])
-      })
-    )
+  ] as const)(
+    "if a cancellation is uncommitted when step $way finishes, a $end of the transaction leaves the run $status",
+    ({ balance, end, status, way }) =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, way, { id: "o" })
+          yield* shop.charging.await
+          const transaction = yield* leaveOpen(Durable.cancel(Order, "o"))
+          yield* Effect.andThen(shop.charged.open, meanwhile)
+          yield* Effect.asVoid<unknown, unknown, never>(transaction[end])
+          expect([(yield* ended("o")).status, shop.balance]).toEqual([status, balance])
+        })
+      )
   )
 
-  it.live("a signal before the end is left over", () =>
+  it.live("a run does not end until a pending signal is committed, and then reports the signal as left over", () =>
     withShop((shop) =>
       Effect.gen(function* () {
         yield* Durable.start(Order, "Charge", { id: "o" })
@@ -170,22 +181,26 @@ describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
     )
   )
 
-  it.live.each(["Await", "Pack"] as const)("a signal beats the deadline of %s", (way) =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Order, way, { id: "o" })
-        yield* way === "Pack" ? shop.charging.await : until(Durable.get(Order, "o"), (run) => run.status === "waiting")
-        const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
-        shop.ahead = 2 * 3_600_000
-        yield* Effect.andThen(meanwhile, commit)
-        expect((yield* ended("o")).state).toBe("Shipped")
-      })
-    )
+  it.live.each(["Await", "Pack"] as const)(
+    "a signal sent before the timer of state %s is due wins, even if the signal is committed afterwards",
+    (way) =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, way, { id: "o" })
+          yield* way === "Pack"
+            ? shop.charging.await
+            : until(Durable.get(Order, "o"), (run) => run.status === "waiting")
+          const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
+          shop.ahead = 2 * 3_600_000
+          yield* Effect.andThen(meanwhile, commit)
+          expect((yield* ended("o")).state).toBe("Shipped")
+        })
+      )
   )
 
   if (kind !== "PostgreSQL") return
 
-  /** Sends a signal that no state takes, again and again. Each transaction begins before the last one ends. */
+  /** Keeps sending a signal that no state handles. Each transaction begins before the previous one commits. */
   const keepBusy = Effect.gen(function* () {
     const send = leaveOpen(Order.signal("o", "Noted"))
     let last = yield* send
@@ -202,32 +217,38 @@ describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
     { way: "Await", by: "its deadline", state: "Expired" },
     { way: "Pack", by: "its deadline", state: "Expired" },
     { way: "Seal", by: "its work", state: "Shipped" }
-  ] as const)("overlapping transactions let $way end by $by", ({ by, state, way }) =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Order, way, { id: "o" })
-        yield* way === "Await" ? until(Durable.get(Order, "o"), (run) => run.status === "waiting") : shop.charging.await
-        yield* keepBusy
-        if (by === "a signal") yield* Order.signal("o", "Paid")
-        else if (by === "its work") yield* shop.charged.open
-        else shop.ahead = 2 * 3_600_000
-        expect((yield* ended("o")).state).toBe(state)
-      }).pipe(Effect.scoped)
-    )
+  ] as const)(
+    "an endless series of overlapping transactions does not stop state $way from ending through $by",
+    ({ by, state, way }) =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, way, { id: "o" })
+          yield* way === "Await"
+            ? until(Durable.get(Order, "o"), (run) => run.status === "waiting")
+            : shop.charging.await
+          yield* keepBusy
+          if (by === "a signal") yield* Order.signal("o", "Paid")
+          else if (by === "its work") yield* shop.charged.open
+          else shop.ahead = 2 * 3_600_000
+          expect((yield* ended("o")).state).toBe(state)
+        }).pipe(Effect.scoped)
+      )
   )
 
-  it.live("a cancellation wins although the end was held back before it", () =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Order, "Charge", { id: "o" })
-        yield* shop.charging.await
-        const first = yield* leaveOpen(Order.signal("o", "Paid"))
-        yield* Effect.andThen(shop.charged.open, meanwhile)
-        const second = yield* leaveOpen(Durable.cancel(Order, "o"))
-        yield* Effect.all([first.commit, Effect.sleep(1000), second.commit])
-        expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
-      })
-    )
+  it.live(
+    "a cancellation takes effect if it is sent while the run's completion is waiting for another open transaction",
+    () =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, "Charge", { id: "o" })
+          yield* shop.charging.await
+          const first = yield* leaveOpen(Order.signal("o", "Paid"))
+          yield* Effect.andThen(shop.charged.open, meanwhile)
+          const second = yield* leaveOpen(Durable.cancel(Order, "o"))
+          yield* Effect.all([first.commit, Effect.sleep(1000), second.commit])
+          expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+        })
+      )
   )
 
   const strict = [
@@ -235,77 +256,85 @@ describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
     { isolation: "serializable", message: "signal" }
   ] as const
 
-  it.live.each(strict)("a $message under $isolation fails for a run that has ended beside a sender", (given) =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        const sql = yield* SqlClient.SqlClient
-        const [begun, over] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-        const send =
-          given.message === "signal"
-            ? Durable.signal(Order, "o", { signal: "Paid", payload: undefined })
-            : Durable.cancel(Order, "o")
-        const begin = Effect.andThen(sql.unsafe(`set transaction isolation level ${given.isolation}`), sql`select 1`)
-        yield* Durable.start(Order, "Charge", { id: "o" })
-        yield* Effect.andThen(shop.charging.await, keepBusy)
-        const late = yield* Effect.forkChild(sql.withTransaction(Effect.all([begin, begun.open, over.await, send])))
-        yield* Effect.all([begun.await, shop.charged.open, ended("o"), over.open])
-        expect(yield* Effect.flip(Fiber.join(late))).toMatchObject({ _tag: "JournalUnavailable" })
-        expect(yield* Effect.flip(sql.withTransaction(Effect.andThen(begin, Order.signal("o", "Paid"))))).toMatchObject(
-          {
+  it.live.each(strict)(
+    "a $message under $isolation isolation fails with `JournalUnavailable` if the run ended after the snapshot while other senders were active",
+    (given) =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          const sql = yield* SqlClient.SqlClient
+          const [begun, over] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+          const send =
+            given.message === "signal"
+              ? Durable.signal(Order, "o", { signal: "Paid", payload: undefined })
+              : Durable.cancel(Order, "o")
+          const begin = Effect.andThen(sql.unsafe(`set transaction isolation level ${given.isolation}`), sql`select 1`)
+          yield* Durable.start(Order, "Charge", { id: "o" })
+          yield* Effect.andThen(shop.charging.await, keepBusy)
+          const late = yield* Effect.forkChild(sql.withTransaction(Effect.all([begin, begun.open, over.await, send])))
+          yield* Effect.all([begun.await, shop.charged.open, ended("o"), over.open])
+          expect(yield* Effect.flip(Fiber.join(late))).toMatchObject({ _tag: "JournalUnavailable" })
+          expect(
+            yield* Effect.flip(sql.withTransaction(Effect.andThen(begin, Order.signal("o", "Paid"))))
+          ).toMatchObject({
             _tag: "RunNotFound"
-          }
-        )
-        expect([(yield* ended("o")).status, shop.balance]).toEqual(["done", 1])
-      }).pipe(Effect.scoped)
-    )
+          })
+          expect([(yield* ended("o")).status, shop.balance]).toEqual(["done", 1])
+        }).pipe(Effect.scoped)
+      )
   )
 
-  it.live("a cancellation under repeatable read reaches a run that has moved on since the snapshot", () =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        const sql = yield* SqlClient.SqlClient
-        const [begun, moved] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-        const begin = Effect.andThen(sql`set transaction isolation level repeatable read`, sql`select 1`)
-        // The worker has room for one run, so the second one begins after the snapshot.
-        yield* Durable.start(Order, "Charge", { id: "first" })
-        yield* Effect.andThen(shop.charging.await, Durable.start(Order, "Pack", { id: "o" }))
-        yield* keepBusy
-        const late = yield* Effect.forkChild(
-          sql.withTransaction(Effect.all([begin, begun.open, moved.await, Durable.cancel(Order, "o")]))
-        )
-        yield* Effect.all([begun.await, shop.charged.open])
-        yield* until(Durable.get(Order, "o"), ({ state }) => state === "Pack")
-        yield* Effect.andThen(moved.open, Fiber.join(late))
-        expect((yield* ended("o")).status).toBe("cancelled")
-      }).pipe(Effect.scoped)
-    )
+  it.live(
+    "a cancellation under repeatable read isolation still works if the run changed state after the transaction's snapshot",
+    () =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          const sql = yield* SqlClient.SqlClient
+          const [begun, moved] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+          const begin = Effect.andThen(sql`set transaction isolation level repeatable read`, sql`select 1`)
+          // The worker has room for one run, so the second one begins after the snapshot.
+          yield* Durable.start(Order, "Charge", { id: "first" })
+          yield* Effect.andThen(shop.charging.await, Durable.start(Order, "Pack", { id: "o" }))
+          yield* keepBusy
+          const late = yield* Effect.forkChild(
+            sql.withTransaction(Effect.all([begin, begun.open, moved.await, Durable.cancel(Order, "o")]))
+          )
+          yield* Effect.all([begun.await, shop.charged.open])
+          yield* until(Durable.get(Order, "o"), ({ state }) => state === "Pack")
+          yield* Effect.andThen(moved.open, Fiber.join(late))
+          expect((yield* ended("o")).status).toBe("cancelled")
+        }).pipe(Effect.scoped)
+      )
   )
 
-  it.live("a signal that waits for a transaction with its id holds up no write", () =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        const sql = yield* SqlClient.SqlClient
-        const webhook = Durable.signal(Order, "o", { signal: "Paid", payload: undefined, id: "event-1" })
-        yield* Durable.start(Order, "Charge", { id: "o" })
-        yield* shop.charging.await
-        const { commit } = yield* leaveOpen(webhook)
-        const second = yield* Effect.forkChild(webhook)
-        yield* until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
-        yield* Effect.all([shop.charged.open, meanwhile, commit, Fiber.join(second)])
-        expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
-      })
-    )
+  it.live(
+    "a duplicate signal that waits for an open transaction with the same signal id does not block other writes",
+    () =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          const sql = yield* SqlClient.SqlClient
+          const webhook = Durable.signal(Order, "o", { signal: "Paid", payload: undefined, id: "event-1" })
+          yield* Durable.start(Order, "Charge", { id: "o" })
+          yield* shop.charging.await
+          const { commit } = yield* leaveOpen(webhook)
+          const second = yield* Effect.forkChild(webhook)
+          yield* until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
+          yield* Effect.all([shop.charged.open, meanwhile, commit, Fiber.join(second)])
+          expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
+        })
+      )
   )
 
-  it.live.each(["Charge", "Seal"] as const)("a process stops meanwhile, and the next one undoes %s", (way) =>
-    withShop((shop, restart) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Order, way, { id: "o" })
-        yield* shop.charging.await
-        const { commit } = yield* leaveOpen(Durable.cancel(Order, "o"))
-        yield* Effect.all([shop.charged.open, meanwhile, restart, commit])
-        expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
-      })
-    )
+  it.live.each(["Charge", "Seal"] as const)(
+    "if the worker restarts while a cancellation is uncommitted, the new worker compensates step %s",
+    (way) =>
+      withShop((shop, restart) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, way, { id: "o" })
+          yield* shop.charging.await
+          const { commit } = yield* leaveOpen(Durable.cancel(Order, "o"))
+          yield* Effect.all([shop.charged.open, meanwhile, restart, commit])
+          expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+        })
+      )
   )
 })

@@ -1,4 +1,4 @@
-/** A process that does something with a new file as soon as it is told its name, as `opening.test.ts` says. */
+/** A child process for `opening.slow.test.ts`. It opens a new SQLite file as soon as it receives the filename. */
 import { existsSync } from "node:fs"
 import { Cause, Console, Effect, Exit, Layer, Schema } from "effect"
 import { SqlClient } from "effect/sql"
@@ -15,9 +15,9 @@ class Greeting extends Workflow.define("Greeting")
 
 const greeting = Greeting.implement({ Greet: ({ payload, to }) => to.Greeted(payload) })
 
-/** What a process does with a file: it gives whether that worked. */
-const deeds = {
-  /** Works on runs, the first one of which is its own. */
+/** The ways in which a process can use the file. Each returns whether it succeeded. */
+const roles = {
+  /** Starts a run and executes it. */
   service: (filename: string) =>
     Greeting.run("Ada").pipe(
       Effect.provide(Layer.provide(Durable.layer(greeting), SqliteJournal.layer({ filename }))),
@@ -29,7 +29,7 @@ const deeds = {
       Effect.provide(Layer.provideMerge(Durable.client(Greeting), SqliteJournal.layer({ filename }))),
       Effect.as(true)
     ),
-  /** Has tables of its own in the file. */
+  /** Creates an application table in the same file. */
   program: (filename: string) =>
     Effect.gen(function* () {
       const sql = yield* SqlClient.SqlClient
@@ -37,7 +37,7 @@ const deeds = {
       yield* sql.withTransaction(sql`insert into guest values (${"Cid"})`)
       return (yield* sql`select name from guest`).length === 1
     }).pipe(Effect.provide(SqliteJournal.sqlClient({ filename }))),
-  /** Looks at the runs from a terminal, again and again until there are some. */
+  /** Lists runs with the CLI, retrying until the file contains a journal. */
   command: (filename: string): Effect.Effect<boolean> =>
     Effect.gen(function* () {
       while (!existsSync(filename)) yield* Effect.yieldNow
@@ -47,16 +47,16 @@ const deeds = {
       const exit = yield* Effect.exit(Effect.provideService(listing, Console.Console, quiet))
       if (Exit.isSuccess(exit)) return true
       const said = lines.join("\n")
-      return yield* said.includes("has no journal") ? deeds.command(filename) : Effect.die(said)
+      return yield* said.includes("has no journal") ? roles.command(filename) : Effect.die(said)
     })
 }
 
-export type Deed = keyof typeof deeds
+export type Role = keyof typeof roles
 
-const deed: (filename: string) => Effect.Effect<boolean, unknown> = deeds[process.argv[2] as Deed]
+const role: (filename: string) => Effect.Effect<boolean, unknown> = roles[process.argv[2] as Role]
 
 process.on("message", async (filename: string) => {
-  const exit = await Effect.runPromiseExit(deed(filename))
+  const exit = await Effect.runPromiseExit(role(filename))
   process.send!(Exit.isSuccess(exit) ? exit.value : Cause.pretty(exit.cause))
 })
 process.on("disconnect", () => process.exit())

@@ -1,4 +1,4 @@
-/** Files that are new, busy or unfit, and the processes that open them. */
+/** Tests opening SQLite files that are new, locked or unusable. */
 import { fork } from "node:child_process"
 import { once } from "node:events"
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs"
@@ -9,14 +9,16 @@ import { Effect, Fiber, Layer } from "effect"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { vi } from "vitest"
 import { newFile, newFolder } from "../files.ts"
-import type { Deed } from "./opener.ts"
+import type { Role } from "./opener.ts"
 
 vi.setConfig({ testTimeout: 300_000 })
 
-/** Begins a process that ends with the scope: it gives what that answers when it is told the name of a file. */
-const begin = (deed: Deed) =>
+/**
+ * Forks a process that ends with the scope. Returns a function that sends it a filename and resolves with its response.
+ */
+const forkOpener = (role: Role) =>
   Effect.gen(function* () {
-    const child = fork(join(import.meta.dirname, "opener.ts"), [deed], {
+    const child = fork(join(import.meta.dirname, "opener.ts"), [role], {
       execArgv: ["--import", join(import.meta.dirname, "../../support/register.mjs")],
       stdio: ["ignore", "ignore", "inherit", "ipc"]
     })
@@ -36,40 +38,38 @@ const begin = (deed: Deed) =>
 const open = (filename: string) => Effect.asVoid(Layer.build(SqliteJournal.layer({ filename })))
 const openClient = (filename: string) => Effect.asVoid(Layer.build(SqliteJournal.sqlClient({ filename })))
 
-describe("a new file", () => {
-  it.effect("is opened by a service, a client, a program and the command at once", () =>
+describe("opening a new SQLite file", () => {
+  it.effect("a worker, a client, application SQL and the CLI can all open the same new file concurrently", () =>
     Effect.gen(function* () {
       const folder = yield* newFolder
-      const deeds = ["service", "client", "program", "command"] as const
-      const processes = yield* Effect.forEach(deeds, begin, { concurrency: "unbounded" })
+      const roles = ["service", "client", "program", "command"] as const
+      const processes = yield* Effect.forEach(roles, forkOpener, { concurrency: "unbounded" })
       for (let round = 0; round < 25; round++) {
         const filename = join(folder, `${round}.db`)
         const answers = yield* Effect.promise(() => Promise.all(processes.map((tell) => tell(filename))))
-        expect(answers).toEqual(deeds.map(() => true))
+        expect(answers).toEqual(roles.map(() => true))
       }
     })
   )
 
-  it.effect(
-    "that another process has locked is opened as soon as it is free, and nothing stands still until then",
-    () =>
-      Effect.gen(function* () {
-        const filename = yield* newFile
-        const other = new DatabaseSync(filename)
-        other.exec("begin exclusive")
-        const opening = yield* Effect.forkScoped(Effect.all([open(filename), openClient(filename)]), {
-          startImmediately: true
-        })
-        yield* Effect.yieldNow
-        other.exec("commit")
-        other.close()
-        yield* Fiber.join(opening)
+  it.effect("opening a locked file waits for the lock to be released without blocking the event loop", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const other = new DatabaseSync(filename)
+      other.exec("begin exclusive")
+      const opening = yield* Effect.forkScoped(Effect.all([open(filename), openClient(filename)]), {
+        startImmediately: true
       })
+      yield* Effect.yieldNow
+      other.exec("commit")
+      other.close()
+      yield* Fiber.join(opening)
+    })
   )
 })
 
-describe("a file with runs", () => {
-  it.effect("is opened while a transaction of a program is open", () =>
+describe("opening an existing SQLite file", () => {
+  it.effect("the journal opens even while the application holds a write transaction on the file", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       yield* Effect.scoped(open(filename))
@@ -81,7 +81,7 @@ describe("a file with runs", () => {
   )
 })
 
-describe("a filename that is not the path of a file", () => {
+describe("invalid SQLite filenames", () => {
   const memory = "`filename` must be the path of a file: for runs in memory, use the journal of `sluice/durable/memory`"
   it.each([
     [":memory:", memory],
@@ -92,16 +92,16 @@ describe("a filename that is not the path of a file", () => {
       "file:///data/my%20orders.db?mode=rwc",
       "`filename` must be a path, not the URI 'file:///data/my%20orders.db?mode=rwc': use '/data/my orders.db'"
     ]
-  ])("is refused: %s", (given, problem) => {
-    // Programs read it from where it may not be set.
+  ])("`layer` and `sqlClient` reject the filename '%s' with an explanation", (given, problem) => {
+    // Applications often read the filename from a setting that may be missing.
     const filename = given as string
     const { layer, sqlClient } = SqliteJournal
     for (const make of [layer, sqlClient]) expect(() => make({ filename })).toThrow(problem)
   })
 })
 
-describe("a file that cannot be used", () => {
-  /** Does something without the rights of root, who may write everywhere. */
+describe("unusable SQLite files", () => {
+  /** Calls `use` without root privileges, because root ignores file permissions. */
   const asUser = <A>(use: () => A): A => {
     const isRoot = process.geteuid!() === 0
     if (isRoot) process.seteuid!(65534)
@@ -112,34 +112,36 @@ describe("a file that cannot be used", () => {
     }
   }
 
-  it.effect("is refused with what to do about it", () =>
-    Effect.gen(function* () {
-      const folder = yield* newFolder
-      const at = (...names: ReadonlyArray<string>) => join(folder, ...names)
-      writeFileSync(at("text"), "This is a text, and not a database at all. ".repeat(100))
-      mkdirSync(at("locked"))
-      yield* Effect.scoped(open(at("locked", "runs.db")))
-      yield* Effect.scoped(open(at("runs.db")))
-      chmodSync(at("runs.db"), 0o444)
-      chmodSync(at("locked"), 0o555)
-      chmodSync(folder, 0o755)
-      const unwritable = (filename: string) =>
-        `This process cannot write '${filename}', or files beside it: check the permissions of the file and its folder`
-      const problems = {
-        [folder]: `'${folder}' is a folder: name a file in it`,
-        [at("no", "runs.db")]: `The folder '${at("no")}' does not exist: create it`,
-        [at("text", "runs.db")]: `'${at("text")}' is not a folder: choose another one for the file`,
-        [at("text")]: `'${at("text")}' is not a SQLite database: choose another file`,
-        [at("runs.db")]: unwritable(at("runs.db")),
-        [at("locked", "new.db")]: unwritable(at("locked", "new.db")),
-        [at("locked", "runs.db")]: unwritable(at("locked", "runs.db"))
-      }
-      for (const [filename, reason] of Object.entries(problems)) {
-        for (const make of [open, openClient]) {
-          const refused = asUser(() => Effect.runSync(Effect.flip(Effect.scoped(make(filename)))))
-          expect(refused).toMatchObject({ _tag: "JournalUnavailable", reason })
+  it.effect(
+    "opening a folder, a missing directory, a text file or a read-only file fails with a message that says how to fix it",
+    () =>
+      Effect.gen(function* () {
+        const folder = yield* newFolder
+        const at = (...names: ReadonlyArray<string>) => join(folder, ...names)
+        writeFileSync(at("text"), "This is a text, and not a database at all. ".repeat(100))
+        mkdirSync(at("locked"))
+        yield* Effect.scoped(open(at("locked", "runs.db")))
+        yield* Effect.scoped(open(at("runs.db")))
+        chmodSync(at("runs.db"), 0o444)
+        chmodSync(at("locked"), 0o555)
+        chmodSync(folder, 0o755)
+        const unwritable = (filename: string) =>
+          `This process cannot write '${filename}', or files beside it: check the permissions of the file and its folder`
+        const problems = {
+          [folder]: `'${folder}' is a folder: name a file in it`,
+          [at("no", "runs.db")]: `The folder '${at("no")}' does not exist: create it`,
+          [at("text", "runs.db")]: `'${at("text")}' is not a folder: choose another one for the file`,
+          [at("text")]: `'${at("text")}' is not a SQLite database: choose another file`,
+          [at("runs.db")]: unwritable(at("runs.db")),
+          [at("locked", "new.db")]: unwritable(at("locked", "new.db")),
+          [at("locked", "runs.db")]: unwritable(at("locked", "runs.db"))
         }
-      }
-    })
+        for (const [filename, reason] of Object.entries(problems)) {
+          for (const make of [open, openClient]) {
+            const refused = asUser(() => Effect.runSync(Effect.flip(Effect.scoped(make(filename)))))
+            expect(refused).toMatchObject({ _tag: "JournalUnavailable", reason })
+          }
+        }
+      })
   )
 })

@@ -1,4 +1,4 @@
-/** Lists, streams and signals with a `start` in PostgreSQL, also beside open transactions. */
+/** Tests lists, streams and signals with `start` on PostgreSQL, including their interaction with open transactions. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Latch, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -14,7 +14,7 @@ const server = serverOfTests()
 const inServer = postgresJournal(() => server().url)
 
 testConversations("PostgresJournal", inServer)
-describe("`start` of a signal", () => testStarts(inServer))
+describe("signals that start a run if none is active", () => testStarts(inServer))
 
 long.describe("with a codec", () => {
   const codec = { encode: (text: string) => `<${text}>`, decode: (text: string) => text.slice(1, -1) }
@@ -27,7 +27,7 @@ long.describe("with a codec", () => {
   )
 })
 
-describe("a signal with a `start` in an open transaction", () => {
+describe("sending a signal with `start` in an open transaction", () => {
   const begun = Effect.gen(function* () {
     const sql = yield* connect(server().url)
     const journal = yield* openWith(sql, { schema: newSchema() })
@@ -55,16 +55,18 @@ describe("a signal with a `start` in an open transaction", () => {
   it.live.each([
     ["commit", "1: 1,2"],
     ["rollback", "2: 2"]
-  ] as const)("lets the run end, which passes its signals on after the %s", ([outcome, expected]) =>
-    Effect.gen(function* () {
-      const { end, journal, key, leaveOpen, next, send } = yield* begun
-      const open = yield* leaveOpen(1)
-      yield* send(2)
-      expect(yield* end).toBe("Written")
-      yield* open[outcome]
-      yield* journal.remove([key])
-      expect(yield* next).toEqual([expected])
-    })
+  ] as const)(
+    "the current run can still end, and a new run receives the committed signals after the transaction's %s",
+    ([outcome, expected]) =>
+      Effect.gen(function* () {
+        const { end, journal, key, leaveOpen, next, send } = yield* begun
+        const open = yield* leaveOpen(1)
+        yield* send(2)
+        expect(yield* end).toBe("Written")
+        yield* open[outcome]
+        yield* journal.remove([key])
+        expect(yield* next).toEqual([expected])
+      })
   )
 
   it.live.each([
@@ -72,25 +74,27 @@ describe("a signal with a `start` in an open transaction", () => {
     ["o", "rollback", "2: 2"],
     ["new", "commit", "1: 1,2"],
     ["new", "rollback", "2: 2"]
-  ] as const)("starts '%s', and only another such signal waits for the %s", ([id, outcome, expected]) =>
-    Effect.gen(function* () {
-      const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
-      yield* end
-      const open = yield* leaveOpen(1, id)
-      const other = yield* Effect.forkScoped(send(2, id))
-      yield* someoneWaits
-      const cancelled = yield* journal.send(
-        { workflow: "Order", id },
-        { kind: "cancel", name: "", payload: "null", at: 0 }
-      )
-      expect(cancelled._tag).toBe(id === "o" ? "Ended" : "NotFound")
-      yield* open[outcome]
-      yield* Fiber.join(other)
-      expect(yield* next).toEqual([expected])
-    })
+  ] as const)(
+    "while the signal is creating run '%s', a second signal with `start` waits for the %s but a cancellation does not",
+    ([id, outcome, expected]) =>
+      Effect.gen(function* () {
+        const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
+        yield* end
+        const open = yield* leaveOpen(1, id)
+        const other = yield* Effect.forkScoped(send(2, id))
+        yield* someoneWaits
+        const cancelled = yield* journal.send(
+          { workflow: "Order", id },
+          { kind: "cancel", name: "", payload: "null", at: 0 }
+        )
+        expect(cancelled._tag).toBe(id === "o" ? "Ended" : "NotFound")
+        yield* open[outcome]
+        yield* Fiber.join(other)
+        expect(yield* next).toEqual([expected])
+      })
   )
 
-  it.live("is refused at once if the server might refuse its run later", () =>
+  it.live("the signal is rejected immediately if its run id is too long for PostgreSQL to store later", () =>
     Effect.gen(function* () {
       const { send } = yield* begun
       expect(Cause.pretty(yield* Effect.flip(Effect.sandbox(send(1, "x".repeat(2501)))))).toContain("id has 2501 bytes")
@@ -98,7 +102,7 @@ describe("a signal with a `start` in an open transaction", () => {
   )
 })
 
-describe("a list with characters that the encoding of the database lacks", () => {
+describe("store lists with characters that the database encoding lacks", () => {
   class Chat extends Workflow.define("Chat")
     .store({ lines: Schema.Array(Schema.String) }, { lines: [] })
     .signal("Say", Schema.String, { reply: Schema.Void, early: "keep" })
@@ -107,29 +111,31 @@ describe("a list with characters that the encoding of the database lacks", () =>
     .start("Listen") {}
   const lines = Array.from({ length: 6 }, (_, n) => `${n} \\u00e4 \ud83d ${"€🙂".repeat(400)}`)
 
-  it.live.each(["append", "update"] as const)("keeps its order when two processes %s it, and is written once", (how) =>
-    Effect.gen(function* () {
-      const chat = Chat.implement({
-        Listen: Chat.wait("Listen", {
-          *Say({ signal, stay, store }) {
-            yield* how === "append" ? store.append("lines", signal) : store.update("lines", (all) => [...all, signal])
-            return stay(undefined)
-          }
-        }).after("1 day", ({ to }) => to.Done())
+  it.live.each(["append", "update"] as const)(
+    "a list that two processes extend with `store.%s` keeps its order, and each item is written only once",
+    (how) =>
+      Effect.gen(function* () {
+        const chat = Chat.implement({
+          Listen: Chat.wait("Listen", {
+            *Say({ signal, stay, store }) {
+              yield* how === "append" ? store.append("lines", signal) : store.update("lines", (all) => [...all, signal])
+              return stay(undefined)
+            }
+          }).after("1 day", ({ to }) => to.Done())
+        })
+        const pathname = `latin_${how}`
+        yield* (yield* connect(server().url)).unsafe(`create database ${pathname} encoding 'LATIN1' template template0`)
+        const sql = yield* connect(Object.assign(new URL(server().url), { pathname }).href)
+        const process = Effect.map(openWith(sql, { schema: "chats" }), (journal) =>
+          Effect.provide(Layer.provide(Durable.layer(chat), Layer.succeed(Durable.Journal, journal)))
+        )
+        const [here, there] = [yield* process, yield* process]
+        yield* here(Durable.start(Chat, undefined, { id: "c" }))
+        for (const [n, line] of lines.entries()) yield* (n === 3 ? there : here)(Chat.signal("c", "Say", line))
+        expect((yield* here(Durable.get(Chat, "c"))).store.lines?.map((line) => lines.indexOf(line))).toEqual([
+          0, 1, 2, 3, 4, 5
+        ])
+        expect(yield* sql`select n from chats.sluice_append`).toHaveLength(5)
       })
-      const pathname = `latin_${how}`
-      yield* (yield* connect(server().url)).unsafe(`create database ${pathname} encoding 'LATIN1' template template0`)
-      const sql = yield* connect(Object.assign(new URL(server().url), { pathname }).href)
-      const process = Effect.map(openWith(sql, { schema: "chats" }), (journal) =>
-        Effect.provide(Layer.provide(Durable.layer(chat), Layer.succeed(Durable.Journal, journal)))
-      )
-      const [here, there] = [yield* process, yield* process]
-      yield* here(Durable.start(Chat, undefined, { id: "c" }))
-      for (const [n, line] of lines.entries()) yield* (n === 3 ? there : here)(Chat.signal("c", "Say", line))
-      expect((yield* here(Durable.get(Chat, "c"))).store.lines?.map((line) => lines.indexOf(line))).toEqual([
-        0, 1, 2, 3, 4, 5
-      ])
-      expect(yield* sql`select n from chats.sluice_append`).toHaveLength(5)
-    })
   )
 })

@@ -1,4 +1,7 @@
-/** Connections to PostgreSQL that are lost: both sides are told of it late, or before an answer has come. */
+/**
+ * Tests lost connections to PostgreSQL: connections that are dropped silently, and connections that close before a
+ * response arrives.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import { vi } from "vitest"
@@ -11,8 +14,8 @@ vi.setConfig({ testTimeout: 120_000 })
 
 const server = serverOfTests()
 
-describe("a process", () => {
-  it.live("connects again within seconds, and can end", () =>
+describe("silently dropped PostgreSQL connections", () => {
+  it.live("a process reconnects and takes its locks again after the network drops its connections", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
@@ -26,7 +29,7 @@ describe("a process", () => {
     })
   )
 
-  long.it.live("connects again, whichever statement of a new session gets no answer", () =>
+  long.it.live("a process reconnects even if a setup statement of the new session gets no response", () =>
     Effect.forEach(
       ["pg_try_advisory_lock", "idle_session_timeout", "LISTEN", "client_connection_check_interval", "pg_notify"],
       (statement) =>
@@ -40,7 +43,7 @@ describe("a process", () => {
           const client = yield* connect(url)
           yield* network.dropAt(statement)
           yield* network.forget
-          // Both sessions work again if this process hears of another one, and watches it.
+          // Both sessions have recovered if this process is notified of a new process and starts watching its lock.
           const other = yield* openIn(url, { schema })
           yield* other.own(() => {})
           const watching = client.unsafe(
@@ -54,9 +57,9 @@ describe("a process", () => {
     )
   )
 
-  // Each of these waits for a time limit.
-  describe.concurrent("that has lost a connection", () => {
-    it.live("can end while its request for notifications has no answer", () =>
+  // These tests run concurrently because each waits for a timeout.
+  describe.concurrent("waiting for a run to end", () => {
+    it.live("`awaitEnd` fails after five seconds if its `LISTEN` statement gets no response", () =>
       Effect.gen(function* () {
         const { url } = server()
         const network = yield* forgetfulNetwork(url)
@@ -69,12 +72,12 @@ describe("a process", () => {
       })
     )
 
-    long.it.live("can end if the network drops its connection just after the answer to that request", () =>
+    long.it.live("`awaitEnd` can be interrupted even if the connection drops just after `LISTEN` succeeds", () =>
       Effect.gen(function* () {
         const network = yield* forgetfulNetwork(server().url)
         const journal = yield* openIn(network.url, { schema: newSchema() })
         const { key } = yield* journal.create(newRun("o-1"))
-        // The client sends this if its request was interrupted, and has got an answer all the same.
+        // The client sends `UNLISTEN` if its `LISTEN` was interrupted but still succeeded.
         yield* network.dropAt("UNLISTEN")
         const waiting = yield* Effect.forkDetach(journal.awaitEnd(key))
         yield* network.whenSent("LISTEN")
@@ -83,7 +86,7 @@ describe("a process", () => {
       })
     )
 
-    long.it.live("can end while it waits for a run, and listens on a connection that nobody knows to be gone", () =>
+    long.it.live("a process can shut down while `awaitEnd` is listening on a dead connection", () =>
       Effect.gen(function* () {
         const { url } = server()
         const schema = newSchema()
@@ -106,7 +109,7 @@ describe("a process", () => {
 
   // This waits for half a minute.
   if (isLong) {
-    it.live("goes on with its runs, which had asked for something on a connection that nobody knows to be gone", () =>
+    it.live("a write on a dead connection times out after 30 seconds, and succeeds when it is retried", () =>
       Effect.gen(function* () {
         const { url } = server()
         const network = yield* forgetfulNetwork(url)
@@ -122,39 +125,45 @@ describe("a process", () => {
   }
 })
 
-describe("an answer that is lost", () => {
-  it.live("is that of a run that is started once, of a signal that is sent once, and of a change that is made", () =>
-    Effect.gen(function* () {
-      const { url } = server()
-      const schema = newSchema()
-      const network = yield* forgetfulNetwork(url)
-      const journal = yield* openIn(network.url, { schema })
-      yield* journal.own(() => {})
-      const served = { Order: [1] }
+describe("lost responses from PostgreSQL", () => {
+  it.live(
+    "starting a run, sending a signal and changing a run's status each take effect once if the response is lost",
+    () =>
+      Effect.gen(function* () {
+        const { url } = server()
+        const schema = newSchema()
+        const network = yield* forgetfulNetwork(url)
+        const journal = yield* openIn(network.url, { schema })
+        yield* journal.own(() => {})
+        const served = { Order: [1] }
 
-      yield* network.loseAnswerTo("o-1/lamp")
-      const { isHeld, isNew, key } = yield* journal.create(newRun("o-1", { origin: "o-1/lamp" }))
-      expect({ isHeld, isNew }).toEqual({ isHeld: false, isNew: true })
-      expect(yield* journal.create(newRun("o-1", { origin: "o-1/desk" }))).toEqual({ isHeld: false, isNew: false, key })
-      // Whoever was to work on it takes it, as all others that are due.
-      expect(yield* journal.take(served, 9000, 9)).toMatchObject([{ key }])
+        yield* network.loseAnswerTo("o-1/lamp")
+        const { isHeld, isNew, key } = yield* journal.create(newRun("o-1", { origin: "o-1/lamp" }))
+        expect({ isHeld, isNew }).toEqual({ isHeld: false, isNew: true })
+        expect(yield* journal.create(newRun("o-1", { origin: "o-1/desk" }))).toEqual({
+          isHeld: false,
+          isNew: false,
+          key
+        })
+        // The caller does not hold the run, so it has to be claimed like any other due run.
+        expect(yield* journal.take(served, 9000, 9)).toMatchObject([{ key }])
 
-      yield* network.loseAnswerTo("gravel")
-      const signal = { kind: "signal", name: "Go", payload: '"gravel"', at: 3000 } as const
-      yield* journal.send({ workflow: "Order", id: "o-1" }, signal)
-      expect(yield* journal.messagesSince(0)).toMatchObject([{ payload: '"gravel"' }])
+        yield* network.loseAnswerTo("gravel")
+        const signal = { kind: "signal", name: "Go", payload: '"gravel"', at: 3000 } as const
+        yield* journal.send({ workflow: "Order", id: "o-1" }, signal)
+        expect(yield* journal.messagesSince(0)).toMatchObject([{ payload: '"gravel"' }])
 
-      yield* journal.commit({ run: key, seq: 0, standing: standing("paused") })
-      yield* network.loseAnswerTo("let it go on")
-      const change = { run: key, seq: 0, standing: standing("running", { reason: "let it go on", wakeAt: 4000 }) }
-      expect(yield* journal.revise(change, ["paused"])).toBe(true)
-    })
+        yield* journal.commit({ run: key, seq: 0, standing: standing("paused") })
+        yield* network.loseAnswerTo("let it go on")
+        const change = { run: key, seq: 0, standing: standing("running", { reason: "let it go on", wakeAt: 4000 }) }
+        expect(yield* journal.revise(change, ["paused"])).toBe(true)
+      })
   )
 
   it.live.each([
     ["no codec", undefined],
     ["a codec", { encode: (text: string) => text, decode: (text: string) => text }]
-  ] as const)("to a transition is that of the same transition when it is repeated, with %s", ([, codec]) =>
+  ] as const)("a transition whose response was lost reports success when it is retried, with %s", ([, codec]) =>
     Effect.gen(function* () {
       const network = yield* forgetfulNetwork(server().url)
       const journal = yield* openIn(network.url, { schema: newSchema(), codec })
@@ -168,30 +177,32 @@ describe("an answer that is lost", () => {
     })
   )
 
-  long.it.live("for ten seconds is a failure, which says that what was asked for may be done", () =>
-    Effect.gen(function* () {
-      // Ten seconds pass in one.
-      const now = performance.now.bind(performance)
-      const fast = vi.spyOn(performance, "now").mockImplementation(() => 10 * now())
-      yield* Effect.addFinalizer(() => Effect.sync(() => fast.mockRestore()))
-      const { url } = server()
-      const schema = newSchema()
-      const network = yield* forgetfulNetwork(url)
-      const journal = yield* openIn(network.url, { schema })
-      const signal = { kind: "signal", name: "Go", payload: '"gravel"', at: 3000 } as const
+  long.it.live(
+    "if responses are lost for ten seconds, a start or signal fails with `JournalUnavailable` and `mayBeDone: true`",
+    () =>
+      Effect.gen(function* () {
+        // Ten seconds pass in one.
+        const now = performance.now.bind(performance)
+        const fast = vi.spyOn(performance, "now").mockImplementation(() => 10 * now())
+        yield* Effect.addFinalizer(() => Effect.sync(() => fast.mockRestore()))
+        const { url } = server()
+        const schema = newSchema()
+        const network = yield* forgetfulNetwork(url)
+        const journal = yield* openIn(network.url, { schema })
+        const signal = { kind: "signal", name: "Go", payload: '"gravel"', at: 3000 } as const
 
-      yield* network.loseAnswerTo("o-1/lamp", Number.POSITIVE_INFINITY)
-      const began = performance.now()
-      const starting = journal.create(newRun("o-1", { origin: "o-1/lamp" }))
-      expect(yield* Effect.flip(starting)).toMatchObject({ _tag: "JournalUnavailable", mayBeDone: true })
-      expect(performance.now() - began).toBeGreaterThan(10_000)
-      yield* network.loseAnswerTo("gravel", Number.POSITIVE_INFINITY)
-      const sending = journal.send({ workflow: "Order", id: "o-1" }, signal)
-      expect(yield* Effect.flip(sending)).toMatchObject({ _tag: "JournalUnavailable", mayBeDone: true })
-      // It was, and once.
-      const runs = yield* journal.list({}, undefined, 9)
-      expect(runs).toMatchObject([{ id: "o-1" }])
-      expect(yield* journal.inbox(runs.map(({ key }) => key))).toMatchObject([{ payload: '"gravel"' }])
-    })
+        yield* network.loseAnswerTo("o-1/lamp", Number.POSITIVE_INFINITY)
+        const began = performance.now()
+        const starting = journal.create(newRun("o-1", { origin: "o-1/lamp" }))
+        expect(yield* Effect.flip(starting)).toMatchObject({ _tag: "JournalUnavailable", mayBeDone: true })
+        expect(performance.now() - began).toBeGreaterThan(10_000)
+        yield* network.loseAnswerTo("gravel", Number.POSITIVE_INFINITY)
+        const sending = journal.send({ workflow: "Order", id: "o-1" }, signal)
+        expect(yield* Effect.flip(sending)).toMatchObject({ _tag: "JournalUnavailable", mayBeDone: true })
+        // Both operations did take effect, exactly once.
+        const runs = yield* journal.list({}, undefined, 9)
+        expect(runs).toMatchObject([{ id: "o-1" }])
+        expect(yield* journal.inbox(runs.map(({ key }) => key))).toMatchObject([{ payload: '"gravel"' }])
+      })
   )
 })

@@ -1,4 +1,4 @@
-/** Running programs whose server is replaced by its replica, or by a backup. */
+/** Tests running applications whose PostgreSQL server is replaced by its replica or restored from a backup. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import * as Durable from "sluice/durable"
@@ -25,12 +25,12 @@ import {
   worker
 } from "./shop.ts"
 
-/** The load of the machine alone must not end it. */
+/** Long enough not to expire merely because the machine is busy. */
 const lease = "5 seconds"
 
 const [lost, later] = [idsOf("lost", 10), idsOf("later", 20)]
 
-/** Two workers and a client, with runs at all kinds of places. */
+/** Starts two workers and a client, with runs at various stages. */
 const openShop = Effect.fnUntraced(function* (url: string) {
   const partner = new Partner()
   const workers = [yield* worker(partner, url, { lease }), yield* worker(partner, url, { lease })] as const
@@ -64,7 +64,10 @@ const openShop = Effect.fnUntraced(function* (url: string) {
 
   const linesOf = ({ log }: typeof front) => log.filter((line) => /PostgreSQL server (was|has)/.test(line))
 
-  /** Checks that all runs end with their own data, and that only what the server lacks is forgotten or repeated. */
+  /**
+   * Checks that every run ends with its own data, and that only the writes that the server lost are forgotten or
+   * repeated.
+   */
   const expectRecovery = Effect.fnUntraced(function* (hasLost: boolean) {
     yield* eventually(() => workers.every((one) => linesOf(one).length > 0))
     // The new runs are under way while the steps of the lost ones end.
@@ -97,8 +100,8 @@ const openShop = Effect.fnUntraced(function* (url: string) {
 
 type Address = Awaited<ReturnType<typeof startAddress>>
 
-/** What becomes of the old primary. */
-const fates = {
+/** What happens to the old primary after the failover. */
+const oldPrimaryBehaviours = {
   "is dead": (old) => Effect.promise(old.crash),
   "only reads": (old) =>
     query(old.url, "alter system set default_transaction_read_only = on", "select pg_reload_conf()"),
@@ -108,7 +111,11 @@ const fates = {
 
 type Route = "directly" | "through a pooler on each server" | "through one pooler"
 
-const failOver = Effect.fnUntraced(function* (route: Route, fate: keyof typeof fates, isBehind: boolean) {
+const failOver = Effect.fnUntraced(function* (
+  route: Route,
+  behaviour: keyof typeof oldPrimaryBehaviours,
+  isBehind: boolean
+) {
   const primary = yield* started(() => startServer())
   const replica = yield* started(() => startServer({ follows: primary.url }))
   const entrance = (server: { readonly url: string }, isPooled: boolean) =>
@@ -133,29 +140,30 @@ const failOver = Effect.fnUntraced(function* (route: Route, fate: keyof typeof f
     )
   }
   yield* shop.lastMoment
-  yield* fates[fate](primary, address)
+  yield* oldPrimaryBehaviours[behaviour](primary, address)
   // The address may change before the replica accepts writes.
   address.pointTo(after.url)
   if (!isBehind) yield* promote
   yield* shop.expectRecovery(isBehind)
 })
 
-describe("after a failover, all runs end with their own data and keys", () => {
-  const everyFate = ["is dead", "only reads", "is silent", "still writes"] as const
+describe("failover to a replica", () => {
+  const allBehaviours = ["is dead", "only reads", "is silent", "still writes"] as const
   const all = [true, false].flatMap((isBehind) => [
-    ...everyFate.map((fate) => ["directly", fate, isBehind] as const),
-    ...everyFate.map((fate) => ["through a pooler on each server", fate, isBehind] as const),
+    ...allBehaviours.map((behaviour) => ["directly", behaviour, isBehind] as const),
+    ...allBehaviours.map((behaviour) => ["through a pooler on each server", behaviour, isBehind] as const),
     // One pooler keeps its connections to an old primary that stays up, whatever its clients do.
     ["through one pooler", "is dead", isBehind] as const
   ])
   for (const [route, fate, isBehind] of isLong ? all : all.slice(0, 1))
-    it.live(`${route}, if the replica ${isBehind ? "was behind" : "has everything"} and the old primary ${fate}`, () =>
-      failOver(route, fate, isBehind)
+    it.live(
+      `when connected ${route}, surviving runs finish correctly if the replica ${isBehind ? "was behind" : "has everything"} and the old primary ${fate}`,
+      () => failOver(route, fate, isBehind)
     )
 })
 
 if (isLong)
-  describe("a program that does nothing but wait leaves an old primary that still writes", () => {
+  describe("a client that is only waiting for a run switches to the new primary, although the old primary still accepts writes", () => {
     for (const isPooled of [false, true])
       it.live(isPooled ? "through a pooler" : "directly", () =>
         Effect.gen(function* () {
@@ -174,36 +182,38 @@ if (isLong)
           yield* Effect.promise(replica.promote)
           address.pointTo(after.url)
           yield* worker(new Partner(), address.url)
-          // Without a notification, it checks for ended runs only after 30 seconds.
+          // Without a notification, the client would only notice the ended run after 30 seconds.
           expect(yield* Effect.timeout(Fiber.join(waiting), "25 seconds")).toBe(outcomeOf("order"))
         })
       )
   })
 
-describe("a worker whose writes are lost, and that has not noticed it,", () => {
-  it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])("does not %s a callee", (how) =>
-    Effect.gen(function* () {
-      const primary = yield* started(() => startServer())
-      // No heartbeat of this process comes first.
-      const journal = yield* openIn(primary.url, { lease: "1 hour" })
-      yield* journal.own(() => {})
-      const caller = yield* journal.create(newRun("caller"))
-      const { key } = yield* journal.create(newRun("callee"))
-      const status = how === "cancel" ? "waiting" : "done"
-      yield* journal.commit({ run: key, seq: 0, standing: standing(status) })
-      const undo: Effect.Effect<unknown, Durable.JournalUnavailable> =
-        how === "cancel"
-          ? journal.send({ workflow: "Order", id: "callee" }, { kind: "cancel", name: "", payload: "null", at: 3000 })
-          : journal.revise({ run: key, seq: 0, standing: standing("undoing") }, ["done"])
-      yield* journal.commit({ run: caller.key, seq: 0, standing: standing("undoing") })
-      // This is all that the process could see of a server that has gone back.
-      yield* query(primary.url, "delete from sluice.sluice_receipt")
-      expect(yield* Effect.flip(undo)).toMatchObject({ reason: "The server has lost writes of this process" })
-      expect(yield* journal.find("Order", "callee")).toMatchObject({ status })
-      expect(yield* journal.inbox([key])).toEqual([])
-      // Afterwards, an operator can do the same in this process.
-      yield* undo
-    })
+describe("a worker that has not yet noticed that the server lost its writes", () => {
+  it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])(
+    "the worker's attempt to %s a child run fails, and leaves the child unchanged",
+    (how) =>
+      Effect.gen(function* () {
+        const primary = yield* started(() => startServer())
+        // The long lease ensures that no heartbeat detects the loss first.
+        const journal = yield* openIn(primary.url, { lease: "1 hour" })
+        yield* journal.own(() => {})
+        const parent = yield* journal.create(newRun("caller"))
+        const { key } = yield* journal.create(newRun("callee"))
+        const status = how === "cancel" ? "waiting" : "done"
+        yield* journal.commit({ run: key, seq: 0, standing: standing(status) })
+        const undo: Effect.Effect<unknown, Durable.JournalUnavailable> =
+          how === "cancel"
+            ? journal.send({ workflow: "Order", id: "callee" }, { kind: "cancel", name: "", payload: "null", at: 3000 })
+            : journal.revise({ run: key, seq: 0, standing: standing("undoing") }, ["done"])
+        yield* journal.commit({ run: parent.key, seq: 0, standing: standing("undoing") })
+        // A missing receipt is the only sign that the process would get of a server that has lost writes.
+        yield* query(primary.url, "delete from sluice.sluice_receipt")
+        expect(yield* Effect.flip(undo)).toMatchObject({ reason: "The server has lost writes of this process" })
+        expect(yield* journal.find("Order", "callee")).toMatchObject({ status })
+        expect(yield* journal.inbox([key])).toEqual([])
+        // Afterwards, an operator can do the same in this process.
+        yield* undo
+      })
   )
 })
 
@@ -216,19 +226,21 @@ const backups = {
   "a copy of the files": (server) => server.backUp()
 } satisfies Record<string, (server: Server) => Promise<() => Promise<unknown>>>
 
-long.describe("after a backup is restored, all runs end with their own data and keys", () => {
+long.describe("restoring a backup while workers are running", () => {
   const all = [true, false].flatMap((isPooled) =>
     (["a copy of the files", "a dump"] as const).map((kind) => [kind, isPooled] as const)
   )
   for (const [kind, isPooled] of isLong ? all : all.slice(0, 1))
-    it.live(`${kind}, ${isPooled ? "through a pooler" : "directly"}`, () =>
-      Effect.gen(function* () {
-        const server = yield* started(() => startServer())
-        const shop = yield* openShop((isPooled ? yield* started(() => startPooler(server.url)) : server).url)
-        const restore = yield* Effect.promise<() => Promise<unknown>>(() => backups[kind](server))
-        yield* shop.lastMoment
-        yield* Effect.promise(restore)
-        yield* shop.expectRecovery(true)
-      })
+    it.live(
+      `runs that survive in ${kind} finish with their own data and idempotency keys (connected ${isPooled ? "through a pooler" : "directly"})`,
+      () =>
+        Effect.gen(function* () {
+          const server = yield* started(() => startServer())
+          const shop = yield* openShop((isPooled ? yield* started(() => startPooler(server.url)) : server).url)
+          const restore = yield* Effect.promise<() => Promise<unknown>>(() => backups[kind](server))
+          yield* shop.lastMoment
+          yield* Effect.promise(restore)
+          yield* shop.expectRecovery(true)
+        })
     )
 })

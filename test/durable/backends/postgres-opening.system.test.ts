@@ -1,4 +1,4 @@
-/** Names, rights and settings of databases with which a journal in PostgreSQL opens. */
+/** Tests opening a PostgreSQL journal with various schema names, privileges and role settings. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Latch, Schema } from "effect"
 import { SqlClient } from "effect/sql"
@@ -12,12 +12,12 @@ import { newRun, to } from "../journal/journal.ts"
 import { connect, holderOf, newSchema, openIn, openWith, serverOfTests, until } from "../postgres.ts"
 import { begin } from "../processes.ts"
 
-// What hangs ends soon, and gives back its connections.
+// A short timeout makes a hanging test release its connections sooner.
 vi.setConfig({ testTimeout: 120_000 })
 
 const server = serverOfTests()
 
-/** A role without any rights, with these settings, and the URL that connects it. */
+/** Creates a role with no privileges and the given settings. Returns the role and its connection URL. */
 const newRole = (settings: Readonly<Record<string, string>> = {}) =>
   Effect.gen(function* () {
     const { url } = server()
@@ -31,7 +31,7 @@ const newRole = (settings: Readonly<Record<string, string>> = {}) =>
     return { client, role: quoteIdentifier(role), url: asRole.href }
   })
 
-describe("a process that joins after another one was killed", () => {
+describe("starting a process after another was killed", () => {
   const afterKill = Effect.gen(function* () {
     const [{ url }, schema] = [server(), newSchema()]
     const killed = yield* begin({ url, schema })
@@ -44,7 +44,7 @@ describe("a process that joins after another one was killed", () => {
     return { key, journal: yield* openIn(url, { schema }) }
   })
 
-  it.live("can take its runs as soon as `own` returns, which a call of `work` relies on", () =>
+  it.live("the new process can claim the killed process's runs as soon as `own` returns", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       yield* journal.own(() => {})
@@ -52,7 +52,7 @@ describe("a process that joins after another one was killed", () => {
     })
   )
 
-  it.live("is notified of its runs if it is long-lived, and so has not waited for them", () =>
+  it.live("a long-lived process is notified when the killed process's runs become available to claim", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       const changed = Latch.makeUnsafe(true)
@@ -70,10 +70,10 @@ describe("a process that joins after another one was killed", () => {
   )
 })
 
-describe("a schema", () => {
+describe("the journal's PostgreSQL schema", () => {
   const names = ["user", "order", "public", "My runs", "a.b", `it's "quoted"`, "back\\slash", "Größe", "x".repeat(63)]
 
-  it.live.each(names)("that an administrator has created can be called '%s'", (schema) =>
+  it.live.each(names)("the journal works in an existing schema named '%s'", (schema) =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       if (schema !== "public") yield* client.unsafe(`create schema ${quoteIdentifier(schema)}`)
@@ -90,11 +90,11 @@ describe("a schema", () => {
     ["ö".repeat(32), /`schema` must have 1 to 63 bytes, not 64/],
     ["pg_runs", /`schema` must be a name that PostgreSQL does not reserve, not 'pg_runs'/],
     ["$user", /`schema` must be a name that PostgreSQL does not reserve/]
-  ])("cannot be called '%s'", (schema, message) => {
+  ])("`PostgresJournal.layer` rejects the schema name '%s'", (schema, message) => {
     expect(() => PostgresJournal.layer({ schema })).toThrow(message)
   })
 
-  it.live("is made once by processes that start at the same time", () =>
+  it.live("ten processes can open a new schema concurrently without errors", () =>
     Effect.gen(function* () {
       const clients = yield* Effect.replicateEffect(connect(server().url), 10)
       for (let time = 0; time < 3; time++) {
@@ -104,7 +104,7 @@ describe("a schema", () => {
     })
   )
 
-  it.live("that a newer program has written is refused", () =>
+  it.live("a schema upgraded by a newer release is rejected only if it no longer supports this release's format", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
@@ -112,7 +112,7 @@ describe("a schema", () => {
       const client = yield* connect(url)
       const table = `${quoteIdentifier(schema)}.sluice_migration`
       yield* client.unsafe(`insert into ${table} (migration_id, name) values (99, 'newer')`)
-      // What this release knows is in it.
+      // The newer format is still compatible with this release.
       yield* Effect.scoped(openIn(url, { schema }))
       yield* client.unsafe(
         `update ${quoteIdentifier(schema)}.sluice_note set text = '98' where name like 'oldest format%'`
@@ -129,13 +129,13 @@ class Transfer extends Workflow.define("Transfer")
   .exit("Booked", Schema.Finite)
   .start("Book") {}
 
-describe("a role that may create nothing", () => {
-  it.live("uses what an administrator has made for it", () =>
+describe("a PostgreSQL role without the `CREATE` privilege", () => {
+  it.live("the role can use the journal after an administrator has created the tables", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole()
       const name = newSchema()
       const schema = quoteIdentifier(name)
-      // As the page says.
+      // These are the statements that the manual recommends.
       yield* client.unsafe(`create schema ${schema}`)
       yield* client.unsafe(`grant usage on schema ${schema} to ${role}`)
       yield* client.unsafe(
@@ -151,26 +151,28 @@ describe("a role that may create nothing", () => {
     })
   )
 
-  it.live("executes the SQL of a state once, with the table that an administrator has made", () =>
-    Effect.gen(function* () {
-      const { client, role, url } = yield* newRole()
-      const own = yield* connect(url)
-      yield* client`revoke create on schema public from public`
-      const transfer = Transfer.implement({
-        Book: Transfer.task(
-          "Book",
-          Durable.once(({ payload, to }) => to.Booked(payload))
-        ).catchTag("SqlError", Effect.die)
+  it.live(
+    "the role can use `Durable.once` after an administrator has created the `sluice_once` table and granted access",
+    () =>
+      Effect.gen(function* () {
+        const { client, role, url } = yield* newRole()
+        const own = yield* connect(url)
+        yield* client`revoke create on schema public from public`
+        const transfer = Transfer.implement({
+          Book: Transfer.task(
+            "Book",
+            Durable.once(({ payload, to }) => to.Booked(payload))
+          ).catchTag("SqlError", Effect.die)
+        })
+        const bookAs = (sql: SqlClient.SqlClient) => Effect.provideService(transfer.run(7), SqlClient.SqlClient, sql)
+        expect(Exit.isFailure(yield* Effect.exit(bookAs(own)))).toBe(true)
+        yield* bookAs(client)
+        yield* client.unsafe(`grant select, insert, delete on sluice_once to ${role}`)
+        expect(yield* bookAs(own)).toEqual({ _tag: "Booked", payload: 7 })
       })
-      const bookAs = (sql: SqlClient.SqlClient) => Effect.provideService(transfer.run(7), SqlClient.SqlClient, sql)
-      expect(Exit.isFailure(yield* Effect.exit(bookAs(own)))).toBe(true)
-      yield* bookAs(client)
-      yield* client.unsafe(`grant select, insert, delete on sluice_once to ${role}`)
-      expect(yield* bookAs(own)).toEqual({ _tag: "Booked", payload: 7 })
-    })
   )
 
-  it.live("is told what it lacks", () =>
+  it.live("opening the journal fails with an error that names the missing permission", () =>
     Effect.gen(function* () {
       const { client, url } = yield* newRole()
       const schema = newSchema()
@@ -181,8 +183,8 @@ describe("a role that may create nothing", () => {
   )
 })
 
-describe("time limits of a role", () => {
-  it.live("do not concern those who make the tables, or wait for that", () =>
+describe("a PostgreSQL role with short statement and lock timeouts", () => {
+  it.live("the role's timeouts do not abort processes that are creating the tables or waiting for them", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({
         statement_timeout: "2ms",
@@ -195,33 +197,35 @@ describe("time limits of a role", () => {
     })
   )
 
-  it.live("do not concern a transition that waits for a lock, and stay those of the program", () =>
-    Effect.gen(function* () {
-      const { client, role, url } = yield* newRole({ statement_timeout: "20ms", lock_timeout: "1ms" })
-      yield* client.unsafe(`grant create on database postgres to ${role}`)
-      const schema = newSchema()
-      const program = yield* connect(url)
-      const journal = yield* openWith(program, { schema })
-      yield* journal.own(() => {})
-      const { key } = yield* journal.create(newRun("o-1"))
-      const waiting = (yield* connect(server().url))`select from pg_stat_activity
+  it.live(
+    "the role's timeouts do not abort a transition that waits for a lock, but still apply to the application's queries",
+    () =>
+      Effect.gen(function* () {
+        const { client, role, url } = yield* newRole({ statement_timeout: "20ms", lock_timeout: "1ms" })
+        yield* client.unsafe(`grant create on database postgres to ${role}`)
+        const schema = newSchema()
+        const program = yield* connect(url)
+        const journal = yield* openWith(program, { schema })
+        yield* journal.own(() => {})
+        const { key } = yield* journal.create(newRun("o-1"))
+        const waiting = (yield* connect(server().url))`select from pg_stat_activity
         where wait_event_type = 'Lock' and query like '%sluice_write%' and clock_timestamp() > query_start + '100ms'`
-      const writing = yield* client.withTransaction(
-        Effect.gen(function* () {
-          yield* client.unsafe(`select from ${quoteIdentifier(schema)}.sluice_run for update`)
-          const writing = yield* Effect.forkScoped(journal.commit({ run: key, seq: 0, next: to("Charge") }))
-          yield* until(waiting, ({ length }) => length > 0 || writing.pollUnsafe() !== undefined)
-          return writing
-        })
-      )
-      expect(yield* Fiber.join(writing)).toBe("Written")
-      // The limit itself may end this statement.
-      const limit = yield* until(Effect.exit(program`show statement_timeout`), Exit.isSuccess)
-      expect(limit).toEqual(Exit.succeed([{ statement_timeout: "20ms" }]))
-    })
+        const writing = yield* client.withTransaction(
+          Effect.gen(function* () {
+            yield* client.unsafe(`select from ${quoteIdentifier(schema)}.sluice_run for update`)
+            const writing = yield* Effect.forkScoped(journal.commit({ run: key, seq: 0, next: to("Charge") }))
+            yield* until(waiting, ({ length }) => length > 0 || writing.pollUnsafe() !== undefined)
+            return writing
+          })
+        )
+        expect(yield* Fiber.join(writing)).toBe("Written")
+        // This statement may itself hit the timeout, so retry it.
+        const limit = yield* until(Effect.exit(program`show statement_timeout`), Exit.isSuccess)
+        expect(limit).toEqual(Exit.succeed([{ statement_timeout: "20ms" }]))
+      })
   )
 
-  it.live("do not keep a process from replacing a frozen one", () =>
+  it.live("the role's timeouts do not stop a process from taking over the runs of a frozen process", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({ statement_timeout: "5ms", lock_timeout: "1ms" })
       yield* client.unsafe(`grant create on database postgres to ${role}`)
@@ -237,7 +241,7 @@ describe("time limits of a role", () => {
     })
   )
 
-  it.live("do not concern processes that are idle, of which the server logs no errors", () =>
+  it.live("idle processes keep their sessions despite the role's timeouts, and cause no errors in the server log", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({
         statement_timeout: "500ms",
@@ -248,7 +252,10 @@ describe("time limits of a role", () => {
       const schema = newSchema()
       const locks = [1, -1, 2, -2]
       const holders = Effect.forEach(locks, (lock) => holderOf(client, schema, lock))
-      /** Lets the server log a line, and returns its number. All earlier lines have arrived then. */
+      /**
+       * Makes the server log a marker, and returns the marker's index in the log. All earlier lines have arrived by
+       * then.
+       */
       const mark = (text: string) =>
         Effect.andThen(
           client.unsafe(`do $$ begin raise log '${text}'; end $$`),
@@ -276,7 +283,8 @@ describe("time limits of a role", () => {
       const end = yield* mark("ended")
       const isProblem = (line: string) => /\b(WARNING|ERROR|FATAL):/.test(line)
       expect(server().log.slice(first, last).filter(isProblem)).toEqual([])
-      // A process that ends cancels its statement. That is no error in its wait for a lock, but it can hit a short statement by chance.
+      // A closing process cancels its current statement. Cancelling the lock wait logs no error, but the cancellation
+      // can hit a short statement by chance.
       const closing = server()
         .log.slice(last, end)
         .filter((line) => !line.includes("canceling statement due to user request"))

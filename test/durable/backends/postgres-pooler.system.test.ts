@@ -1,4 +1,7 @@
-/** Programs behind PgBouncer in transaction mode, with no option for it. `bench/cluster.ts` measures their times. */
+/**
+ * Tests applications behind PgBouncer in transaction mode, which Sluice detects without configuration.
+ * `bench/cluster.ts` measures their performance.
+ */
 import { fork } from "node:child_process"
 import { join } from "node:path"
 import { PgClient } from "@effect/sql-pg"
@@ -15,7 +18,7 @@ import { newRun, testJournal, to } from "../journal/journal.ts"
 import { startPooler } from "../pooler.ts"
 import { connect, newSchema, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
 import { begin } from "../processes.ts"
-import { type Said, Sale } from "./charging.ts"
+import { type ChildMessage, Sale } from "./charging.ts"
 import {
   client,
   go,
@@ -47,21 +50,21 @@ if (isLong)
     postgresJournal(() => pooler.url)
   )
 
-long.describe("conversations behind a pooler", () => {
+long.describe("lists, streams and signals with `start` behind a connection pooler", () => {
   const pooled = postgresJournal(() => pooler.url)
   testConversations("PostgresJournal", pooled)
   testStarts(pooled)
 })
 
-/** Has a client send parcels from their start to their end. */
+/** Drives one `Parcel` run per id from start to finish, and checks the outcomes. */
 const sendAll = (front: Effect.Success<ReturnType<typeof client>>, ids: ReadonlyArray<string>) =>
   Effect.gen(function* () {
     const whole = (id: string) => start(id).pipe(Effect.andThen(go(id)), Effect.andThen(outcome(id)))
     expect(yield* front.run(Effect.forEach(ids, whole, { concurrency: 10 }))).toEqual(ids.map(outcomeOf))
   })
 
-describe("behind a pooler", () => {
-  it.live("no setting, lock, listener or prepared statement is left in a session", () =>
+describe("running behind a connection pooler", () => {
+  it.live("Sluice leaves no settings, locks, listeners or prepared statements behind in a pooled session", () =>
     Effect.gen(function* () {
       const limited = ["statement_timeout = '20s'", "lock_timeout = '10s'", "synchronous_commit = off"]
       yield* query(
@@ -94,7 +97,7 @@ describe("behind a pooler", () => {
     })
   )
 
-  long.it.live("no step of a living worker begins twice, while the pooler replaces its connections", () =>
+  long.it.live("no step is executed twice when the pooler replaces the connections of live workers", () =>
     Effect.gen(function* () {
       const hasty = yield* started(() => startPooler(server().url, { server_lifetime: 1 }))
       const options = { schema: newSchema(), lease: "4 seconds" } as const
@@ -116,7 +119,7 @@ describe("behind a pooler", () => {
     })
   )
 
-  long.it.live("a step hears the signals of other programs", () =>
+  long.it.live("a running step receives a signal sent by another process", () =>
     Effect.gen(function* () {
       const options = { schema: newSchema() }
       const partner = new Partner()
@@ -140,12 +143,12 @@ describe("behind a pooler", () => {
     })
   )
 
-  it.live("a start and a signal count only if the transaction of the program is committed", () =>
+  it.live("a start or signal inside an application transaction takes effect only if the transaction commits", () =>
     Effect.gen(function* () {
       const options = { schema: newSchema() }
       const partner = new Partner()
       yield* worker(partner, pooler.url, options)
-      // The statements of the program itself need this option behind a pooler.
+      // The application's own statements need this option behind a pooler.
       const { run } = yield* program(Durable.client(Parcel), pooler.url, { ...options, prepare: false })
       const within = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
         PgClient.PgClient.use((sql) => sql.withTransaction(effect))
@@ -160,55 +163,59 @@ describe("behind a pooler", () => {
     })
   )
 
-  long.it.live.each(["pooled", "direct"] as const)("newer code continues a run that old code has blocked: %s", (old) =>
-    Effect.gen(function* () {
-      const options = { schema: newSchema() }
-      const define = (Size: Schema.Codec<string>) =>
-        Workflow.define("Shirt").state("Sew", Size, ["Sewn"]).exit("Sewn", Schema.String).start("Sew")
-      const [Old, New] = [define(Schema.Literal("small")), define(Schema.String)]
-      const sewing = (Shirt: typeof New) => Shirt.implement({ Sew: ({ payload, to }) => to.Sewn(payload) })
-      const partner = new Partner()
-      const slow = New.implement({
-        Sew: ({ payload, run, to }) => Effect.as(partner.ask("sew", run), to.Sewn(payload))
+  long.it.live.each(["pooled", "direct"] as const)(
+    "a worker with newer code resumes a run that an older worker blocked (%s connection)",
+    (old) =>
+      Effect.gen(function* () {
+        const options = { schema: newSchema() }
+        const define = (Size: Schema.Codec<string>) =>
+          Workflow.define("Shirt").state("Sew", Size, ["Sewn"]).exit("Sewn", Schema.String).start("Sew")
+        const [Old, New] = [define(Schema.Literal("small")), define(Schema.String)]
+        const sewing = (Shirt: typeof New) => Shirt.implement({ Sew: ({ payload, to }) => to.Sewn(payload) })
+        const partner = new Partner()
+        const slow = New.implement({
+          Sew: ({ payload, run, to }) => Effect.as(partner.ask("sew", run), to.Sewn(payload))
+        })
+        const { run } = yield* program(Durable.layer(slow, { concurrency: 1 }), pooler.url, options)
+        // The newer worker is there already, and too busy to take the run.
+        partner.hold("sew first")
+        yield* run(Durable.start(New, "small", { id: "first" }))
+        yield* partner.begun("sew first")
+        const earlier = yield* program(Durable.layer(sewing(Old)), urls[old](), options)
+        const front = yield* program(Durable.client(New), pooler.url, options)
+        yield* front.run(Durable.start(New, "large", { id: "second" }))
+        yield* until(Effect.sync(earlier.problems), (lines) => lines.some((line) => /blocked/.test(line)))
+        partner.releaseAll()
+        const ended = until(Durable.get(New, "second"), ({ status }) => status === "done")
+        expect(yield* front.run(ended)).toMatchObject({ payload: "large" })
       })
-      const { run } = yield* program(Durable.layer(slow, { concurrency: 1 }), pooler.url, options)
-      // The newer worker is there already, and too busy to take the run.
-      partner.hold("sew first")
-      yield* run(Durable.start(New, "small", { id: "first" }))
-      yield* partner.begun("sew first")
-      const earlier = yield* program(Durable.layer(sewing(Old)), urls[old](), options)
-      const front = yield* program(Durable.client(New), pooler.url, options)
-      yield* front.run(Durable.start(New, "large", { id: "second" }))
-      yield* until(Effect.sync(earlier.problems), (lines) => lines.some((line) => /blocked/.test(line)))
-      partner.releaseAll()
-      const ended = until(Durable.get(New, "second"), ({ status }) => status === "done")
-      expect(yield* front.run(ended)).toMatchObject({ payload: "large" })
-    })
   )
 })
 
-describe("the option sessions", () => {
+describe("the `sessions` option", () => {
   it.live.each([
     ["direct", undefined, true],
     ["direct", false, false],
     ["in session mode", undefined, false],
     ["in session mode", true, true]
-  ] as const)("overrides the detection: %s, %s", ([route, sessions, hasLocks]) =>
-    Effect.gen(function* () {
-      const settings = { pool_mode: "session", default_pool_size: 20 }
-      const { url } = route === "direct" ? server() : yield* started(() => startPooler(server().url, settings))
-      const schema = newSchema()
-      yield* sendAll(yield* worker(new Partner(), url, { schema, sessions }), ["order"])
-      const locks = yield* (yield* connect(server().url)).unsafe(
-        "select from pg_locks where locktype = 'advisory' and classid = $1::text::regclass and mode = 'ExclusiveLock'",
-        [`${quoteIdentifier(schema)}.sluice_process`]
-      )
-      expect(locks.length > 0).toBe(hasLocks)
-    })
+  ] as const)(
+    "advisory locks are used according to `sessions`, or to pooler detection if it is unset (connection: %s, sessions: %s)",
+    ([route, sessions, hasLocks]) =>
+      Effect.gen(function* () {
+        const settings = { pool_mode: "session", default_pool_size: 20 }
+        const { url } = route === "direct" ? server() : yield* started(() => startPooler(server().url, settings))
+        const schema = newSchema()
+        yield* sendAll(yield* worker(new Partner(), url, { schema, sessions }), ["order"])
+        const locks = yield* (yield* connect(server().url)).unsafe(
+          "select from pg_locks where locktype = 'advisory' and classid = $1::text::regclass and mode = 'ExclusiveLock'",
+          [`${quoteIdentifier(schema)}.sluice_process`]
+        )
+        expect(locks.length > 0).toBe(hasLocks)
+      })
   )
 })
 
-describe("the runs of a worker continue in another one", () => {
+describe("taking over another worker's runs", () => {
   const pairs = [
     ["pooled", "pooled"],
     ["pooled", "direct"],
@@ -216,99 +223,109 @@ describe("the runs of a worker continue in another one", () => {
   ] as const
   const all = (["SIGSTOP", "SIGKILL"] as const).flatMap((signal) => pairs.map((pair) => [signal, ...pair] as const))
 
-  it.live.each(isLong ? all : all.slice(0, 1))("after %s: from %s to %s", ([signal, from, next]) =>
-    Effect.gen(function* () {
-      const schema = newSchema()
-      const other = yield* begin({ url: urls[from](), schema, lease: "3 seconds" })
-      yield* other.journal.own(() => {})
-      const { key } = yield* other.journal.create(newRun("o-1"))
-      yield* other.journal.commit({ run: key, seq: 0, next: to("Charge") })
-      const journal = yield* openIn(urls[next](), { schema, lease: "3 seconds" })
-      yield* journal.own(() => {})
-      const take = journal.take({ Order: [1] }, 9000, 9)
-      expect(yield* take).toEqual([])
+  it.live.each(isLong ? all : all.slice(0, 1))(
+    "after a worker receives %s, a second worker takes over its run (first connection %s, second %s)",
+    ([signal, from, next]) =>
+      Effect.gen(function* () {
+        const schema = newSchema()
+        const other = yield* begin({ url: urls[from](), schema, lease: "3 seconds" })
+        yield* other.journal.own(() => {})
+        const { key } = yield* other.journal.create(newRun("o-1"))
+        yield* other.journal.commit({ run: key, seq: 0, next: to("Charge") })
+        const journal = yield* openIn(urls[next](), { schema, lease: "3 seconds" })
+        yield* journal.own(() => {})
+        const take = journal.take({ Order: [1] }, 9000, 9)
+        expect(yield* take).toEqual([])
 
-      yield* other.kill(signal)
-      expect(yield* until(Effect.delay(take, 100), ({ length }) => length > 0)).toMatchObject([{ key, recoveries: 1 }])
-      if (signal === "SIGSTOP") {
-        yield* other.kill("SIGCONT")
-        expect(yield* other.journal.commit({ run: key, seq: 1, next: to("Refund") })).toBe("Lost")
-        yield* Effect.timeout(other.lost.await, "1 minute")
-        // It joins again.
-        let n = 1
-        yield* until(
-          Effect.suspend(() => other.journal.create(newRun(`o-${++n}`))),
-          ({ isHeld }) => isHeld
-        )
-      }
-      expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
-    })
+        yield* other.kill(signal)
+        expect(yield* until(Effect.delay(take, 100), ({ length }) => length > 0)).toMatchObject([
+          { key, recoveries: 1 }
+        ])
+        if (signal === "SIGSTOP") {
+          yield* other.kill("SIGCONT")
+          expect(yield* other.journal.commit({ run: key, seq: 1, next: to("Refund") })).toBe("Lost")
+          yield* Effect.timeout(other.lost.await, "1 minute")
+          // The thawed process registers as an owner again.
+          let n = 1
+          yield* until(
+            Effect.suspend(() => other.journal.create(newRun(`o-${++n}`))),
+            ({ isHeld }) => isHeld
+          )
+        }
+        expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
+      })
   )
 
-  long.it.live.each(pairs)("after a shutdown, without a wait for the lease: from %s to %s", ([from, next]) =>
-    Effect.gen(function* () {
-      const options = { schema: newSchema(), lease: "1 hour" } as const
-      const partner = new Partner()
-      const scope = yield* Scope.fork(yield* Effect.scope)
-      const first = yield* Scope.provide(worker(partner, urls[from](), options), scope)
-      partner.hold("pack order")
-      yield* first.run(start("order"))
-      yield* partner.begun("pack order")
-      const second = yield* worker(partner, urls[next](), options)
-      const sending = yield* Effect.forkScoped(sendAll(second, ["order"]))
-      yield* Scope.close(scope, Exit.void)
-      partner.releaseAll()
-      yield* Effect.timeout(Fiber.join(sending), "1 minute")
-      expect(partner.repeated).toEqual(["pack order"])
-      expect(partner.withWrongKeys).toEqual([])
-    })
+  long.it.live.each(pairs)(
+    "after a clean shutdown, a second worker takes over without waiting for the lease (first connection %s, second %s)",
+    ([from, next]) =>
+      Effect.gen(function* () {
+        const options = { schema: newSchema(), lease: "1 hour" } as const
+        const partner = new Partner()
+        const scope = yield* Scope.fork(yield* Effect.scope)
+        const first = yield* Scope.provide(worker(partner, urls[from](), options), scope)
+        partner.hold("pack order")
+        yield* first.run(start("order"))
+        yield* partner.begun("pack order")
+        const second = yield* worker(partner, urls[next](), options)
+        const sending = yield* Effect.forkScoped(sendAll(second, ["order"]))
+        yield* Scope.close(scope, Exit.void)
+        partner.releaseAll()
+        yield* Effect.timeout(Fiber.join(sending), "1 minute")
+        expect(partner.repeated).toEqual(["pack order"])
+        expect(partner.withWrongKeys).toEqual([])
+      })
   )
 })
 
 if (isLong)
-  it.live("three calls of `work` charge each run once, while one is killed and one is frozen after its answer", () =>
-    Effect.gen(function* () {
-      const schema = newSchema()
-      const front = yield* program(Durable.client(Sale), pooler.url, { schema })
-      const ids = idsOf("sale", 200)
-      yield* front.run(Effect.forEach(ids, (id) => Durable.start(Sale, undefined, { id }), { concurrency: 10 }))
+  it.live(
+    "three processes calling `Durable.work` charge each run only once, even if one process is killed and another is frozen",
+    () =>
+      Effect.gen(function* () {
+        const schema = newSchema()
+        const front = yield* program(Durable.client(Sale), pooler.url, { schema })
+        const ids = idsOf("sale", 200)
+        yield* front.run(Effect.forEach(ids, (id) => Durable.start(Sale, undefined, { id }), { concurrency: 10 }))
 
-      const charges: Array<{ readonly by: string; readonly run: string; readonly key: string }> = []
-      const allCharge = Latch.makeUnsafe()
-      const functions = yield* Effect.forEach(["killed", "frozen", "last"], (by) =>
-        Effect.gen(function* () {
-          const execArgv = ["--import", join(import.meta.dirname, "../../support/register.mjs")]
-          const child = yield* Effect.acquireRelease(
-            Effect.sync(() => fork(join(import.meta.dirname, "charging.ts"), [pooler.url, schema], { execArgv })),
-            (child) => Effect.promise(() => kill(child))
-          )
-          // Each call listens for the end of the process.
-          child.setMaxListeners(0)
-          let answer = () => {}
-          child.on("message", async (said: Said) => {
-            if (said._tag === "Answer") return answer()
-            charges.push({ by, ...said })
-            if (new Set(charges.map(({ by }) => by)).size === 3) allCharge.openUnsafe()
-            await Effect.runPromise(allCharge.await)
-            if (by === "killed") child.kill("SIGKILL")
-            else child.send(said.key)
+        const charges: Array<{ readonly by: string; readonly run: string; readonly key: string }> = []
+        const allCharge = Latch.makeUnsafe()
+        const functions = yield* Effect.forEach(["killed", "frozen", "last"], (by) =>
+          Effect.gen(function* () {
+            const execArgv = ["--import", join(import.meta.dirname, "../../support/register.mjs")]
+            const child = yield* Effect.acquireRelease(
+              Effect.sync(() => fork(join(import.meta.dirname, "charging.ts"), [pooler.url, schema], { execArgv })),
+              (child) => Effect.promise(() => kill(child))
+            )
+            // Each call listens for the end of the process.
+            child.setMaxListeners(0)
+            let answer = () => {}
+            child.on("message", async (said: ChildMessage) => {
+              if (said._tag === "Answer") return answer()
+              charges.push({ by, ...said })
+              if (new Set(charges.map(({ by }) => by)).size === 3) allCharge.openUnsafe()
+              await Effect.runPromise(allCharge.await)
+              if (by === "killed") child.kill("SIGKILL")
+              else child.send(said.key)
+            })
+            const call = Effect.promise(() => {
+              child.send("work")
+              return whileAlive(child, new Promise<void>((resolve) => (answer = resolve)))
+            })
+            return { child, call }
           })
-          const call = Effect.promise(() => {
-            child.send("work")
-            return whileAlive(child, new Promise<void>((resolve) => (answer = resolve)))
-          })
-          return { child, call }
+        )
+        const [killed, frozen, last] = [functions[0]!, functions[1]!, functions[2]!]
+        const freeze = Effect.sync(() => frozen.child.kill("SIGSTOP"))
+        yield* Effect.all([Effect.exit(killed.call), Effect.andThen(frozen.call, freeze), last.call], {
+          concurrency: 3
         })
-      )
-      const [killed, frozen, last] = [functions[0]!, functions[1]!, functions[2]!]
-      const freeze = Effect.sync(() => frozen.child.kill("SIGSTOP"))
-      yield* Effect.all([Effect.exit(killed.call), Effect.andThen(frozen.call, freeze), last.call], { concurrency: 3 })
-      expect(killed.child.signalCode).toBe("SIGKILL")
-      yield* until(Effect.andThen(last.call, front.run(Durable.counts(Sale))), ({ done }) => done === ids.length)
+        expect(killed.child.signalCode).toBe("SIGKILL")
+        yield* until(Effect.andThen(last.call, front.run(Durable.counts(Sale))), ({ done }) => done === ids.length)
 
-      expect(new Set(charges.map(({ key }) => key)).size).toBe(ids.length)
-      const confirmed = charges.filter(({ by }) => by !== "killed")
-      expect(confirmed.map(({ run }) => run).toSorted()).toEqual(ids.toSorted())
-      expect(charges.length).toBeGreaterThan(ids.length)
-    })
+        expect(new Set(charges.map(({ key }) => key)).size).toBe(ids.length)
+        const confirmed = charges.filter(({ by }) => by !== "killed")
+        expect(confirmed.map(({ run }) => run).toSorted()).toEqual(ids.toSorted())
+        expect(charges.length).toBeGreaterThan(ids.length)
+      })
   )

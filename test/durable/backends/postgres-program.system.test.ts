@@ -1,4 +1,4 @@
-/** SQL and requests of a program, behind a pooler and across a failover. */
+/** Tests an application's own SQL and its requests to runs, behind a connection pooler and across a failover. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Latch, Schema } from "effect"
 import { SqlClient } from "effect/sql"
@@ -28,7 +28,9 @@ const book = (id: string) => Booking.run(undefined, { id })
 const bookedIn = (url: string) =>
   Effect.map(query<{ id: string }>(url, "select id from public.booked"), (rows) => rows.map(({ id }) => id).sort())
 
-/** Starts a primary behind an address. `promote` makes a replica that lacks all later writes, and `leave` points the address to it. */
+/**
+ * Starts a primary behind an address that can be redirected. `promote` creates a replica that misses all later writes.
+ */
 const replicated = Effect.gen(function* () {
   const primary = yield* started(() => startServer())
   const address = yield* started(() => startAddress(primary.url))
@@ -40,46 +42,50 @@ const replicated = Effect.gen(function* () {
 })
 
 describe("Durable.once", () => {
-  it.live("works behind a pooler, and warns of a client that prepares statements", () =>
-    Effect.gen(function* () {
-      const server = yield* started(() => startServer())
-      const pooler = yield* started(() => startPooler(server.url))
-      yield* query(server.url, "create table public.booked (id text)")
-      const { problems, run } = yield* program(Durable.layer(booking), pooler.url, { prepare: false })
-      const ids = idsOf("b", 30)
-      yield* run(Effect.forEach(ids, book, { concurrency: 10 }))
-      expect(yield* bookedIn(server.url)).toEqual(ids.toSorted())
-      expect(problems()).toEqual([])
-      const preparing = yield* program(Durable.client(Booking), pooler.url)
-      const starting = SqlClient.SqlClient.use((sql) => sql.withTransaction(Durable.start(Booking, undefined)))
-      yield* preparing.run(Effect.exit(starting))
-      expect(preparing.problems()).toEqual([expect.stringMatching(/give the client `prepare: false`/)])
-    }).pipe(Effect.scoped)
+  it.live(
+    "`Durable.once` works behind a connection pooler, and a client that uses prepared statements triggers a warning",
+    () =>
+      Effect.gen(function* () {
+        const server = yield* started(() => startServer())
+        const pooler = yield* started(() => startPooler(server.url))
+        yield* query(server.url, "create table public.booked (id text)")
+        const { problems, run } = yield* program(Durable.layer(booking), pooler.url, { prepare: false })
+        const ids = idsOf("b", 30)
+        yield* run(Effect.forEach(ids, book, { concurrency: 10 }))
+        expect(yield* bookedIn(server.url)).toEqual(ids.toSorted())
+        expect(problems()).toEqual([])
+        const preparing = yield* program(Durable.client(Booking), pooler.url)
+        const starting = SqlClient.SqlClient.use((sql) => sql.withTransaction(Durable.start(Booking, undefined)))
+        yield* preparing.run(Effect.exit(starting))
+        expect(preparing.problems()).toEqual([expect.stringMatching(/give the client `prepare: false`/)])
+      }).pipe(Effect.scoped)
   )
 
-  it.live("leaves an old primary that still accepts writes", () =>
-    Effect.gen(function* () {
-      const { address, primary, promote } = yield* replicated
-      yield* query(primary.url, "create table public.booked (id text)")
-      const { log, run } = yield* program(Durable.layer(booking), address.url, { lease: "5 seconds" })
-      yield* run(book("before"))
-      const replica = yield* promote
-      address.pointTo(replica.url)
-      yield* eventually(() => log.some((line) => /PostgreSQL server (was|has)/.test(line)))
-      yield* run(book("after"))
-      expect([yield* bookedIn(primary.url), yield* bookedIn(replica.url)]).toEqual([["before"], ["after", "before"]])
-    }).pipe(Effect.scoped)
+  it.live(
+    "after a failover, `Durable.once` writes to the new primary even though the old primary still accepts writes",
+    () =>
+      Effect.gen(function* () {
+        const { address, primary, promote } = yield* replicated
+        yield* query(primary.url, "create table public.booked (id text)")
+        const { log, run } = yield* program(Durable.layer(booking), address.url, { lease: "5 seconds" })
+        yield* run(book("before"))
+        const replica = yield* promote
+        address.pointTo(replica.url)
+        yield* eventually(() => log.some((line) => /PostgreSQL server (was|has)/.test(line)))
+        yield* run(book("after"))
+        expect([yield* bookedIn(primary.url), yield* bookedIn(replica.url)]).toEqual([["before"], ["after", "before"]])
+      }).pipe(Effect.scoped)
   )
 })
 
-describe("a request that a failover loses", () => {
+describe("requests during a failover", () => {
   class Desk extends Workflow.define("Desk")
     .signal("Ask", Schema.Void, { reply: Schema.String })
     .state("Open", Schema.Void, ["Closed"])
     .exit("Closed")
     .start("Open") {}
 
-  it.live("fails with an error that its sender can handle", () =>
+  it.live("a request that is lost in a failover fails with `JournalUnavailable` and `mayBeDone: true`", () =>
     Effect.gen(function* () {
       const { address, promote } = yield* replicated
       const asked = Latch.makeUnsafe()

@@ -1,4 +1,7 @@
-/** Starts, signals and cancellations within transactions of other drivers. Those that need an install, and the pooler, are slow. */
+/**
+ * Tests starting, signalling and cancelling runs inside transactions of third-party PostgreSQL drivers. Drivers that
+ * must be installed first, and the pooler, are only used in the long test suite.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
@@ -52,9 +55,9 @@ const nudge = { signal: "Nudge", payload: undefined } as const
 type Work = (transaction: DriverTransaction, sql: (text: string) => PromiseLike<unknown>) => Promise<unknown>
 
 interface Driver {
-  /** What a user may pass by mistake. */
+  /** The driver's pool, which a user might pass by mistake instead of a transaction. */
   readonly pool: DriverTransaction
-  /** Commits, unless the work rejects. */
+  /** Calls `work` in a transaction, and commits unless it rejects. */
   readonly transact: (work: Work) => Promise<unknown>
   readonly end: () => Promise<unknown>
 }
@@ -100,7 +103,7 @@ const installPrisma = async (): Promise<string> => {
   writeFileSync(join(cwd, "package.json"), "{}")
   const packages = ["prisma@7", "@prisma/client@7", "@prisma/adapter-pg@7"]
   await execute("npm", ["install", "--no-audit", "--no-fund", "--ignore-scripts", ...packages], { cwd })
-  // Otherwise, Prisma reports its use, and downloads an engine that only its migrations need.
+  // Without these variables, Prisma sends telemetry and downloads an engine that only its migrations need.
   const env = { ...process.env, CHECKPOINT_DISABLE: "1", PRISMA_SCHEMA_ENGINE_BINARY: process.execPath }
   await execute(process.execPath, ["node_modules/prisma/build/index.js", "generate"], { cwd, env })
   return cwd
@@ -197,7 +200,7 @@ const codec = {
   decode: (text: string) => Buffer.from(text, "hex").toString()
 }
 
-describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
+describe.each(setups)("using Sluice in a transaction of $name (connected $way)", ({ connect, way }) => {
   const schema = newSchema()
   let pooler: Awaited<ReturnType<typeof startPooler>> | undefined
   let runs: Runs<typeof Sale>
@@ -208,7 +211,7 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
     const { url } = pooler ?? server()
     driver = await connect(url)
     runs = await open(sale, { journal: PostgresJournal.layer({ url, schema, codec }) })
-    // With its own codec, this is another journal, as in another process.
+    // A separate codec object makes this a separate journal instance, as if it were in another process.
     front = await open.client(Sale, { journal: PostgresJournal.layer({ url, schema, codec: { ...codec } }) })
     begun.length = 0
   })
@@ -217,7 +220,7 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
     await pooler?.end()
   })
 
-  it("starts a run by a signal, also in place of an ended one, unless it is rolled back", async () => {
+  it("a signal with `start` creates a run, or replaces an ended run, only if the transaction commits", async () => {
     await using talks = await open(talk, {
       journal: PostgresJournal.layer({ url: (pooler ?? server()).url, schema, codec })
     })
@@ -234,7 +237,7 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
     expect(await talks.counts()).toEqual({ done: 2 })
   })
 
-  /** Lets the worker take all runs that are due, by a run of another process that goes to its end. */
+  /** Completes another run, which shows that the worker has had a chance to claim every due run. */
   const catchUp = async () => {
     const id = await front.start("other")
     await front.signal(id, pay)
@@ -242,8 +245,8 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
   }
   const isMissing = (id: string) => expect(runs.get(id)).rejects.toMatchObject({ _tag: "RunNotFound" })
 
-  it("starts and signals a run, which begins after the commit", async () => {
-    // A driver must not take such a text for a date.
+  it("a run that is started and signalled in the transaction does not begin until the commit", async () => {
+    // The driver must not parse this id as a date.
     const id = "2030-01-01T00:00:00.000Z"
     await driver.transact(async (transaction) => {
       const within = runs.with({ transaction, operator: "Ada" })
@@ -257,7 +260,7 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
     expect((await runs.actions(id)).map(({ action, by }) => `${action} ${by}`)).toEqual(["start Ada", "signal Ada"])
   })
 
-  it("sees its own writes, and stays usable after an id in use or a missing run", async () => {
+  it("the transaction sees its own writes, and stays usable after `RunIdInUse` and `RunNotFound` errors", async () => {
     await driver.transact(async (transaction) => {
       const within = front.with({ transaction })
       await within.start("desk", { id: "own" })
@@ -270,7 +273,7 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
     await expect(runs.wait("own")).rejects.toThrow("was cancelled")
   })
 
-  it("leaves nothing after a rollback", async () => {
+  it("rolling the transaction back discards its starts, signals and cancellations", async () => {
     const id = await runs.start("shelf")
     const rolledBack = driver.transact(async (transaction) => {
       const within = runs.with({ transaction })
@@ -286,7 +289,7 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
     expect(begun).not.toContain("chair")
   })
 
-  it("finds its own run with a stricter isolation, and reports a conflict", async () => {
+  it("under repeatable read isolation, a conflict with a concurrent start is reported as `JournalUnavailable`", async () => {
     const conflicting = driver.transact(async (transaction, sql) => {
       await sql("set transaction isolation level repeatable read")
       const within = runs.with({ transaction })
@@ -300,7 +303,7 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
     })
   })
 
-  it("is refused if it is a pool", async () => {
+  it("passing the connection pool instead of a transaction is rejected, and writes nothing", async () => {
     const id = await runs.start("bed")
     const pooled = runs.with({ transaction: driver.pool })
     const named = runs.with({ transaction: driver.pool, operator: "Ada" })
@@ -313,7 +316,7 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
     expect((await runs.wait(id)).payload).toBe("bed for 5 €")
   })
 
-  it("is refused if it is aborted, or has ended", async () => {
+  it("passing a transaction that is aborted or has already ended is rejected", async () => {
     let kept: DriverTransaction | undefined
     const aborted = driver.transact(async (transaction, sql) => {
       kept = transaction
@@ -326,7 +329,7 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
   })
 })
 
-describe("a transaction", () => {
+describe("the `transaction` option", () => {
   const schema = newSchema()
   let runs: Runs<typeof Sale>
   let driver: Driver
@@ -336,7 +339,7 @@ describe("a transaction", () => {
   })
   afterAll(() => Promise.all([runs.close(), driver.end()]))
 
-  it("is an option of the functions for Effect", async () => {
+  it("the Effect functions `Durable.start`, `Durable.signal` and `Durable.cancel` accept a driver's transaction", async () => {
     await driver.transact((transaction) =>
       Effect.gen(function* () {
         yield* Durable.start(Sale, "lamp", { id: "sold", transaction })
@@ -349,7 +352,7 @@ describe("a transaction", () => {
     await expect(runs.wait("void")).rejects.toThrow("was cancelled")
   })
 
-  it("that ends during an operation gets no write after its end", async () => {
+  it("if the transaction ends in the middle of a `start`, the call fails and no run is created", async () => {
     await driver.transact(async (client, sql) => {
       const late = async (text: string, values: Array<unknown>) => {
         if (text.includes("sluice_create")) await sql("rollback; begin")
@@ -363,7 +366,7 @@ describe("a transaction", () => {
     await expect(runs.get("late")).rejects.toMatchObject({ _tag: "RunNotFound" })
   })
 
-  it("is refused by operations that cannot be part of it", () =>
+  it("operations that cannot run inside a transaction, such as `wait`, `retry` and requests, reject the option", () =>
     driver.transact(async (transaction) => {
       const within = runs.with({ transaction })
       const id = await within.start("lamp")
@@ -388,7 +391,7 @@ describe("a transaction", () => {
         await expect(Effect.runPromise(Effect.provide(other, runs.layer))).rejects.toThrow("`transaction` is not for")
     }))
 
-  it("is refused in another database, with or without tables of a journal", async () => {
+  it("a transaction in a different database from the journal is rejected, even if that database has Sluice's tables", async () => {
     await Effect.runPromise(query(server().url, "create database other"))
     const url = server().url.replace(/postgres$/, "other")
     const other = nodePostgres(url)
@@ -400,7 +403,7 @@ describe("a transaction", () => {
     await other.end()
   })
 
-  it("is refused if its parsers destroy texts", async () => {
+  it("a transaction is rejected if the driver's type parsers corrupt `text` values", async () => {
     const cutting = withParser((text) => text.slice(0, 9))(server().url)
     await cutting.transact((transaction) =>
       expect(runs.with({ transaction }).start("lamp", { id: "cut" })).rejects.toThrow(
@@ -411,7 +414,7 @@ describe("a transaction", () => {
     await expect(runs.get("cut")).rejects.toMatchObject({ _tag: "RunNotFound" })
   })
 
-  it("is refused by another journal, or if it belongs to no driver", async () => {
+  it("the option is rejected if the journal is not in PostgreSQL, or if the value is not a driver's transaction", async () => {
     await using inMemory = await open.client(Sale, { journal: MemoryJournal.layer })
     await expect(inMemory.with({ transaction: driver.pool }).start("lamp")).rejects.toThrow(
       "needs a journal in PostgreSQL"
@@ -423,7 +426,7 @@ describe("a transaction", () => {
     }
   })
 
-  it.live("of a `PgClient` sees its own writes, too", () =>
+  it.live("a `PgClient` transaction sees the runs that it has started but not yet committed", () =>
     Effect.gen(function* () {
       const front = yield* program(Durable.client(Sale), server().url, { schema })
       const work = Effect.gen(function* () {
@@ -436,7 +439,7 @@ describe("a transaction", () => {
     })
   )
 
-  it.live("warns once of a transaction of a `PgClient` that the journal does not use", () =>
+  it.live("starting runs inside a `PgClient` transaction that the journal does not use logs a single warning", () =>
     Effect.gen(function* () {
       const { url } = server()
       const client = Layer.provide(Durable.client(Sale), PostgresJournal.layer({ url, schema }))
@@ -451,10 +454,12 @@ describe("a transaction", () => {
   )
 })
 
-long.it("the transactions of postgres.js, Drizzle 1 and Kysely compile", async () => {
-  driversFolder ??= await installDrivers()
-  const root = join(import.meta.dirname, "../../..")
-  const code = `import { drizzle as onPg } from "drizzle-orm/node-postgres"
+long.it(
+  "the transaction types of postgres.js, Drizzle 1 and Kysely are assignable to `DriverTransaction`",
+  async () => {
+    driversFolder ??= await installDrivers()
+    const root = join(import.meta.dirname, "../../..")
+    const code = `import { drizzle as onPg } from "drizzle-orm/node-postgres"
     import { drizzle as onPostgres } from "drizzle-orm/postgres-js"
     import { CompiledQuery, type Transaction } from "kysely"
     import postgres from "postgres"
@@ -467,13 +472,14 @@ long.it("the transactions of postgres.js, Drizzle 1 and Kysely compile", async (
     onPg("").transaction(use)
     onPostgres("").transaction(use)
     use({ query: (text, values) => trx.executeQuery(CompiledQuery.raw(text, values)) })`
-  const file = join(driversFolder, "use.mts")
-  writeFileSync(file, code)
-  const flags = "--ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --types node".split(" ")
-  expect(await execute(process.execPath, ["node_modules/typescript/bin/tsc", ...flags, file], { cwd: root })).toBe("")
-})
+    const file = join(driversFolder, "use.mts")
+    writeFileSync(file, code)
+    const flags = "--ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --types node".split(" ")
+    expect(await execute(process.execPath, ["node_modules/typescript/bin/tsc", ...flags, file], { cwd: root })).toBe("")
+  }
+)
 
-it("the `url` of a journal is checked, and a server that refuses it is reported", async () => {
+it("an invalid `url` throws immediately, and a URL for a missing database fails with `JournalUnavailable`", async () => {
   for (const url of ["", undefined, "localhost/shop"])
     expect(() => PostgresJournal.layer({ url })).toThrow(/`url` is (empty|not a URL of PostgreSQL)/)
   const journal = PostgresJournal.layer({ url: server().url.replace(/postgres$/, "missing") })

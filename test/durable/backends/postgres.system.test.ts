@@ -1,4 +1,7 @@
-/** The journal in a server of PostgreSQL: what all journals do, and what it does when processes die and the server is away. */
+/**
+ * Tests the PostgreSQL journal: the contract that all journals share, and its behaviour when processes die or the
+ * server is down.
+ */
 import { randomBytes } from "node:crypto"
 import type { PgClient } from "@effect/sql-pg"
 import { describe, expect, it } from "@effect/vitest"
@@ -25,7 +28,7 @@ import {
 } from "../postgres.ts"
 import { begin } from "../processes.ts"
 
-// What hangs ends soon, and gives back its processes and connections.
+// A short timeout makes a hanging test release its processes and connections sooner.
 vi.setConfig({ testTimeout: 120_000 })
 
 const server = serverOfTests()
@@ -35,7 +38,9 @@ testJournal(
   postgresJournal(() => server().url)
 )
 
-/** Two processes that work on the runs of a schema: this one, and another one with a lease, which has begun `o-1`. */
+/**
+ * Starts two workers on one schema: this process, and a child process that has the given lease and owns the run `o-1`.
+ */
 const twoProcesses = (lease: "200 millis" | "1 hour") =>
   Effect.gen(function* () {
     const { url } = server()
@@ -46,36 +51,36 @@ const twoProcesses = (lease: "200 millis" | "1 hour") =>
     yield* other.journal.commit({ run: key, seq: 0, next: to("Charge") })
 
     const journal = yield* openIn(url, { schema, lease: "1 hour" })
-    const heard = Latch.makeUnsafe()
-    yield* journal.own(() => heard.openUnsafe())
-    return { journal, key, other, next: takeNext(journal, heard) }
+    const notified = Latch.makeUnsafe()
+    yield* journal.own(() => notified.openUnsafe())
+    return { journal, key, other, next: takeNext(journal, notified) }
   })
 
-/** Has a journal work on runs; gives whether it was taken for dead. */
-const work = (journal: Journal) =>
+/** Registers the journal as an owner of runs. The result's `isLost` becomes true if other processes declare it dead. */
+const becomeOwner = (journal: Journal) =>
   Effect.gen(function* () {
-    const stay = { isLost: false }
+    const ownership = { isLost: false }
     const lost = () => {
-      stay.isLost = true
+      ownership.isLost = true
     }
     yield* journal.own(() => {}, lost)
-    return stay
+    return ownership
   })
 
 /** Takes runs as soon as there are some. */
-const takeNext = (journal: Journal, heard: Latch.Latch) =>
+const takeNext = (journal: Journal, notified: Latch.Latch) =>
   Effect.gen(function* () {
     let runs: ReadonlyArray<LoadedRun> = []
     while (true) {
-      heard.closeUnsafe()
+      notified.closeUnsafe()
       runs = yield* journal.take({ Order: [1] }, 9000, 9)
       if (runs.length > 0) return runs
-      yield* heard.await
+      yield* notified.await
     }
   })
 
-describe("a process", () => {
-  it.effect("goes on with the runs of one that was killed, whatever the lease", () =>
+describe("run ownership between processes", () => {
+  it.effect("a process takes over a killed process's runs without waiting for the lease to expire", () =>
     Effect.gen(function* () {
       const { journal, key, next, other } = yield* twoProcesses("1 hour")
       expect(yield* journal.take({ Order: [1] }, 9000, 9)).toEqual([])
@@ -85,34 +90,38 @@ describe("a process", () => {
     })
   )
 
-  it.effect("goes on with the runs of one that has stopped, which can write nothing when it wakes up", () =>
-    Effect.gen(function* () {
-      const { journal, key, next, other } = yield* twoProcesses("200 millis")
-      yield* other.kill("SIGSTOP")
-      expect(yield* next).toMatchObject([{ id: "o-1", visit: { place: "Charge" } }])
-      yield* other.kill("SIGCONT")
-      yield* other.lost.await
-      expect(yield* other.journal.commit({ run: key, seq: 1, next: to("Refuse") })).toBe("Lost")
-      expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
-    })
+  it.effect(
+    "a process takes over a frozen process's runs, and the frozen process cannot write to them after it resumes",
+    () =>
+      Effect.gen(function* () {
+        const { journal, key, next, other } = yield* twoProcesses("200 millis")
+        yield* other.kill("SIGSTOP")
+        expect(yield* next).toMatchObject([{ id: "o-1", visit: { place: "Charge" } }])
+        yield* other.kill("SIGCONT")
+        yield* other.lost.await
+        expect(yield* other.journal.commit({ run: key, seq: 1, next: to("Refuse") })).toBe("Lost")
+        expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
+      })
   )
 
-  it.effect("goes on at once with a run that one leaves which is about to stop", () =>
-    Effect.gen(function* () {
-      const { key, next, other } = yield* twoProcesses("1 hour")
-      const standing = { status: "running", since: 1000, wakeAt: 1000, waitsFor: [], notes: undefined } as const
-      yield* other.journal.commit({ run: key, seq: 1, standing: { ...standing, reason: undefined } })
-      expect(yield* next).toMatchObject([{ id: "o-1", visit: { place: "Charge" }, recoveries: 0 }])
-    })
+  it.effect(
+    "a run that its owner releases is picked up immediately by another process, and does not count as a recovery",
+    () =>
+      Effect.gen(function* () {
+        const { key, next, other } = yield* twoProcesses("1 hour")
+        const standing = { status: "running", since: 1000, wakeAt: 1000, waitsFor: [], notes: undefined } as const
+        yield* other.journal.commit({ run: key, seq: 1, standing: { ...standing, reason: undefined } })
+        expect(yield* next).toMatchObject([{ id: "o-1", visit: { place: "Charge" }, recoveries: 0 }])
+      })
   )
 
-  it.live("keeps its runs when its connections are cut, one after the other, again and again", () =>
+  it.live("a process keeps its runs when its two sessions are repeatedly terminated, one at a time", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
       const [owner, watcher] = yield* Effect.replicateEffect(openIn(url, { schema, lease: "1 hour" }), 2)
-      const stay = yield* work(owner!)
-      yield* work(watcher!)
+      const ownership = yield* becomeOwner(owner!)
+      yield* becomeOwner(watcher!)
       const { key } = yield* owner!.create(newRun("o-1"))
       const client = yield* connect(url)
       for (let seq = 0; seq < 10; seq++) {
@@ -122,99 +131,103 @@ describe("a process", () => {
         yield* holderOf(client, schema, lock, pid)
         expect(yield* owner!.commit({ run: key, seq, next: to("Charge") })).toBe("Written")
       }
-      expect(stay.isLost).toBe(false)
+      expect(ownership.isLost).toBe(false)
     })
   )
 
-  it.live("keeps its runs when the network forgets its connections, and the server does not know", () =>
+  it.live("a process keeps its runs when the network drops its connections without the server noticing", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
       const network = yield* forgetfulNetwork(url)
       const owner = yield* openIn(network.url, { schema, lease: "1 hour" })
-      const stay = yield* work(owner)
+      const ownership = yield* becomeOwner(owner)
       const { key } = yield* owner.create(newRun("o-1"))
       const client = yield* connect(url)
       const pids = yield* Effect.forEach([1, -1], (lock) => holderOf(client, schema, lock))
       yield* network.forget
       yield* Effect.forEach([1, -1], (lock, i) => holderOf(client, schema, lock, pids[i]))
       expect(yield* owner.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
-      expect(stay.isLost).toBe(false)
+      expect(ownership.isLost).toBe(false)
     })
   )
 
-  it.live("joins again, without its runs, where it may not end the sessions that the server has kept", () =>
-    Effect.gen(function* () {
-      const { url } = server()
-      const schema = newSchema()
-      const client = yield* connect(url)
-      yield* Effect.scoped(openWith(client, { schema }))
-      const role = quoteIdentifier(schema)
-      yield* client.unsafe(`create role ${role} login`)
-      yield* client.unsafe(`grant usage on schema ${role} to ${role}`)
-      yield* client.unsafe(`grant select, insert, update, delete on all tables in schema ${role} to ${role}`)
-      yield* client`revoke execute on function pg_terminate_backend from public`
-      const network = yield* forgetfulNetwork(url)
-      const asRole = new URL(network.url)
-      asRole.username = encodeURIComponent(schema)
-      const owner = yield* openIn(asRole.href, { schema, lease: "1 hour" })
-      const stay = yield* work(owner)
-      yield* owner.create(newRun("o-1"))
-      yield* network.forget
-      // Its pool may not know yet that its connections are gone.
-      const take = Effect.catch(owner.take({ Order: [1] }, 9000, 9), () => Effect.succeed([]))
-      const taken = yield* until(take, ({ length }) => length > 0)
-      expect(taken).toMatchObject([{ id: "o-1", recoveries: 1 }])
-      expect(stay.isLost).toBe(true)
-    })
+  it.live(
+    "a process that lacks permission to terminate its stale sessions loses its runs, registers again and recovers them",
+    () =>
+      Effect.gen(function* () {
+        const { url } = server()
+        const schema = newSchema()
+        const client = yield* connect(url)
+        yield* Effect.scoped(openWith(client, { schema }))
+        const role = quoteIdentifier(schema)
+        yield* client.unsafe(`create role ${role} login`)
+        yield* client.unsafe(`grant usage on schema ${role} to ${role}`)
+        yield* client.unsafe(`grant select, insert, update, delete on all tables in schema ${role} to ${role}`)
+        yield* client`revoke execute on function pg_terminate_backend from public`
+        const network = yield* forgetfulNetwork(url)
+        const asRole = new URL(network.url)
+        asRole.username = encodeURIComponent(schema)
+        const owner = yield* openIn(asRole.href, { schema, lease: "1 hour" })
+        const ownership = yield* becomeOwner(owner)
+        yield* owner.create(newRun("o-1"))
+        yield* network.forget
+        // Its pool may not know yet that its connections are gone.
+        const take = Effect.catch(owner.take({ Order: [1] }, 9000, 9), () => Effect.succeed([]))
+        const taken = yield* until(take, ({ length }) => length > 0)
+        expect(taken).toMatchObject([{ id: "o-1", recoveries: 1 }])
+        expect(ownership.isLost).toBe(true)
+      })
   )
 
-  it.live("knows one of the release before, which has one lock, from a dead one", () =>
-    Effect.gen(function* () {
-      const { url } = server()
-      const schema = newSchema()
-      const journal = yield* openIn(url, { schema })
-      const client = yield* connect(url)
-      const processes = `${quoteIdentifier(schema)}.sluice_process`
-      const [row] = yield* client.unsafe<{ n: number }>(
-        `insert into ${processes} (beats, beats_every, server) values (0, 3600000, pg_postmaster_start_time()) returning n`
-      )
-      const lock = `select pg_advisory_lock(${quoteLiteral(processes)}::regclass::oid::integer, ${row!.n})`
-      const sessions = yield* Effect.replicateEffect(
-        Effect.flatMap(connect(url), ({ reserve }) => reserve),
-        2
-      )
-      const [first, second] = sessions.map((session) => (sql: string) => session.execute(sql, [], undefined))
-      yield* first!(lock)
-      yield* work(journal)
-      const isThere = Effect.map(
-        client.unsafe(`select from ${processes} where n = ${row!.n}`),
-        ({ length }) => length > 0
-      )
-
-      // Its connection is cut, and the next one gets the lock.
-      const waitsFor = (mode: string) =>
-        until(
-          client`select from pg_locks where locktype = 'advisory' and objid::integer = ${row!.n} and mode = ${mode} and not granted`,
+  it.live(
+    "a process from an older release, which holds only one lock, gets a few seconds to reconnect before it is declared dead",
+    () =>
+      Effect.gen(function* () {
+        const { url } = server()
+        const schema = newSchema()
+        const journal = yield* openIn(url, { schema })
+        const client = yield* connect(url)
+        const processes = `${quoteIdentifier(schema)}.sluice_process`
+        const [row] = yield* client.unsafe<{ n: number }>(
+          `insert into ${processes} (beats, beats_every, server) values (0, 3600000, pg_postmaster_start_time()) returning n`
+        )
+        const lock = `select pg_advisory_lock(${quoteLiteral(processes)}::regclass::oid::integer, ${row!.n})`
+        const sessions = yield* Effect.replicateEffect(
+          Effect.flatMap(connect(url), ({ reserve }) => reserve),
+          2
+        )
+        const [first, second] = sessions.map((session) => (sql: string) => session.execute(sql, [], undefined))
+        yield* first!(lock)
+        yield* becomeOwner(journal)
+        const isThere = Effect.map(
+          client.unsafe(`select from ${processes} where n = ${row!.n}`),
           ({ length }) => length > 0
         )
-      const reconnecting = yield* Effect.forkChild(second!(lock))
-      yield* waitsFor("ExclusiveLock")
-      yield* Effect.ignore(first!("select pg_terminate_backend(pg_backend_pid())"))
-      yield* Fiber.join(reconnecting)
-      // As soon as it is watched again, it was not taken for dead.
-      yield* waitsFor("ShareLock")
-      expect(yield* isThere).toBe(true)
 
-      // It has seconds to connect again. A busy machine can only make that time longer.
-      const cutAt = performance.now()
-      yield* Effect.ignore(second!("select pg_terminate_backend(pg_backend_pid())"))
-      yield* until(isThere, (found) => !found)
-      expect(performance.now() - cutAt).toBeGreaterThan(2000)
-    })
+        // Its connection is cut, and the next one gets the lock.
+        const waitsFor = (mode: string) =>
+          until(
+            client`select from pg_locks where locktype = 'advisory' and objid::integer = ${row!.n} and mode = ${mode} and not granted`,
+            ({ length }) => length > 0
+          )
+        const reconnecting = yield* Effect.forkChild(second!(lock))
+        yield* waitsFor("ExclusiveLock")
+        yield* Effect.ignore(first!("select pg_terminate_backend(pg_backend_pid())"))
+        yield* Fiber.join(reconnecting)
+        // The journal is watching the lock again, so it has not declared the process dead.
+        yield* waitsFor("ShareLock")
+        expect(yield* isThere).toBe(true)
+
+        // It has seconds to connect again. A busy machine can only make that time longer.
+        const cutAt = performance.now()
+        yield* Effect.ignore(second!("select pg_terminate_backend(pg_backend_pid())"))
+        yield* until(isThere, (found) => !found)
+        expect(performance.now() - cutAt).toBeGreaterThan(2000)
+      })
   )
 
-  it.live("keeps its runs when the server was away, and hears again what others write", () =>
+  it.live("after a server restart, processes keep their runs and are notified of each other's writes again", () =>
     Effect.gen(function* () {
       const { journal, key, next, other } = yield* twoProcesses("1 hour")
       const own = yield* journal.create(newRun("o-2"))
@@ -244,8 +257,8 @@ const order = Order.implement({
   Pay: ({ payload, to }) => to.Paid(payload)
 })
 
-describe("a workflow", () => {
-  it.live("is worked on by several processes, whoever starts its runs and sends them signals", () =>
+describe("one workflow in several processes", () => {
+  it.live("two workers complete the runs that a separate client process starts and signals", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
@@ -267,42 +280,44 @@ describe("a workflow", () => {
   )
 })
 
-it.live("a run that one process has no code for is taken by another one that has it, though both are up", () =>
-  Effect.gen(function* () {
-    class Longer extends Workflow.define("Order")
-      .signal("Approval", Schema.Void)
-      .state("Approve", Schema.String, ["Pack"])
-      .state("Pack", Schema.String, ["Pay"])
-      .state("Pay", Schema.String, ["Paid"])
-      .exit("Paid", Schema.String)
-      .start("Approve") {}
-    const longer = Longer.implement({
-      Approve: ({ payload, to }) => to.Pack(payload),
-      Pack: Longer.wait("Pack", { Approval: ({ payload, to }) => to.Pay(payload) }),
-      Pay: ({ payload, to }) => to.Paid(`${payload}, packed`)
+it.live(
+  "a run that an older worker blocks because of an unknown state is resumed by a newer worker that is already running",
+  () =>
+    Effect.gen(function* () {
+      class Longer extends Workflow.define("Order")
+        .signal("Approval", Schema.Void)
+        .state("Approve", Schema.String, ["Pack"])
+        .state("Pack", Schema.String, ["Pay"])
+        .state("Pay", Schema.String, ["Paid"])
+        .exit("Paid", Schema.String)
+        .start("Approve") {}
+      const longer = Longer.implement({
+        Approve: ({ payload, to }) => to.Pack(payload),
+        Pack: Longer.wait("Pack", { Approval: ({ payload, to }) => to.Pay(payload) }),
+        Pay: ({ payload, to }) => to.Paid(`${payload}, packed`)
+      })
+      const schema = newSchema()
+      const [before, next, outside] = yield* Effect.replicateEffect(openIn(server().url, { schema }), 3)
+      const taking = Semaphore.makeUnsafe(1)
+      const slow: Journal = { ...next!, take: (...given) => taking.withPermit(next!.take(...given)) }
+      yield* Layer.build(Layer.provide(Durable.layer(longer), Layer.succeed(Journal, slow)))
+      yield* Effect.gen(function* () {
+        const standing = (status: Durable.RunStatus) =>
+          Effect.eventually(Effect.filterOrFail(Durable.get(Longer, "o-1"), (run) => run.status === status))
+        yield* Durable.start(Longer, "lamp", { id: "o-1" })
+        yield* standing("waiting")
+        // This waits for a search that has started, and holds back all further ones.
+        yield* taking.take(1)
+        yield* Layer.build(Layer.provide(Durable.layer(order), Layer.succeed(Journal, before!)))
+        yield* Longer.signal("o-1", "Approval")
+        yield* standing("blocked")
+        yield* taking.release(1)
+        expect(yield* Durable.wait(Longer, "o-1")).toEqual({ _tag: "Paid", payload: "lamp, packed" })
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Longer), Layer.succeed(Journal, outside!))))
     })
-    const schema = newSchema()
-    const [before, next, outside] = yield* Effect.replicateEffect(openIn(server().url, { schema }), 3)
-    const taking = Semaphore.makeUnsafe(1)
-    const slow: Journal = { ...next!, take: (...given) => taking.withPermit(next!.take(...given)) }
-    yield* Layer.build(Layer.provide(Durable.layer(longer), Layer.succeed(Journal, slow)))
-    yield* Effect.gen(function* () {
-      const standing = (status: Durable.RunStatus) =>
-        Effect.eventually(Effect.filterOrFail(Durable.get(Longer, "o-1"), (run) => run.status === status))
-      yield* Durable.start(Longer, "lamp", { id: "o-1" })
-      yield* standing("waiting")
-      // This waits for a search that has started, and holds back all further ones.
-      yield* taking.take(1)
-      yield* Layer.build(Layer.provide(Durable.layer(order), Layer.succeed(Journal, before!)))
-      yield* Longer.signal("o-1", "Approval")
-      yield* standing("blocked")
-      yield* taking.release(1)
-      expect(yield* Durable.wait(Longer, "o-1")).toEqual({ _tag: "Paid", payload: "lamp, packed" })
-    }).pipe(Effect.provide(Layer.provide(Durable.client(Longer), Layer.succeed(Journal, outside!))))
-  })
 )
 
-it.live("a run that waits for a time ends that late, and never early, where a clock is an hour ahead", () =>
+it.live("a worker whose clock is an hour ahead of the server does not wake a sleeping run early", () =>
   Effect.gen(function* () {
     const schema = newSchema()
     const { url } = server()
@@ -318,9 +333,9 @@ it.live("a run that waits for a time ends that late, and never early, where a cl
       const ahead = yield* openIn(url, { schema })
       yield* ahead.own(() => {})
       expect(yield* ahead.take(served, now(), 9)).toMatchObject([{ id: "o-2" }])
-      // It looks again when its own clock says that the time has come by that of the server.
+      // The due time is translated from the server's clock to the worker's clock.
       expect(yield* ahead.nextDue(served)).toBeGreaterThan(now() + 3_500_000)
-      // A program can have a time of its own, which goes faster.
+      // An application may still provide its own clock that runs faster.
       const fast = clockAt(() => now() + 10_000)
       expect(yield* Effect.provideService(ahead.take(served, now(), 9), Clock.Clock, fast)).toMatchObject([
         { id: "o-1" }
@@ -329,7 +344,7 @@ it.live("a run that waits for a time ends that late, and never early, where a cl
   })
 )
 
-it.live("a process that works on runs is told of those that another one ends", () =>
+it.live("a process waiting for a run's outcome receives it when another process finishes the run", () =>
   Effect.gen(function* () {
     const schema = newSchema()
     const [first, second] = yield* Effect.replicateEffect(openIn(server().url, { schema }), 2)
@@ -345,18 +360,18 @@ it.live("a process that works on runs is told of those that another one ends", (
         return fiber
       })
     )
-    // It works on runs no more, but somebody there waits for one.
+    // The first process has stopped executing runs, but one of its fibers is still waiting for the outcome.
     yield* Effect.provide(Order.signal("o-1", "Approval"), yield* working(second!))
     expect(yield* Fiber.join(starter)).toEqual({ _tag: "Paid", payload: "lamp" })
   })
 )
 
 it.live(
-  "a run that the server cannot keep is the mistake of whoever starts it, and of nobody who does so at the same time",
+  "starting a run with an oversized tag fails with `InvalidOptions`, without affecting other concurrent starts",
   () =>
     Effect.gen(function* () {
       const journal = yield* openIn(server().url, { schema: newSchema() })
-      // No index takes such a text, which cannot be made shorter.
+      // Random data cannot be compressed, so this value is too large for an index.
       const long = randomBytes(9000).toString("base64")
       const started = yield* Effect.forEach(
         Array.from({ length: 10 }, (_, n) => newRun(`o-${n}`, { tags: { note: n === 4 ? long : "short" } })),
@@ -370,25 +385,27 @@ it.live(
     })
 )
 
-it.live("an id or a queue that is too long is refused with its name, unless the server can compress it", () =>
-  Effect.gen(function* () {
-    const client = yield* connect(server().url)
-    const { create, send } = yield* openWith(client, { schema: newSchema() })
-    const refused = <A, E>(asked: Effect.Effect<A, E>) => Effect.map(Effect.exit(asked), String)
-    const [half, otherHalf] = [randomBytes(1500).toString("base64"), randomBytes(1500).toString("base64")]
-    const long = half + otherHalf
-    expect(yield* refused(create(newRun(long)))).toContain("id has 4000 bytes")
-    expect(yield* refused(client.withTransaction(create(newRun(long))))).toContain("id has 4000 bytes")
-    const queued = newRun("o-1", { tags: { half, otherHalf }, queue: long })
-    expect(yield* refused(create(queued))).toContain("the list of the limited tags has 4000 bytes")
-    for (const id of ["o-1", long.slice(0, 2600), "x".repeat(20_000)])
-      expect(yield* create(newRun(id))).toMatchObject({ isNew: true })
-    const signal = { kind: "signal", name: "Go", payload: "1", at: 3000, id: long } as const
-    expect(yield* refused(send({ workflow: "Order", id: "o-1" }, signal))).toMatch(/a signal.*id has 4000 bytes/s)
-  })
+it.live(
+  "an id or queue name too long to index is rejected with a descriptive error, unless PostgreSQL can compress it",
+  () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const { create, send } = yield* openWith(client, { schema: newSchema() })
+      const refused = <A, E>(asked: Effect.Effect<A, E>) => Effect.map(Effect.exit(asked), String)
+      const [half, otherHalf] = [randomBytes(1500).toString("base64"), randomBytes(1500).toString("base64")]
+      const long = half + otherHalf
+      expect(yield* refused(create(newRun(long)))).toContain("id has 4000 bytes")
+      expect(yield* refused(client.withTransaction(create(newRun(long))))).toContain("id has 4000 bytes")
+      const queued = newRun("o-1", { tags: { half, otherHalf }, queue: long })
+      expect(yield* refused(create(queued))).toContain("the list of the limited tags has 4000 bytes")
+      for (const id of ["o-1", long.slice(0, 2600), "x".repeat(20_000)])
+        expect(yield* create(newRun(id))).toMatchObject({ isNew: true })
+      const signal = { kind: "signal", name: "Go", payload: "1", at: 3000, id: long } as const
+      expect(yield* refused(send({ workflow: "Order", id: "o-1" }, signal))).toMatch(/a signal.*id has 4000 bytes/s)
+    })
 )
 
-it.live("many large starts and transitions are written in transactions of at most 8 MiB", () =>
+it.live("a batch of large starts or transitions is split into transactions of at most 8 MiB", () =>
   Effect.gen(function* () {
     const client = yield* connect(server().url)
     const schema = newSchema()
@@ -412,7 +429,10 @@ it.live("many large starts and transitions are written in transactions of at mos
 )
 
 describe("tables that a newer release has upgraded", () => {
-  /** Upgrades the tables to a made-up format, and returns what sets the oldest format that may write them. */
+  /**
+   * Upgrades the tables to a made-up format. Returns a function that sets the oldest format that may still write to
+   * them.
+   */
   const upgrade = (client: PgClient.PgClient, schema: string) =>
     Effect.as(
       client.unsafe(
@@ -424,7 +444,7 @@ describe("tables that a newer release has upgraded", () => {
         )
     )
 
-  it.live("refuse each write of a process that is too old, and stay as they are", () =>
+  it.live("every write from a release that is too old fails with `JournalUnavailable` and changes nothing", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const schema = newSchema()
@@ -466,39 +486,41 @@ describe("tables that a newer release has upgraded", () => {
     })
   )
 
-  it.live("pause the runs of such a process, which continue when it may write again", () =>
-    Effect.gen(function* () {
-      const client = yield* connect(server().url)
-      const schema = newSchema()
-      const journal = Layer.succeed(Journal, yield* openWith(client, { schema }))
-      const [hasBegun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-      let steps = 0
-      const transfer = Transfer.implement({
-        Book: ({ payload, to }) => {
-          steps++
-          return Effect.as(Effect.andThen(hasBegun.open, mayEnd.await), to.Booked(payload))
-        }
+  it.live(
+    "runs in a release that is too old wait, and continue without repeating a step once writes are allowed again",
+    () =>
+      Effect.gen(function* () {
+        const client = yield* connect(server().url)
+        const schema = newSchema()
+        const journal = Layer.succeed(Journal, yield* openWith(client, { schema }))
+        const [hasBegun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+        let steps = 0
+        const transfer = Transfer.implement({
+          Book: ({ payload, to }) => {
+            steps++
+            return Effect.as(Effect.andThen(hasBegun.open, mayEnd.await), to.Booked(payload))
+          }
+        })
+        const logged: Array<unknown> = []
+        const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
+        yield* Effect.gen(function* () {
+          const id = yield* Durable.start(Transfer, 7)
+          yield* hasBegun.await
+          const setOldest = yield* upgrade(client, schema)
+          yield* setOldest(99)
+          yield* mayEnd.open
+          yield* until(Effect.void, () => String(logged).includes("runs wait for it: The journal has table format 99"))
+          expect(yield* Durable.get(Transfer, id)).toMatchObject({ status: "running", state: "Book" })
+          yield* setOldest(1)
+          expect(yield* Durable.wait(Transfer, id)).toEqual({ _tag: "Booked", payload: 7 })
+          expect(steps).toBe(1)
+        }).pipe(Effect.provide(Layer.provide(Durable.layer(transfer), [journal, logger])))
       })
-      const logged: Array<unknown> = []
-      const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
-      yield* Effect.gen(function* () {
-        const id = yield* Durable.start(Transfer, 7)
-        yield* hasBegun.await
-        const setOldest = yield* upgrade(client, schema)
-        yield* setOldest(99)
-        yield* mayEnd.open
-        yield* until(Effect.void, () => String(logged).includes("runs wait for it: The journal has table format 99"))
-        expect(yield* Durable.get(Transfer, id)).toMatchObject({ status: "running", state: "Book" })
-        yield* setOldest(1)
-        expect(yield* Durable.wait(Transfer, id)).toEqual({ _tag: "Booked", payload: 7 })
-        expect(steps).toBe(1)
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(transfer), [journal, logger])))
-    })
   )
 })
 
 it.live(
-  "a process of the first release takes only the runs of its format, which are all while it is the only one",
+  "a process of the first release claims only runs in its own format, which is used as long as no newer worker is running",
   () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
@@ -506,7 +528,7 @@ it.live(
       const journal = yield* openWith(client, { schema })
       const start = (id: string) => journal.create(newRun(id, { origin: `${id}/k3f9a2c1`, wakeAt: 1000 }))
       yield* start("before")
-      // These statements are those of that release.
+      // These are the statements that the first release executed.
       const [process] = yield* client.unsafe<{ n: number }>(
         `insert into ${quoteIdentifier(schema)}.sluice_process (beats, beats_every, server)
         values (0, 3600000, pg_postmaster_start_time()) returning n`
@@ -526,29 +548,27 @@ it.live(
     })
 )
 
-it.live(
-  "a text with a null character, which the server cannot keep, is refused as an id or a tag, and found nowhere",
-  () =>
-    Effect.gen(function* () {
-      const journal = yield* openIn(server().url, { schema: newSchema() })
-      const { create, find, list, send } = journal
-      const signal = { kind: "signal", name: "Go", payload: "1", at: 3000 } as const
-      const refused = <A, E>(asked: Effect.Effect<A, E>) => Effect.map(Effect.exit(asked), String)
-      const why = "has a null character, which PostgreSQL cannot keep: remove it"
-      expect(yield* refused(create(newRun("o\0")))).toContain(`id ${why}`)
-      expect(yield* refused(create(newRun("o-1", { tags: { city: "Rome\0" } })))).toContain(`tag 'city' ${why}`)
-      yield* create(newRun("o-1"))
-      expect(yield* refused(send({ workflow: "Order", id: "o-1" }, { ...signal, id: "\0" }))).toContain(`id ${why}`)
+it.live("an id or tag with a null character is rejected on write, and matches nothing in lookups", () =>
+  Effect.gen(function* () {
+    const journal = yield* openIn(server().url, { schema: newSchema() })
+    const { create, find, list, send } = journal
+    const signal = { kind: "signal", name: "Go", payload: "1", at: 3000 } as const
+    const refused = <A, E>(asked: Effect.Effect<A, E>) => Effect.map(Effect.exit(asked), String)
+    const why = "has a null character, which PostgreSQL cannot keep: remove it"
+    expect(yield* refused(create(newRun("o\0")))).toContain(`id ${why}`)
+    expect(yield* refused(create(newRun("o-1", { tags: { city: "Rome\0" } })))).toContain(`tag 'city' ${why}`)
+    yield* create(newRun("o-1"))
+    expect(yield* refused(send({ workflow: "Order", id: "o-1" }, { ...signal, id: "\0" }))).toContain(`id ${why}`)
 
-      expect(yield* find("Order", "o\0")).toBeUndefined()
-      expect(yield* send({ workflow: "Order", id: "o\0" }, signal)).toEqual({ _tag: "NotFound" })
-      expect(yield* list({ idPrefix: "o\0" }, undefined, 9)).toEqual([])
-      expect(yield* list({ tags: { city: "Rome\0" } }, undefined, 9)).toEqual([])
-    })
+    expect(yield* find("Order", "o\0")).toBeUndefined()
+    expect(yield* send({ workflow: "Order", id: "o\0" }, signal)).toEqual({ _tag: "NotFound" })
+    expect(yield* list({ idPrefix: "o\0" }, undefined, 9)).toEqual([])
+    expect(yield* list({ tags: { city: "Rome\0" } }, undefined, 9)).toEqual([])
+  })
 )
 
-describe("a transaction of the program", () => {
-  it.effect("has the runs that are started in it, or nobody has", () =>
+describe("starting runs in an application transaction", () => {
+  it.effect("a run started in a transaction exists only if the transaction commits", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const journal = yield* openWith(client, { schema: newSchema() })
@@ -562,8 +582,10 @@ describe("a transaction of the program", () => {
   )
 })
 
-describe("all connections of the program", () => {
-  /** Has a client whose ten connections have a transaction each, in which something is done when all of them have begun. */
+describe("sharing connections with the application", () => {
+  /**
+   * Occupies all ten connections of the client with a transaction each, and runs `effect` in each once all have begun.
+   */
   const inTenTransactions = <A, E, R>(sql: PgClient.PgClient, effect: Effect.Effect<A, E, R>) =>
     Effect.gen(function* () {
       const latch = Latch.makeUnsafe()
@@ -585,23 +607,25 @@ describe("all connections of the program", () => {
       )
     })
 
-  it.live("can be those of transactions that start the same run again", () =>
-    Effect.gen(function* () {
-      const client = yield* connect(server().url)
-      const journal = yield* openWith(client, { schema: newSchema() })
-      const start = Durable.start(Order, "lamp", { id: "o-1" })
-      yield* Effect.gen(function* () {
-        yield* start
-        expect(yield* inTenTransactions(client, start)).toEqual(Array.from({ length: 10 }, () => "o-1"))
-        const other = Effect.flip(Durable.start(Order, "desk", { id: "o-1" }))
-        expect(yield* inTenTransactions(client, other)).toMatchObject(
-          Array.from({ length: 10 }, () => ({ _tag: "RunIdInUse" }))
-        )
-      }).pipe(Effect.provide(Layer.provide(Durable.client(Order), Layer.succeed(Journal, journal))))
-    })
+  it.live(
+    "starting an existing run does not deadlock when transactions occupy every connection in the application's pool",
+    () =>
+      Effect.gen(function* () {
+        const client = yield* connect(server().url)
+        const journal = yield* openWith(client, { schema: newSchema() })
+        const start = Durable.start(Order, "lamp", { id: "o-1" })
+        yield* Effect.gen(function* () {
+          yield* start
+          expect(yield* inTenTransactions(client, start)).toEqual(Array.from({ length: 10 }, () => "o-1"))
+          const other = Effect.flip(Durable.start(Order, "desk", { id: "o-1" }))
+          expect(yield* inTenTransactions(client, other)).toMatchObject(
+            Array.from({ length: 10 }, () => ({ _tag: "RunIdInUse" }))
+          )
+        }).pipe(Effect.provide(Layer.provide(Durable.client(Order), Layer.succeed(Journal, journal))))
+      })
   )
 
-  it.live("can be those of transactions whose runs are started elsewhere at the same time", () =>
+  it.live("reads still work while many starts are waiting for an open transaction that has started the same ids", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const journal = yield* openWith(client, { schema: newSchema() })
@@ -621,7 +645,7 @@ describe("all connections of the program", () => {
     })
   )
 
-  it.live("are those of the journal, where the server has none beside them", () =>
+  it.live("the journal falls back to the application's pool if it cannot open connections of its own", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const other = { ...client.config, url: undefined, host: "localhost", port: yield* Effect.promise(freePort) }
@@ -631,12 +655,14 @@ describe("all connections of the program", () => {
   )
 })
 
-describe("a transaction of the program that stays open", () => {
+describe("while an application transaction is open", () => {
   const served = { Order: [1] }
   const waitsFor = (name: string) => standing("waiting", { waitsFor: [name] })
   const signal = { kind: "signal", name: "Go", payload: "1", at: 3000 } as const
 
-  /** A process that works on runs, and another one that does something in a transaction: meanwhile, the first one goes on with its work. */
+  /**
+   * Runs `call` in a transaction of a web process, and runs `meanwhile` in a worker before that transaction commits.
+   */
   const during = <A>(
     prepare: (worker: Journal) => Effect.Effect<A, Durable.JournalUnavailable, Scope.Scope>,
     call: (web: Journal, prepared: A) => Effect.Effect<unknown, Durable.JournalUnavailable>,
@@ -644,19 +670,19 @@ describe("a transaction of the program that stays open", () => {
   ) =>
     Effect.gen(function* () {
       const schema = newSchema()
-      const heard = Latch.makeUnsafe()
+      const notified = Latch.makeUnsafe()
       const worker = yield* openIn(server().url, { schema })
-      yield* worker.own(() => heard.openUnsafe())
+      yield* worker.own(() => notified.openUnsafe())
       const client = yield* connect(server().url)
       const web = yield* openWith(client, { schema })
       const prepared = yield* prepare(worker)
       yield* client.withTransaction(
         Effect.andThen(call(web, prepared), Effect.timeout(meanwhile(worker, prepared), "1 minute"))
       )
-      return { worker, next: takeNext(worker, heard) }
+      return { worker, next: takeNext(worker, notified) }
     })
 
-  it.live("with an uncommitted signal does not block a transition of its run", () =>
+  it.live("an uncommitted signal does not block a transition of the target run", () =>
     Effect.gen(function* () {
       const { worker } = yield* during(
         (worker) => worker.create(newRun("o-1")),
@@ -667,7 +693,7 @@ describe("a transaction of the program that stays open", () => {
     })
   )
 
-  it.live("wakes a run that has parked for its signal meanwhile", () =>
+  it.live("a run that parks while its signal is uncommitted is woken when the signal commits", () =>
     Effect.gen(function* () {
       const { next } = yield* during(
         (worker) => worker.create(newRun("o-1")),
@@ -678,45 +704,49 @@ describe("a transaction of the program that stays open", () => {
     })
   )
 
-  it.live("and changes a caller lets the run end that it has called, which is told to it afterwards", () =>
-    Effect.gen(function* () {
-      const { next } = yield* during(
-        (worker) =>
-          Effect.gen(function* () {
-            const caller = (yield* worker.create(newRun("caller"))).key
-            yield* worker.commit({ run: caller, seq: 0, standing: waitsFor("callee") })
-            return { caller, callee: (yield* worker.create(newRun("callee", { caller }))).key }
-          }),
-        (web, { caller }) => web.revise({ run: caller, seq: 0, standing: waitsFor("callee") }, ["waiting"]),
-        (worker, { callee }) => worker.commit({ run: callee, seq: 0, next: to("Done"), standing: standing("done") })
-      )
-      expect(yield* next).toMatchObject([{ id: "caller", inbox: [{ kind: "ended", name: "callee" }] }])
-    })
+  it.live(
+    "a child run can end while the transaction has locked its parent, and the parent is notified after the commit",
+    () =>
+      Effect.gen(function* () {
+        const { next } = yield* during(
+          (worker) =>
+            Effect.gen(function* () {
+              const caller = (yield* worker.create(newRun("caller"))).key
+              yield* worker.commit({ run: caller, seq: 0, standing: waitsFor("callee") })
+              return { caller, callee: (yield* worker.create(newRun("callee", { caller }))).key }
+            }),
+          (web, { caller }) => web.revise({ run: caller, seq: 0, standing: waitsFor("callee") }, ["waiting"]),
+          (worker, { callee }) => worker.commit({ run: callee, seq: 0, next: to("Done"), standing: standing("done") })
+        )
+        expect(yield* next).toMatchObject([{ id: "caller", inbox: [{ kind: "ended", name: "callee" }] }])
+      })
   )
 
-  it.live("and changes the next run of a queue lets the first one end, and the next one go on afterwards", () =>
-    Effect.gen(function* () {
-      const { next } = yield* during(
-        (worker) =>
-          Effect.gen(function* () {
-            const keys: Array<number> = []
-            for (const id of ["first", "next"]) {
-              const { key } = yield* worker.create(newRun(id, { queue: "q", wakeAt: 1000 }))
-              yield* worker.take(served, 9000, 1)
-              yield* worker.commit({ run: key, seq: 0, standing: standing("queued") })
-              if (id === "first") yield* worker.take(served, 9000, 1)
-              keys.push(key)
-            }
-            return keys
-          }),
-        (web, [, key]) => web.revise({ run: key!, seq: 0, standing: standing("queued") }, ["queued"]),
-        (worker, [key]) => worker.commit({ run: key!, seq: 0, next: to("Done"), standing: standing("done") })
-      )
-      expect(yield* next).toMatchObject([{ id: "next" }])
-    })
+  it.live(
+    "a run can end while the transaction has locked the next run in its queue, which continues after the commit",
+    () =>
+      Effect.gen(function* () {
+        const { next } = yield* during(
+          (worker) =>
+            Effect.gen(function* () {
+              const keys: Array<number> = []
+              for (const id of ["first", "next"]) {
+                const { key } = yield* worker.create(newRun(id, { queue: "q", wakeAt: 1000 }))
+                yield* worker.take(served, 9000, 1)
+                yield* worker.commit({ run: key, seq: 0, standing: standing("queued") })
+                if (id === "first") yield* worker.take(served, 9000, 1)
+                keys.push(key)
+              }
+              return keys
+            }),
+          (web, [, key]) => web.revise({ run: key!, seq: 0, standing: standing("queued") }, ["queued"]),
+          (worker, [key]) => worker.commit({ run: key!, seq: 0, next: to("Done"), standing: standing("done") })
+        )
+        expect(yield* next).toMatchObject([{ id: "next" }])
+      })
   )
 
-  it.live("and starts a run keeps another one of its id waiting, and none that is started with that", () =>
+  it.live("an uncommitted start blocks another start with the same id, but not concurrent starts with other ids", () =>
     Effect.gen(function* () {
       const others = Array.from({ length: 20 }, (_, n) => newRun(`o-${n}`))
       let same: Fiber.Fiber<unknown, unknown> | undefined
@@ -740,28 +770,30 @@ class Transfer extends Workflow.define("Transfer")
   .exit("Booked", Schema.Finite)
   .start("Book") {}
 
-it.effect("a state whose connection is lost in its transaction can be tried again", () =>
-  Effect.gen(function* () {
-    const client = yield* connect(server().url)
-    yield* client`create table bookings (sum integer)`
-    let tries = 0
-    const Book = Transfer.task(
-      "Book",
-      Durable.once(function* ({ payload, to }) {
-        const sql = yield* SqlClient.SqlClient
-        yield* sql`insert into bookings values (${payload})`
-        if (++tries === 1) yield* sql`select pg_terminate_backend(pg_backend_pid())`
-        return to.Booked(payload)
-      })
-    )
-      .retry({ times: 1 })
-      .catchTag("SqlError", Effect.die)
-    const booked = Effect.provideService(Transfer.implement({ Book }).run(7), SqlClient.SqlClient, client)
-    expect(yield* booked).toEqual({ _tag: "Booked", payload: 7 })
-    expect(yield* client`select sum from bookings`).toEqual([{ sum: 7 }])
-  })
+it.effect(
+  "a `Durable.once` step that loses its connection mid-transaction can be retried, and its insert is applied once",
+  () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      yield* client`create table bookings (sum integer)`
+      let tries = 0
+      const Book = Transfer.task(
+        "Book",
+        Durable.once(function* ({ payload, to }) {
+          const sql = yield* SqlClient.SqlClient
+          yield* sql`insert into bookings values (${payload})`
+          if (++tries === 1) yield* sql`select pg_terminate_backend(pg_backend_pid())`
+          return to.Booked(payload)
+        })
+      )
+        .retry({ times: 1 })
+        .catchTag("SqlError", Effect.die)
+      const booked = Effect.provideService(Transfer.implement({ Book }).run(7), SqlClient.SqlClient, client)
+      expect(yield* booked).toEqual({ _tag: "Booked", payload: 7 })
+      expect(yield* client`select sum from bookings`).toEqual([{ sum: 7 }])
+    })
 )
 
-it("a lease that is none is refused", () => {
+it("`PostgresJournal.layer` rejects a lease of zero", () => {
   expect(() => PostgresJournal.layer({ lease: 0 })).toThrow(/lease must be a finite duration/)
 })

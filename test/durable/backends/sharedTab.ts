@@ -1,4 +1,7 @@
-/** Script of a page that shares its storage with other tabs. `tabs.test.ts` bundles it. The query of its address names the storage. */
+/**
+ * The script of a page that shares its storage with other tabs, bundled by `tabs.system.test.ts`. The URL's query
+ * string selects the storage.
+ */
 import { Effect, Latch, Layer, Logger, ManagedRuntime } from "effect"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"

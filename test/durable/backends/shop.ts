@@ -1,4 +1,7 @@
-/** Programs with durable runs in PostgreSQL, as a user has them, and the partner of their steps. */
+/**
+ * Helpers for tests that need complete applications with durable runs in PostgreSQL, and a mock of the external service
+ * that their steps call.
+ */
 
 import { PgClient } from "@effect/sql-pg"
 import { Effect, Latch, Layer, Logger, Redacted, Schedule, Schema } from "effect"
@@ -21,7 +24,10 @@ export class Parcel extends Workflow.define("Parcel")
 
 export const outcomeOf = (id: string): string => `${id}, box of ${id}, label of ${id}, go ${id}`
 
-/** Records each step that begins, and keeps the steps waiting that are held. A step has a name such as `pack o-1`. */
+/**
+ * A mock external service. It records each step that calls it, and can hold steps until they are released. Steps have
+ * names such as `pack o-1`.
+ */
 export class Partner {
   private readonly keys = new Map<string, ReadonlyArray<string>>()
   private readonly gates = new Map<string, Latch.Latch>()
@@ -71,7 +77,7 @@ export class Partner {
     return [...this.keys.keys()].filter((step) => this.count(step) > 1).sort()
   }
 
-  /** Steps that had several keys, or the key of another step. */
+  /** Steps that used more than one idempotency key, or the key of another step. */
   get withWrongKeys(): ReadonlyArray<string> {
     const all = [...this.keys]
     const isShared = (step: string, key: string) => all.some(([other, keys]) => other !== step && keys.includes(key))
@@ -92,7 +98,7 @@ export const query = <Row extends object>(url: string, ...statements: ReadonlyAr
     Effect.scoped
   )
 
-/** Starts a program, which ends with the scope. It has its own connections and its own log. */
+/** Starts an application with its own connections and log, which ends with the scope. */
 export const program = <A, E>(
   layer: Layer.Layer<A, E, Durable.Journal | PgClient.PgClient | SqlClient>,
   url: string,
@@ -118,10 +124,10 @@ export const program = <A, E>(
 export const worker = (partner: Partner, url: string, options?: PostgresOptions) =>
   program(Durable.layer(partner.parcel, { shutdownTimeout: 0 }), url, options)
 
-/** A program that only starts runs, sends signals and waits. */
+/** An application that only starts runs, sends signals and waits for outcomes. */
 export const client = (url: string, options?: PostgresOptions) => program(Durable.client(Parcel), url, options)
 
-/** Repeats a call while the journal is unavailable, for a minute at most. */
+/** Retries a call for up to a minute while the journal is unavailable. */
 export const insist = <A, E extends { readonly _tag: string }, R>(call: Effect.Effect<A, E, R>) =>
   Effect.retry(call, { schedule: Schedule.spaced(50), while: ({ _tag }) => _tag === "JournalUnavailable" }).pipe(
     Effect.timeout("1 minute")

@@ -1,4 +1,4 @@
-/** Runs just below the limits of their data, and runs that PostgreSQL cannot return. */
+/** Tests runs whose data is just below the size limits, and runs that are too large to load from PostgreSQL. */
 import { isDeepStrictEqual } from "node:util"
 import { describe, expect, it } from "@effect/vitest"
 import { Array, Effect, Layer, Schema, type Scope, Stream } from "effect"
@@ -108,17 +108,33 @@ describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("a run in %s continues after a restart", (name, journals) => {
-  it.live("with stored branches of 1 MiB each", () => branches(journals), minutes)
+] as const)("large runs in %s", (name, journals) => {
+  it.live(
+    "a run with ten stored branch results of 1 MiB each resumes after a restart",
+    () => branches(journals),
+    minutes
+  )
   const usual = name === "PostgreSQL" ? it : long.it
-  usual.live("with a full input, payload, store value, list and stream", () => fullList(journals), minutes)
-  long.it.live("with more signals of 1 MiB than are loaded with it", () => signals(journals, 101, full), minutes)
-  long.it.live("with 1,000 signals", () => signals(journals, 1000, "letter"), minutes)
+  usual.live(
+    "a run whose input, payload, store and stream are all near their size limits resumes after a restart",
+    () => fullList(journals),
+    minutes
+  )
+  long.it.live(
+    "a run receives all its queued 1 MiB signals, even if there are too many to load at once",
+    () => signals(journals, 101, full),
+    minutes
+  )
+  long.it.live(
+    "a run receives all of 1,000 signals that were queued before the worker started",
+    () => signals(journals, 1000, "letter"),
+    minutes
+  )
 })
 
-describe("a run above the 16 MiB that the PgClient of the program takes", () => {
+describe("a run larger than the 16 MiB limit of the application's `PgClient`", () => {
   it.live(
-    "is found by `start` in a transaction, which goes on",
+    "`start` and `find` can load the run inside an application transaction without breaking the transaction",
     () =>
       Effect.gen(function* () {
         const { run } = yield* program(Layer.merge(firstScan, Layer.effect(Journal, Journal)), server().url, {
@@ -139,7 +155,7 @@ describe("a run above the 16 MiB that the PgClient of the program takes", () => 
 })
 
 it.live(
-  "a run whose store is too large for PostgreSQL is blocked alone, by name",
+  "a run whose store is too large to load from PostgreSQL is blocked and logged, without affecting other runs",
   () =>
     Effect.gen(function* () {
       const { url } = server()

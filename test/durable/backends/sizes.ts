@@ -1,11 +1,14 @@
-/** A workflow that fills the limits of a run, waits, and then counts what it finds. */
+/** A workflow that fills a run up to its size limits, waits, and then counts the values that are still intact. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 
-/** Just below 1 MiB as JSON. A second escaping doubles it, and one of its characters needs two bytes in memory. */
+/**
+ * Just below 1 MiB as JSON. Escaping it a second time doubles its size, and the emoji forces two bytes per character in
+ * memory.
+ */
 export const full = `😀${'"'.repeat(512 * 1024 - 64)}`
 
-/** The same with as many characters as possible. */
+/** Also just below 1 MiB as JSON, but with as many characters as possible. */
 export const prose = `😀${"a".repeat(1024 * 1024 - 128)}`
 
 export class Archive extends Workflow.define("Archive")

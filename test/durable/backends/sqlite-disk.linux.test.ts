@@ -5,8 +5,8 @@ import { newFile } from "../files.ts"
 import { newRun, to } from "../journal/journal.ts"
 import { begin } from "../processes.ts"
 
-describe("a disk that is full", () => {
-  it.effect("leaves nothing half done, and the same is written when there is space", () =>
+describe("SQLite on a full disk", () => {
+  it.effect("a failed write leaves no partial changes, and succeeds when it is retried after space is freed", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const { journal, pid } = yield* begin({ filename })

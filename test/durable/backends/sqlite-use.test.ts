@@ -1,4 +1,4 @@
-/** A file as a program uses it: a long lease, results of statements, and the log of a start. */
+/** Tests everyday use of a SQLite journal: a long lease, the results of SQL statements, and the startup log. */
 import { expect, it, onTestFinished, vi } from "@effect/vitest"
 import { DateTime, Effect, Layer, Schema } from "effect"
 import { SqlClient } from "effect/sql"
@@ -12,7 +12,7 @@ class Job extends Workflow.define("Job").state("Work", Schema.Void, ["Done"]).ex
 
 const job = Job.implement({ Work: ({ to }) => to.Done() })
 
-it.live("a lease of 200 days overflows no timer", () =>
+it.live("a lease of 200 days does not cause a `TimeoutOverflowWarning`", () =>
   Effect.gen(function* () {
     const warned = vi.spyOn(process, "emitWarning")
     onTestFinished(() => warned.mockRestore())
@@ -22,7 +22,7 @@ it.live("a lease of 200 days overflows no timer", () =>
   })
 )
 
-it.live("`.raw` returns the changes of a statement, or its rows if it has result columns", () =>
+it.live("`.raw` returns the rows of a statement that has result columns, and otherwise the number of changes", () =>
   Effect.gen(function* () {
     const client = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
     const sql = yield* Effect.provideContext(SqlClient.SqlClient, client)
@@ -37,13 +37,15 @@ it.live("`.raw` returns the changes of a statement, or its rows if it has result
 it.live.each([
   { earlier: 0, logged: [] },
   { earlier: 2, logged: ["Workflow 'Job' started with runs in its journal: 2 waiting"] }
-])("the log of a start counts the $earlier earlier runs, and not the one just started", ({ earlier, logged }) =>
-  Effect.gen(function* () {
-    const journal = SqliteJournal.layer({ filename: yield* newFile })
-    const later = Durable.start(Job, undefined, { at: DateTime.makeUnsafe("2200-01-01") })
-    yield* Effect.provide(Effect.replicateEffect(later, earlier), Layer.provide(Durable.client(Job), journal))
-    const { lines, logger } = logsOf("Info")
-    yield* Effect.provide(Job.run(), Layer.provide(Durable.layer(job), [journal, logger]))
-    expect(lines).toEqual(logged)
-  })
+])(
+  "the startup log counts the $earlier runs already in the journal, but not a run started just afterwards",
+  ({ earlier, logged }) =>
+    Effect.gen(function* () {
+      const journal = SqliteJournal.layer({ filename: yield* newFile })
+      const later = Durable.start(Job, undefined, { at: DateTime.makeUnsafe("2200-01-01") })
+      yield* Effect.provide(Effect.replicateEffect(later, earlier), Layer.provide(Durable.client(Job), journal))
+      const { lines, logger } = logsOf("Info")
+      yield* Effect.provide(Job.run(), Layer.provide(Durable.layer(job), [journal, logger]))
+      expect(lines).toEqual(logged)
+    })
 )

@@ -1,4 +1,6 @@
-/** Journal in a file beside other processes, and when its file fails. */
+/**
+ * Tests the SQLite journal when several processes share its file, and when the file is locked, replaced or upgraded.
+ */
 import { mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs"
 import { DatabaseSync, StatementSync } from "node:sqlite"
 import { describe, expect, it } from "@effect/vitest"
@@ -25,7 +27,7 @@ const served = { Order: [1] }
 const open = (options: SqliteOptions) =>
   Effect.map(Layer.build(SqliteJournal.layer(options)), (services) => Context.get(services, Journal))
 
-/** A connection of a program that is none of ours. */
+/** Opens a plain connection to the file, as an unrelated application would. */
 const connect = (filename: string) =>
   Effect.acquireRelease(
     Effect.sync(() => new DatabaseSync(filename)),
@@ -34,57 +36,59 @@ const connect = (filename: string) =>
 
 const signal = (name: string) => ({ kind: "signal", name, payload: "1", at: 3000 }) as const
 
-it.effect("reads a run beside 1,000 signals by as many statements and rows as beside none", () =>
-  Effect.gen(function* () {
-    const journal = yield* open({ filename: yield* newFile })
-    const ids = ["none", "many"]
-    for (const id of ids) yield* journal.create(newRun(id))
-    const sending = () => journal.send({ workflow: "Order", id: "many" }, signal("Ping"))
-    yield* Effect.forEach(Array.from({ length: 1000 }), sending, { concurrency: "unbounded" })
-    let [asked, rows] = [0, 0]
-    const { all, get } = StatementSync.prototype
-    yield* Effect.acquireRelease(
-      Effect.sync(() => {
-        vi.spyOn(StatementSync.prototype, "all").mockImplementation(function (this: StatementSync, ...given) {
-          const found = Reflect.apply(all, this, given)
-          asked++
-          rows += found.length
-          return found
-        })
-        vi.spyOn(StatementSync.prototype, "get").mockImplementation(function (this: StatementSync, ...given) {
-          asked++
-          rows++
-          return Reflect.apply(get, this, given)
-        })
-      }),
-      () => Effect.sync(() => vi.restoreAllMocks())
-    )
-    /** What reading costs each run. */
-    const costs = <A>(read: (id: string) => Effect.Effect<A, unknown>) =>
-      Effect.forEach(ids, (id) =>
-        Effect.gen(function* () {
-          ;[asked, rows] = [0, 0]
-          yield* read(id)
-          return [asked, rows]
-        })
+it.effect(
+  "reading a run with 1,000 pending signals takes no more statements or rows than reading a run with none",
+  () =>
+    Effect.gen(function* () {
+      const journal = yield* open({ filename: yield* newFile })
+      const ids = ["none", "many"]
+      for (const id of ids) yield* journal.create(newRun(id))
+      const sending = () => journal.send({ workflow: "Order", id: "many" }, signal("Ping"))
+      yield* Effect.forEach(Array.from({ length: 1000 }), sending, { concurrency: "unbounded" })
+      let [asked, rows] = [0, 0]
+      const { all, get } = StatementSync.prototype
+      yield* Effect.acquireRelease(
+        Effect.sync(() => {
+          vi.spyOn(StatementSync.prototype, "all").mockImplementation(function (this: StatementSync, ...given) {
+            const found = Reflect.apply(all, this, given)
+            asked++
+            rows += found.length
+            return found
+          })
+          vi.spyOn(StatementSync.prototype, "get").mockImplementation(function (this: StatementSync, ...given) {
+            asked++
+            rows++
+            return Reflect.apply(get, this, given)
+          })
+        }),
+        () => Effect.sync(() => vi.restoreAllMocks())
       )
-    const [found, foundBesideMany] = yield* costs((id) => journal.find("Order", id))
-    expect(foundBesideMany).toEqual(found)
-    const [listed, listedBesideMany] = yield* costs((idPrefix) => journal.list({ idPrefix }, undefined, 9))
-    expect(listedBesideMany).toEqual(listed)
-    expect(found?.[0]).toBeGreaterThan(0)
-    expect(listed?.[0]).toBeGreaterThan(0)
-  })
+      /** Returns the number of statements and rows that `read` uses for each run. */
+      const costs = <A>(read: (id: string) => Effect.Effect<A, unknown>) =>
+        Effect.forEach(ids, (id) =>
+          Effect.gen(function* () {
+            ;[asked, rows] = [0, 0]
+            yield* read(id)
+            return [asked, rows]
+          })
+        )
+      const [found, foundBesideMany] = yield* costs((id) => journal.find("Order", id))
+      expect(foundBesideMany).toEqual(found)
+      const [listed, listedBesideMany] = yield* costs((idPrefix) => journal.list({ idPrefix }, undefined, 9))
+      expect(listedBesideMany).toEqual(listed)
+      expect(found?.[0]).toBeGreaterThan(0)
+      expect(listed?.[0]).toBeGreaterThan(0)
+    })
 )
 
-describe("another process", () => {
-  it.effect("sends signals to runs that the owner works on, which hears of them", () =>
+describe("several processes sharing a SQLite file", () => {
+  it.effect("the process that owns a run is notified of signals from another process, and reads them in order", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const owner = yield* open({ filename })
       const other = yield* begin({ filename })
-      const heard = yield* Latch.make()
-      yield* owner.own(() => heard.openUnsafe())
+      const notified = yield* Latch.make()
+      yield* owner.own(() => notified.openUnsafe())
       const { key } = yield* owner.create(newRun("o-1"))
       const names = Array.from({ length: 50 }, (_, n) => `signal ${n}`)
       const sending = Effect.forEach(names, (name) =>
@@ -93,18 +97,18 @@ describe("another process", () => {
       const working = Effect.forEach(names, (name, seq) => owner.commit({ run: key, seq, next: to(name) }))
       const [, committed] = yield* Effect.all([sending, working], { concurrency: 2 })
       expect(new Set(committed)).toEqual(new Set(["Written"]))
-      yield* heard.await
+      yield* notified.await
       expect((yield* owner.messagesSince(0)).map(({ name }) => name)).toEqual(names)
     })
   )
 
-  it.effect("goes on when the owner is killed, with all that it was told is written", () =>
+  it.effect("after the owner is killed, the next process recovers every transition that was acknowledged", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const owner = yield* begin({ filename })
       yield* owner.journal.own(() => {})
       const names = Array.from({ length: 20 }, (_, n) => `o-${n}`)
-      /** The last visit of each run that was committed. */
+      /** The sequence number of each run's last committed step. */
       const known = new Map<string, number>()
       const enough = yield* Latch.make()
       const work = (id: string) =>
@@ -136,10 +140,10 @@ describe("another process", () => {
     })
   )
 
-  it.effect("takes the place of an owner that has stopped, which writes nothing until its turn comes again", () =>
+  it.effect("a process takes over from a frozen owner, which cannot write again until it regains ownership", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
-      // With its long lease, this process does not take the turn back if the other one is slow.
+      // The long lease stops this process from taking ownership back if the other process is slow.
       const frozen = yield* begin({ filename, lease: "10 seconds" })
       yield* frozen.journal.own(() => {})
       const { key } = yield* frozen.journal.create(newRun("o-1"))
@@ -167,7 +171,7 @@ describe("another process", () => {
     })
   )
 
-  long.it.effect("takes the place of each further owner, too, while the first one is still stopped", () =>
+  long.it.effect("ownership can pass through several more processes while the original owner is still frozen", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const frozen = yield* begin({ filename, lease: "1 second" })
@@ -186,34 +190,36 @@ describe("another process", () => {
     })
   )
 
-  long.it.effect("takes the place of two owners that have stopped, which write nothing when they continue", () =>
-    Effect.gen(function* () {
-      const filename = yield* newFile
-      const options = { filename, lease: "300 millis" } as const
-      const journal = yield* open(options)
-      const { key } = yield* journal.create(newRun("o-1"))
-      const frozen = yield* Effect.replicateEffect(begin(options), 2, { concurrency: 2 })
-      for (const owner of frozen) {
-        yield* owner.journal.own(() => {})
-        expect(yield* owner.journal.take(served, 9000, 9)).toMatchObject([{ key }])
-        yield* owner.kill("SIGSTOP")
-      }
-      yield* journal.own(() => {})
-      expect(yield* journal.take(served, 9000, 9)).toMatchObject([{ key, recoveries: 2 }])
-      expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
-      // Other processes, also of earlier releases, find the lock of the owner under the name of its epoch.
-      const { epoch } = (yield* connect(filename)).prepare("select epoch from sluice_journal").get()!
-      const file = yield* connect(`${filename}-owner${Number(epoch) % 2}`)
-      expect(() => file.exec("begin exclusive")).toThrow("locked")
-      for (const owner of frozen) {
-        yield* owner.kill("SIGCONT")
-        yield* owner.lost.await
-        expect(yield* owner.journal.commit({ run: key, seq: 1, next: to("Refuse") })).toBe("Lost")
-      }
-    })
+  long.it.effect(
+    "a process takes over after two owners freeze in turn, and neither of them can write after resuming",
+    () =>
+      Effect.gen(function* () {
+        const filename = yield* newFile
+        const options = { filename, lease: "300 millis" } as const
+        const journal = yield* open(options)
+        const { key } = yield* journal.create(newRun("o-1"))
+        const frozen = yield* Effect.replicateEffect(begin(options), 2, { concurrency: 2 })
+        for (const owner of frozen) {
+          yield* owner.journal.own(() => {})
+          expect(yield* owner.journal.take(served, 9000, 9)).toMatchObject([{ key }])
+          yield* owner.kill("SIGSTOP")
+        }
+        yield* journal.own(() => {})
+        expect(yield* journal.take(served, 9000, 9)).toMatchObject([{ key, recoveries: 2 }])
+        expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+        // Other processes, including older releases, derive the name of the owner's lock file from the epoch.
+        const { epoch } = (yield* connect(filename)).prepare("select epoch from sluice_journal").get()!
+        const file = yield* connect(`${filename}-owner${Number(epoch) % 2}`)
+        expect(() => file.exec("begin exclusive")).toThrow("locked")
+        for (const owner of frozen) {
+          yield* owner.kill("SIGCONT")
+          yield* owner.lost.await
+          expect(yield* owner.journal.commit({ run: key, seq: 1, next: to("Refuse") })).toBe("Lost")
+        }
+      })
   )
 
-  it.effect("may keep the file locked for a while", () =>
+  it.effect("a write waits while another process briefly locks the file, and reads still work in the meantime", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const journal = yield* open({ filename })
@@ -227,7 +233,7 @@ describe("another process", () => {
     })
   )
 
-  it.effect("may keep it from being read while it repairs it", () =>
+  it.effect("a read is retried if the file is temporarily locked, as happens while another process recovers it", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const database = yield* Database.open(
@@ -236,7 +242,7 @@ describe("another process", () => {
         () => {}
       )
       const [one, other] = [yield* connect(filename), yield* connect(filename)]
-      /** Finds the file locked, which it is not any more then. SQLite says the same of all locks. */
+      /** Throws SQLite's "locked" error, which is the same for every kind of lock, and then releases the lock. */
       const findLocked = () => {
         one.exec("begin immediate")
         try {
@@ -250,7 +256,7 @@ describe("another process", () => {
     })
   )
 
-  it.effect("that keeps it locked for longer is told of to whoever wants to write", () =>
+  it.effect("a write fails with an explanation if another process keeps the file locked for five seconds", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const journal = yield* open({ filename })
@@ -267,7 +273,7 @@ describe("another process", () => {
   )
 })
 
-it.effect("what is read by several queries is as it is at one moment", () =>
+it.effect("all queries in one `read` see the same snapshot, even if another connection writes in between", () =>
   Effect.gen(function* () {
     const filename = yield* newFile
     const database = yield* Database.open(
@@ -276,35 +282,37 @@ it.effect("what is read by several queries is as it is at one moment", () =>
       () => {}
     )
     const other = yield* connect(filename)
-    const noted = () => database.db.prepare("select count(*) as count from sqlite_schema").get()
+    const countTables = () => database.db.prepare("select count(*) as count from sqlite_schema").get()
     const read = database.read(() => {
-      const before = noted()
+      const before = countTables()
       other.exec("create table written_meanwhile (n integer)")
-      return [before, noted()]
+      return [before, countTables()]
     })
     const [before, after] = yield* read
     expect(after).toEqual(before)
-    expect(yield* database.read(noted)).not.toEqual(before)
+    expect(yield* database.read(countTables)).not.toEqual(before)
   }).pipe(Effect.scoped)
 )
 
-describe("a file", () => {
-  it.effect("that is deleted or replaced takes nothing any more, until it is back", () =>
-    Effect.gen(function* () {
-      const filename = yield* newFile
-      const journal = yield* open({ filename })
-      yield* journal.create(newRun("o-1"))
-      renameSync(filename, `${filename}.old`)
-      const unavailable = { reason: `'${filename}' was deleted or replaced` }
-      expect(yield* Effect.flip(journal.create(newRun("o-2")))).toMatchObject(unavailable)
-      writeFileSync(filename, "")
-      expect(yield* Effect.flip(journal.find("Order", "o-1"))).toMatchObject(unavailable)
-      renameSync(`${filename}.old`, filename)
-      expect((yield* journal.create(newRun("o-2"))).isNew).toBe(true)
-    })
+describe("the journal's SQLite file", () => {
+  it.effect(
+    "reads and writes fail while the file is deleted or replaced, and work again once the original is back",
+    () =>
+      Effect.gen(function* () {
+        const filename = yield* newFile
+        const journal = yield* open({ filename })
+        yield* journal.create(newRun("o-1"))
+        renameSync(filename, `${filename}.old`)
+        const unavailable = { reason: `'${filename}' was deleted or replaced` }
+        expect(yield* Effect.flip(journal.create(newRun("o-2")))).toMatchObject(unavailable)
+        writeFileSync(filename, "")
+        expect(yield* Effect.flip(journal.find("Order", "o-1"))).toMatchObject(unavailable)
+        renameSync(`${filename}.old`, filename)
+        expect((yield* journal.create(newRun("o-2"))).isNew).toBe(true)
+      })
   )
 
-  it.effect("has the same owner for all who open it, by whichever links", () =>
+  it.effect("paths that reach the same file through symbolic links share one journal and one owner", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const links = `${filename}-links`
@@ -318,20 +326,20 @@ describe("a file", () => {
       expect(layers().size).toBe(1)
       const owner = yield* open({ filename: paths[0]! })
       expect(layers().size).toBe(1)
-      const heard = yield* Latch.make()
-      yield* owner.own(() => heard.openUnsafe())
+      const notified = yield* Latch.make()
+      yield* owner.own(() => notified.openUnsafe())
       yield* owner.create(newRun("o-1"))
       const other = yield* begin({ filename: paths[1]! })
       yield* other.journal.send({ workflow: "Order", id: "o-1" }, signal("Pay"))
-      yield* heard.await
-      // What stands beside a file is beside the file itself.
+      yield* notified.await
+      // The journal's auxiliary files are next to the real file, not next to the link.
       expect(readdirSync(links).sort()).toEqual(["nowhere.db", "orders.db"])
       const { reason } = yield* Effect.flip(open({ filename: `${links}/nowhere.db` }))
       expect(reason).toContain("missing' does not exist: create it")
     })
   )
 
-  it.effect("that a newer release has upgraded is left alone, unless that says who may still write", () =>
+  it.effect("a file upgraded by a newer release is rejected only if it no longer supports this release's format", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const journal = yield* open({ filename })
@@ -340,7 +348,7 @@ describe("a file", () => {
       const other = yield* connect(filename)
       const release = "insert or replace into sluice_note values ('oldest format that may write', ?)"
       other.exec("update sluice_journal set version = 99")
-      // What this release knows is in it.
+      // The newer format is still compatible with this release.
       expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
       other.exec("update sluice_journal set version = 100")
       other.prepare(release).run("99")
@@ -359,7 +367,7 @@ describe("a file", () => {
     })
   )
 
-  it.effect("can have tables of the program's own", () =>
+  it.effect("the file can also contain the application's own tables, even with names like `run` and `step`", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const program = yield* connect(filename)
@@ -369,7 +377,7 @@ describe("a file", () => {
     })
   )
 
-  it.live("is shared by the workflows of a program, each with a Layer of its own", () =>
+  it.live("two workflows can use the same file through separate `SqliteJournal.layer` calls", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const define = <const Name extends string>(name: Name) =>
@@ -388,7 +396,7 @@ describe("a file", () => {
     })
   )
 
-  it.effect("can be copied by SQLite while it is used, and the copy goes on with what was at work", () =>
+  it.effect("a copy made with `vacuum into` while the file is in use can resume the runs that were in progress", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const journal = yield* open({ filename })
@@ -405,7 +413,7 @@ describe("a file", () => {
   )
 })
 
-describe("a later Layer of a file", () => {
+describe("opening the same SQLite file twice in one process", () => {
   const codecWith = (secret: string, key?: string): SqliteJournal.Codec => ({
     key,
     encode: (text) => secret + btoa(text),
@@ -413,7 +421,7 @@ describe("a later Layer of a file", () => {
   })
   const [old, fresh] = [codecWith("old"), codecWith("fresh", "2")]
 
-  it.effect("shares the journal of the first one if it has no codec, or one with the same effect", () =>
+  it.effect("the second Layer reuses the first journal if it has no codec or an equivalent codec", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const first = SqliteJournal.layer({ filename, codec: old })
@@ -422,7 +430,7 @@ describe("a later Layer of a file", () => {
     })
   )
 
-  it.effect("uses another codec when the earlier Layer is closed", () =>
+  it.effect("the second Layer can use a different codec once the first Layer is closed", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const codecs = [undefined, old, [fresh, old], undefined] as const
@@ -440,11 +448,11 @@ describe("a later Layer of a file", () => {
   )
 
   it.effect.each([
-    ["none", undefined],
-    ["another secret", codecWith("older")],
-    ["another name of its key", codecWith("old", "1")],
-    ["a further key", [old, fresh]]
-  ] as const)("is refused with a codec while the file is open with %s", ([, codec]) =>
+    ["no codec", undefined],
+    ["a codec with a different secret", codecWith("older")],
+    ["a codec with a different key name", codecWith("old", "1")],
+    ["an additional codec", [old, fresh]]
+  ] as const)("a second Layer with a codec is rejected if the first Layer has %s", ([, codec]) =>
     Effect.gen(function* () {
       const filename = yield* newFile
       yield* open({ filename, codec })
@@ -456,31 +464,33 @@ describe("a later Layer of a file", () => {
   )
 })
 
-describe("a lease", () => {
-  it("that is no time is refused", () => {
+describe("the `lease` option", () => {
+  it("`SqliteJournal.layer` rejects a lease of zero", () => {
     expect(() => SqliteJournal.layer({ filename: "runs.db", lease: 0 })).toThrow(
       "lease must be a finite duration of at least a millisecond, not 0"
     )
   })
 })
 
-describe("a run that SQLite cannot keep", () => {
-  it.effect("is the mistake of whoever made it, and of nobody who writes at the same time", () =>
-    Effect.gen(function* () {
-      const journal = yield* open({ filename: yield* newFile })
-      const created = yield* Effect.forEach(
-        [1000, Number.NaN, 1000],
-        (startedAt, n) => Effect.exit(journal.create(newRun(`o-${n}`, { startedAt }))),
-        { concurrency: "unbounded" }
-      )
-      expect(created.map(Exit.isSuccess)).toEqual([true, false, true])
-      expect(created.map(Exit.hasDies)).toEqual([false, true, false])
-      expect((yield* journal.list({}, undefined, 9)).map(({ id }) => id)).toEqual(["o-2", "o-0"])
-    })
+describe("runs that SQLite cannot store", () => {
+  it.effect(
+    "creating a run with an invalid value is a defect for that caller only, and concurrent writes still succeed",
+    () =>
+      Effect.gen(function* () {
+        const journal = yield* open({ filename: yield* newFile })
+        const created = yield* Effect.forEach(
+          [1000, Number.NaN, 1000],
+          (startedAt, n) => Effect.exit(journal.create(newRun(`o-${n}`, { startedAt }))),
+          { concurrency: "unbounded" }
+        )
+        expect(created.map(Exit.isSuccess)).toEqual([true, false, true])
+        expect(created.map(Exit.hasDies)).toEqual([false, true, false])
+        expect((yield* journal.list({}, undefined, 9)).map(({ id }) => id)).toEqual(["o-2", "o-0"])
+      })
   )
 })
 
-it.effect("many runs are counted, a page at a time", () =>
+it.effect("`counts` is correct for 25,000 runs, which span several pages, and respects a limit or state filter", () =>
   Effect.gen(function* () {
     const filename = yield* newFile
     const journal = yield* open({ filename })
@@ -495,9 +505,12 @@ it.effect("many runs are counted, a page at a time", () =>
   })
 )
 
-describe("every query", () => {
-  /** Work that SQLite would do for a query besides finding rows by an index. Groups are of one page of rows: they may need a tree. */
-  const detours = (db: DatabaseSync, sql: string) =>
+describe("SQLite query plans", () => {
+  /**
+   * Returns the table scans and temporary sorts in a query's plan. `GROUP BY` may use a temporary tree, because it only
+   * groups one page of rows.
+   */
+  const scansAndSorts = (db: DatabaseSync, sql: string) =>
     db
       .prepare(`explain query plan ${sql}`)
       .all()
@@ -514,21 +527,21 @@ describe("every query", () => {
     return yield* connect(filename)
   })
 
-  it.effect("finds its rows by an index, in their order", () =>
+  it.effect("every statement uses an index, with no table scan or extra sort", () =>
     Effect.gen(function* () {
       const db = yield* tables
-      for (const [name, sql] of Object.entries(statements)) expect([name, ...detours(db, sql)]).toEqual([name])
+      for (const [name, sql] of Object.entries(statements)) expect([name, ...scansAndSorts(db, sql)]).toEqual([name])
     })
   )
 
-  it.effect("of a list does so for each filter", () =>
+  it.effect("listing runs uses an index for every kind of filter, with no table scan or extra sort", () =>
     Effect.gen(function* () {
       const db = yield* tables
-      /** The queries of a list that make detours, and these. */
-      const detoursOf = (filter: RunFilter) => {
+      /** Returns the scans and sorts in all queries that list runs with this filter. */
+      const scansAndSortsForFilter = (filter: RunFilter) => {
         const found: Array<string> = []
         const prepare: DatabaseSync["prepare"] = (sql) => {
-          found.push(...detours(db, sql))
+          found.push(...scansAndSorts(db, sql))
           return db.prepare(sql)
         }
         listKeys({ prepare }, { workflow: "Order", ...filter }, 100, 10)
@@ -543,7 +556,7 @@ describe("every query", () => {
         { tags: { customer: "c-7" } },
         { tags: { customer: "c-7", region: "eu" }, statuses: ["waiting"], place: "Charge" }
       ]
-      for (const filter of filters) expect([filter, ...detoursOf(filter)]).toEqual([filter])
+      for (const filter of filters) expect([filter, ...scansAndSortsForFilter(filter)]).toEqual([filter])
     })
   )
 })

@@ -1,4 +1,7 @@
-/** Runs that are an item of a storage, as a browser has it: they are where they were after a reload. */
+/**
+ * Tests journals kept in browser storage such as `localStorage`, whose runs continue where they were after a page
+ * reload.
+ */
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { assert, describe, it, layer } from "@effect/vitest"
@@ -15,13 +18,13 @@ import { Form, formWith } from "./form.ts"
 /** The storage of a browser, which outlives its pages. */
 class Browser {
   readonly texts = new Map<string, string>()
-  /** Number of characters that it has room for. */
+  /** The storage's capacity, in characters. */
   room = Number.POSITIVE_INFINITY
-  /** What the present page has undone. */
+  /** The ids of the runs that the current page has compensated. */
   released: Array<string> = []
   private page = 0
 
-  /** Loads the page. The one before does nothing any more, and was not told. */
+  /** Loads a new page. The previous page gets no warning, and its writes are ignored from now on. */
   load<A, E>(program: Effect.Effect<A, E, Form | Scope.Scope>) {
     this.released = []
     const live = Durable.layer(formWith(this.released)).pipe(Layer.provide(this.journal()))
@@ -49,8 +52,8 @@ class Browser {
 
 const fork = Form.fork({ name: "" }, { id: "form" })
 
-describe("a form", () => {
-  it.effect("is where it was after a reload, with its store and its deadline", () =>
+describe("a form workflow in browser storage", () => {
+  it.effect("a run keeps its state, payload and deadline across page reloads", () =>
     Effect.gen(function* () {
       const browser = new Browser()
       yield* browser.load(
@@ -82,7 +85,7 @@ describe("a form", () => {
     }).pipe(Effect.scoped)
   )
 
-  it.effect("is sent after a reload, with what its store has counted", () =>
+  it.effect("a run keeps the values in its store across page reloads", () =>
     Effect.gen(function* () {
       const browser = new Browser()
       const rename = Effect.gen(function* () {
@@ -102,7 +105,7 @@ describe("a form", () => {
     }).pipe(Effect.scoped)
   )
 
-  it.effect("waits while the storage is full, and goes on when there is room", () =>
+  it.effect("while the storage is full, new starts fail and an existing run waits until there is space again", () =>
     Effect.gen(function* () {
       const browser = new Browser()
       yield* browser.load(
@@ -113,7 +116,7 @@ describe("a form", () => {
           const refused = yield* Effect.flip(Durable.start(Form, { name: "another" }, { id: "other" }))
           assert.match(String(refused), /'form' cannot be written to the storage, which may be full.*QuotaExceeded/)
           assert.strictEqual((yield* Effect.flip(Durable.get(Form, "other")))._tag, "RunNotFound")
-          // Its time is up, which cannot be written.
+          // The run's timer fires, but the transition cannot be stored.
           yield* TestClock.adjust("2 hours")
           assert.strictEqual((yield* run.snapshot).state, "Edit")
           browser.room = Number.POSITIVE_INFINITY
@@ -126,36 +129,38 @@ describe("a form", () => {
   )
 })
 
-it.effect("a run that was at work before a reload goes on as soon as the storage, which was full then, has room", () =>
-  Effect.gen(function* () {
-    class Upload extends Workflow.define("Upload")
-      .state("Send", Schema.Void, ["Sent"])
-      .exit("Sent", Schema.Void)
-      .start("Send") {}
-    const browser = new Browser()
-    const load = (sending: Effect.Effect<void>) =>
-      Effect.gen(function* () {
-        const upload = Upload.implement({ Send: ({ to }) => Effect.as(sending, to.Sent()) })
-        const live = Layer.provide(Durable.layer(upload), browser.journal())
-        return yield* Layer.buildWithScope(live, yield* Scope.make())
-      })
-    const first = yield* load(Effect.never)
-    yield* TestClock.adjust(1)
-    yield* Effect.provideContext(Durable.start(Upload, undefined, { id: "u-1" }), first)
-    yield* TestClock.adjust(1)
-    browser.room = 0
-    const second = yield* load(Effect.void)
-    const status = Effect.map(Effect.provideContext(Durable.get(Upload, "u-1"), second), ({ status }) => status)
-    yield* TestClock.adjust("1 minute")
-    assert.strictEqual(yield* status, "running")
-    browser.room = Number.POSITIVE_INFINITY
-    yield* TestClock.adjust("2 seconds")
-    assert.strictEqual(yield* status, "done")
-  })
+it.effect(
+  "a run interrupted by a reload cannot resume while the storage is full, but resumes as soon as there is space",
+  () =>
+    Effect.gen(function* () {
+      class Upload extends Workflow.define("Upload")
+        .state("Send", Schema.Void, ["Sent"])
+        .exit("Sent", Schema.Void)
+        .start("Send") {}
+      const browser = new Browser()
+      const load = (sending: Effect.Effect<void>) =>
+        Effect.gen(function* () {
+          const upload = Upload.implement({ Send: ({ to }) => Effect.as(sending, to.Sent()) })
+          const live = Layer.provide(Durable.layer(upload), browser.journal())
+          return yield* Layer.buildWithScope(live, yield* Scope.make())
+        })
+      const first = yield* load(Effect.never)
+      yield* TestClock.adjust(1)
+      yield* Effect.provideContext(Durable.start(Upload, undefined, { id: "u-1" }), first)
+      yield* TestClock.adjust(1)
+      browser.room = 0
+      const second = yield* load(Effect.void)
+      const status = Effect.map(Effect.provideContext(Durable.get(Upload, "u-1"), second), ({ status }) => status)
+      yield* TestClock.adjust("1 minute")
+      assert.strictEqual(yield* status, "running")
+      browser.room = Number.POSITIVE_INFINITY
+      yield* TestClock.adjust("2 seconds")
+      assert.strictEqual(yield* status, "done")
+    })
 )
 
-describe("an item of a storage", () => {
-  it.effect("that an earlier release has written is continued", () =>
+describe("the journal's entry in browser storage", () => {
+  it.effect("a run stored in format 1 by an earlier release can be resumed", () =>
     Effect.gen(function* () {
       const browser = new Browser()
       browser.texts.set("form", readFileSync(new URL("../formats/storage-1.json", import.meta.url), "utf8"))
@@ -172,35 +177,37 @@ describe("an item of a storage", () => {
     }).pipe(Effect.scoped)
   )
 
-  it.effect("of format 2 is continued with its appends, its stream and the signal that starts the next run", () =>
-    Effect.gen(function* () {
-      const { Chat, live } = chats
-      const browser = new Browser()
-      browser.texts.set("form", readFileSync(new URL("../formats/storage-2.json", import.meta.url), "utf8"))
-      yield* TestClock.setTime(Date.parse("2027-01-01"))
-      const close = Effect.andThen(Durable.signal(Chat, "c", { signal: "Close" }), TestClock.adjust(1))
-      const found = yield* Effect.gen(function* () {
-        yield* close
-        yield* close
-        return yield* Effect.forEach(yield* Durable.list(Chat), ({ id }) =>
-          Effect.gen(function* () {
-            const entries = yield* Stream.runCollect(Durable.stream(Chat, id))
-            return [
-              (yield* Durable.wait(Chat, id)).payload,
-              ...entries.flatMap((one) => ("payload" in one ? one.payload : []))
-            ]
-          })
-        )
-      }).pipe(Effect.provide(Layer.provide(live, browser.journal())))
-      assert.deepStrictEqual(found, [
-        ["again.", "again."],
-        ["one two three.", "one", "two", "three."]
-      ])
-    })
+  it.effect(
+    "a run stored in format 2 resumes with its list, its stream and a pending signal that starts the next run",
+    () =>
+      Effect.gen(function* () {
+        const { Chat, live } = chats
+        const browser = new Browser()
+        browser.texts.set("form", readFileSync(new URL("../formats/storage-2.json", import.meta.url), "utf8"))
+        yield* TestClock.setTime(Date.parse("2027-01-01"))
+        const close = Effect.andThen(Durable.signal(Chat, "c", { signal: "Close" }), TestClock.adjust(1))
+        const found = yield* Effect.gen(function* () {
+          yield* close
+          yield* close
+          return yield* Effect.forEach(yield* Durable.list(Chat), ({ id }) =>
+            Effect.gen(function* () {
+              const entries = yield* Stream.runCollect(Durable.stream(Chat, id))
+              return [
+                (yield* Durable.wait(Chat, id)).payload,
+                ...entries.flatMap((one) => ("payload" in one ? one.payload : []))
+              ]
+            })
+          )
+        }).pipe(Effect.provide(Layer.provide(live, browser.journal())))
+        assert.deepStrictEqual(found, [
+          ["again.", "again."],
+          ["one two three.", "one", "two", "three."]
+        ])
+      })
   )
 
   it.effect.each(["{", "[]", "null", '{"format":1}', '{"format":99,"runs":[]}'])(
-    "is left alone if it is no journal: %s",
+    "an entry that is not a valid journal (%s) causes an error and is not overwritten",
     (text) =>
       Effect.gen(function* () {
         const browser = new Browser()
@@ -215,7 +222,7 @@ describe("an item of a storage", () => {
       }).pipe(Effect.scoped)
   )
 
-  it.effect("is shared by all who open it in a page", () =>
+  it.effect("Layers in the same page that open the same entry see the same runs", () =>
     Effect.gen(function* () {
       const texts = new Map<string, string>()
       const storage: MemoryJournal.TextStorage = {
@@ -267,8 +274,8 @@ const add = Counter.signal("c", "Add", 1)
 const total = Effect.map(Durable.get(Counter, "c"), (run) => run.state === "Count" && run.payload.total)
 const statusOfCounter = Effect.map(Durable.get(Counter, "c"), ({ status }) => status)
 
-describe("pages without Web Locks", () => {
-  it.effect("see the changes of each other, and the one that is used executes", () =>
+describe("several pages sharing storage without Web Locks", () => {
+  it.effect("each page sees the other page's changes, and signals sent from either page are processed", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       const [first, second] = [yield* shared.load(), yield* shared.load()]
@@ -280,7 +287,7 @@ describe("pages without Web Locks", () => {
     })
   )
 
-  it.effect("write no step after they have lost their turn", () =>
+  it.effect("a page cannot store the result of a step after another page has taken over the run", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       const first = yield* shared.load({}, Effect.sleep("1 second"))
@@ -291,7 +298,7 @@ describe("pages without Web Locks", () => {
     })
   )
 
-  it.effect("do not bring back an item that was removed", () =>
+  it.effect("runs do not reappear after the storage entry has been removed", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       const page = yield* shared.load()
@@ -305,8 +312,8 @@ describe("pages without Web Locks", () => {
   )
 })
 
-describe("a full storage", () => {
-  it.effect("does not stop a run with `keep`", () =>
+describe("running out of browser storage", () => {
+  it.effect("`keep` trims a run's history so that a long run fits in a small storage", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       shared.room = 70_000
@@ -317,7 +324,7 @@ describe("a full storage", () => {
     })
   )
 
-  it.effect("is not reached with `keep` on pages that live for two seconds", () =>
+  it.effect("`keep` trims a run's history even if each page is open for only two seconds", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       for (let n = 0; n < 5; n++) {
@@ -331,56 +338,60 @@ describe("a full storage", () => {
     })
   )
 
-  it.effect.each([0, 4])("is freed by the cancellation of a run with %i earlier steps and one without room", (steps) =>
-    Effect.gen(function* () {
-      const shared = new Shared()
-      const page = yield* shared.load()
-      yield* page(count())
-      for (let n = 0; n < steps; n++) yield* page(add)
-      shared.room = shared.text!.length + 300
-      yield* page(add)
-      assert.strictEqual(yield* page(total), steps)
-      yield* page(Durable.cancel(Counter, "c"))
-      yield* TestClock.adjust("2 seconds")
-      assert.strictEqual(yield* page(statusOfCounter), "cancelled")
-      yield* page(count("next"))
-      assert.strictEqual((yield* page(Durable.get(Counter, "next"))).status, "waiting")
-    })
-  )
-
-  it.effect.each(["room", "no compensation"])("keeps a rollback waiting for the result of its step, until %s", (way) =>
-    Effect.gen(function* () {
-      class Booking extends Workflow.define("Booking")
-        .failure(CompensationFailed)
-        .state("Book", Schema.Void, ["Hold"])
-        .exit("Held", Schema.Void)
-        .state("Hold", Schema.String, ["Held"])
-        .start("Book") {}
-      const browser = new Browser()
-      browser.room = 10_000
-      const booking = Booking.implement({
-        Book: Booking.task("Book", ({ to }) => to.Hold("x".repeat(20_000))).compensate({
-          Hold: ({ run }) => void browser.released.push(run.id)
-        }),
-        Hold: ({ to }) => Effect.as(Effect.never, to.Held())
+  it.effect.each([0, 4])(
+    "cancelling a run with %i stored steps frees space, even though its next step did not fit",
+    (steps) =>
+      Effect.gen(function* () {
+        const shared = new Shared()
+        const page = yield* shared.load()
+        yield* page(count())
+        for (let n = 0; n < steps; n++) yield* page(add)
+        shared.room = shared.text!.length + 300
+        yield* page(add)
+        assert.strictEqual(yield* page(total), steps)
+        yield* page(Durable.cancel(Counter, "c"))
+        yield* TestClock.adjust("2 seconds")
+        assert.strictEqual(yield* page(statusOfCounter), "cancelled")
+        yield* page(count("next"))
+        assert.strictEqual((yield* page(Durable.get(Counter, "next"))).status, "waiting")
       })
-      const live = Layer.provide(Durable.layer(booking), browser.journal())
-      const services = yield* Layer.buildWithScope(live, yield* Scope.make())
-      yield* Effect.gen(function* () {
-        yield* Durable.start(Booking, undefined, { id: "b" })
-        yield* TestClock.adjust("1 second")
-        yield* Durable.cancel(Booking, "b")
-        yield* TestClock.adjust("3 seconds")
-        if (way === "room") browser.room = Number.POSITIVE_INFINITY
-        else yield* Durable.cancel(Booking, "b", { compensate: false })
-        yield* TestClock.adjust("3 seconds")
-        assert.strictEqual((yield* Durable.get(Booking, "b")).status, "cancelled")
-        assert.deepStrictEqual(browser.released, way === "room" ? ["b"] : [])
-      }).pipe(Effect.provideContext(services))
-    })
   )
 
-  it.effect("has room for a cancellation after it has refused the smallest signal", () =>
+  it.effect.each(["room", "no compensation"])(
+    "if a cancelled run's step result does not fit, the rollback waits until there is space or compensation is skipped (%s)",
+    (way) =>
+      Effect.gen(function* () {
+        class Booking extends Workflow.define("Booking")
+          .failure(CompensationFailed)
+          .state("Book", Schema.Void, ["Hold"])
+          .exit("Held", Schema.Void)
+          .state("Hold", Schema.String, ["Held"])
+          .start("Book") {}
+        const browser = new Browser()
+        browser.room = 10_000
+        const booking = Booking.implement({
+          Book: Booking.task("Book", ({ to }) => to.Hold("x".repeat(20_000))).compensate({
+            Hold: ({ run }) => void browser.released.push(run.id)
+          }),
+          Hold: ({ to }) => Effect.as(Effect.never, to.Held())
+        })
+        const live = Layer.provide(Durable.layer(booking), browser.journal())
+        const services = yield* Layer.buildWithScope(live, yield* Scope.make())
+        yield* Effect.gen(function* () {
+          yield* Durable.start(Booking, undefined, { id: "b" })
+          yield* TestClock.adjust("1 second")
+          yield* Durable.cancel(Booking, "b")
+          yield* TestClock.adjust("3 seconds")
+          if (way === "room") browser.room = Number.POSITIVE_INFINITY
+          else yield* Durable.cancel(Booking, "b", { compensate: false })
+          yield* TestClock.adjust("3 seconds")
+          assert.strictEqual((yield* Durable.get(Booking, "b")).status, "cancelled")
+          assert.deepStrictEqual(browser.released, way === "room" ? ["b"] : [])
+        }).pipe(Effect.provideContext(services))
+      })
+  )
+
+  it.effect("a run can still be cancelled when the storage is too full to accept even a small signal", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       const page = yield* shared.load()
@@ -394,7 +405,7 @@ describe("a full storage", () => {
 })
 
 layer(Chrome.layer, { excludeTestServices: true })("in a real browser", (it) => {
-  it.effect("a form is where it was after a reload", () =>
+  it.effect("a form's run keeps its state and payload after the page is reloaded", () =>
     Effect.gen(function* () {
       const script = yield* Effect.promise(() => bundleForBrowser(fileURLToPath(new URL("tab.ts", import.meta.url))))
       assert.deepStrictEqual(script.imports, [])

@@ -1,4 +1,4 @@
-/** Script of a page that shows a form, and keeps it in its storage. `stored.test.ts` bundles it. */
+/** The script of a page that shows a form and keeps its run in `localStorage`, bundled by `stored.system.test.ts`. */
 import { Effect, Layer, Stream } from "effect"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"

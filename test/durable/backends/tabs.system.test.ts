@@ -1,4 +1,4 @@
-/** Several tabs of Chromium on one storage. */
+/** Tests several Chromium tabs that share one storage. */
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { fileURLToPath } from "node:url"
@@ -23,7 +23,7 @@ const serve = Effect.acquireRelease(
   (server) => Effect.sync(() => server.close().closeAllConnections())
 )
 
-/** Controls a page through the protocol of Chromium: Playwright does not follow a page into the back/forward cache. */
+/** Controls a page through the DevTools protocol, because Playwright loses track of pages in the back/forward cache. */
 const control = async (page: Page) => {
   const session = await page.context().newCDPSession(page)
   const run = async (expression: string): Promise<unknown> => {
@@ -123,39 +123,49 @@ const openWindow = (host: string, opening: string) =>
   )
 
 layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) => {
-  it.effect("two tabs that signal at the same time lose no signal", () => addSideBySide(2, 30))
-  it.effect("one tab executes the starts of all, and the next one when it closes", () =>
+  it.effect("no signal is lost when two tabs send signals concurrently", () => addSideBySide(2, 30))
+  it.effect("one tab executes the runs that any tab starts, and another tab takes over when that tab closes", () =>
     takeOver(({ page }) => page.close())
   )
-  longOf(it).effect("a page that returns from the cache continues with what the next page has written", () =>
+  longOf(it).effect("a page restored from the back/forward cache sees the changes that the following page made", () =>
     goBack({})
   )
-  longOf(it).effect("a window with a copy of sessionStorage repeats no step", () =>
-    openWindow("localhost", "void window.open(location.href)")
+  longOf(it).effect(
+    "a window opened with a copy of `sessionStorage` does not repeat the original window's running step",
+    () => openWindow("localhost", "void window.open(location.href)")
   )
-  longOf(it).effect("tabs without Web Locks warn, and take turns", () =>
+  longOf(it).effect("without Web Locks, tabs log a warning, and one tab still takes over when the other closes", () =>
     takeOver(({ page }) => page.close(), "tabs.test")
   )
 
   if (!isLong) return
-  it.effect("four tabs that signal at the same time lose no signal", () => addSideBySide(4, 150))
-  it.effect("the next tab executes when the first one goes into the cache", () => takeOver(goElsewhere))
-  it.effect("the next tab executes when the first one receives `freeze`", () =>
+  it.effect("no signal is lost when four tabs send signals concurrently", () => addSideBySide(4, 150))
+  it.effect("another tab takes over the runs when the executing tab enters the back/forward cache", () =>
+    takeOver(goElsewhere)
+  )
+  it.effect("another tab takes over the runs when the executing tab receives a `freeze` event", () =>
     takeOver(({ run }) => run("document.dispatchEvent(new Event('freeze'))"))
   )
-  it.effect("the next tab executes when the first one crashes", () =>
+  it.effect("another tab takes over the runs when the executing tab crashes", () =>
     takeOver(({ page, session }) => Promise.any([page.waitForEvent("crash"), session.send("Page.crash")]))
   )
-  it.effect("the Back button works with sessionStorage", () => goBack({ query: "?session" }))
-  it.effect("the Back button works without Web Locks", () => goBack({ host: "tabs.test" }))
-  it.effect("the Back button works if the page is loaded again", () => goBack({}, false))
-  it.effect("a copy without an opener repeats no step", () =>
-    openWindow("localhost", "window.open(location.href).opener = null")
+  it.effect("with `sessionStorage`, runs continue with their latest data after the user presses Back", () =>
+    goBack({ query: "?session" })
   )
-  it.effect("a copy without Web Locks repeats no step", () =>
+  it.effect("without Web Locks, runs continue with their latest data after the user presses Back", () =>
+    goBack({ host: "tabs.test" })
+  )
+  it.effect("runs continue with their latest data when pressing Back reloads the page instead of restoring it", () =>
+    goBack({}, false)
+  )
+  it.effect(
+    "a window with a copy of `sessionStorage` does not repeat a running step, even if its `opener` is null",
+    () => openWindow("localhost", "window.open(location.href).opener = null")
+  )
+  it.effect("a window with a copy of `sessionStorage` does not repeat a running step, even without Web Locks", () =>
     openWindow("tabs.test", "void window.open(location.href)")
   )
-  it.effect("a reload is not taken for a copy", () =>
+  it.effect("a reloaded tab resumes its runs instead of being mistaken for a duplicated tab", () =>
     withTabs(
       async (newTab) => {
         const tab = await newTab()
@@ -166,7 +176,7 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
       { query: "?session" }
     )
   )
-  it.effect("a cancellation frees a full storage", () =>
+  it.effect("cancelling a large run frees space when `localStorage` is full", () =>
     withTabs(async (newTab) => {
       const tab = await newTab()
       await tab.run("tab.count(1_000_000).then(() => tab.add(8))")

@@ -1,11 +1,13 @@
-/** Values that statements of a `SqlClient` on the file of a journal are given: each is in its column, or refused. */
+/**
+ * Tests how `SqliteJournal.sqlClient` binds parameters: each value either ends up in the right column or is rejected.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { SqlClient } from "effect/sql"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { newFile } from "../files.ts"
 
-/** Gives a program a client, and a table of three columns. */
+/** Runs `program` with a client for a new file that has a three-column table. */
 const withTable = <A, E>(program: (sql: SqlClient.SqlClient) => Effect.Effect<A, E>) =>
   Effect.gen(function* () {
     const filename = yield* newFile
@@ -15,7 +17,10 @@ const withTable = <A, E>(program: (sql: SqlClient.SqlClient) => Effect.Effect<A,
     return yield* Effect.provide(inTable, SqliteJournal.sqlClient({ filename }))
   })
 
-/** The columns of a row that has a value in each place, and a text in the two others. */
+/**
+ * Inserts `value` into each of the three columns in turn, with strings in the other two, and returns what was stored
+ * each time.
+ */
 const columns = (sql: SqlClient.SqlClient, value: unknown) =>
   Effect.forEach([0, 1, 2], (place) =>
     Effect.gen(function* () {
@@ -30,7 +35,7 @@ const columns = (sql: SqlClient.SqlClient, value: unknown) =>
     })
   )
 
-it.effect("a value is written into its column, wherever it is in the list", () =>
+it.effect("dates, booleans, nulls, bigints and bytes are stored in the right column, at any parameter position", () =>
   withTable((sql) =>
     Effect.gen(function* () {
       const values: ReadonlyArray<readonly [given: unknown, written: unknown]> = [
@@ -49,7 +54,7 @@ it.effect("a value is written into its column, wherever it is in the list", () =
   )
 )
 
-it.effect("any other value is refused with its place, and never with what it holds", () =>
+it.effect("an unsupported parameter is rejected with its position and type, without revealing its contents", () =>
   withTable((sql) =>
     Effect.gen(function* () {
       const values: ReadonlyArray<readonly [given: unknown, type: string]> = [
@@ -80,7 +85,7 @@ it.effect("any other value is refused with its place, and never with what it hol
   )
 )
 
-it.effect("an integer that is too large for a number is read as it was written", () =>
+it.effect("an integer too large for a JavaScript number is read back exactly when `SafeIntegers` is on", () =>
   withTable((sql) =>
     Effect.gen(function* () {
       yield* sql`insert into orders (a) values (${2n ** 60n})`
@@ -90,7 +95,7 @@ it.effect("an integer that is too large for a number is read as it was written",
   )
 )
 
-it.effect("parameters can have names", () =>
+it.effect("a statement can mix named and positional parameters", () =>
   withTable((sql) =>
     Effect.gen(function* () {
       yield* sql.unsafe("insert into orders values (:at, $item, ?)", [{ at: new Date(0), item: "lamp" }, true])

@@ -15,12 +15,12 @@ const expected = readFileSync(join(import.meta.dirname, "blocks/continued.txt"),
   .trimEnd()
   .split("\n")
 
-describe("runs that 0.3.0 left blocked or waiting at a shared rate continue under the same keys", () => {
+describe("runs that 0.3.0 left blocked or waiting for a shared rate limit", () => {
   const server = serverOfTests()
   it.live.each([
     ["SQLite", inFile(stored, age)],
     ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)("in %s", ([, copy]) =>
+  ] as const)("the runs resume in %s with the same idempotency keys that 0.3.0 would use", ([, copy]) =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(continuedBy(resume), yield* copy)).toEqual(expected)
     }).pipe(Effect.scoped)

@@ -1,4 +1,4 @@
-/** Stored summaries of joins stay readable, and a run continues beside them. */
+/** Checks that stored join summaries stay readable, and that their runs can resume. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
@@ -16,16 +16,18 @@ const outcomes = Effect.map(Durable.history(Tour, "t", { joins: true }), (visits
 )
 
 it.live.each([
-  ["a file", inFile(stored, "1 day")],
-  ["a server", Effect.suspend(() => inServer(stored, "1 day", server().url))]
-] as const)("the summaries in %s are read, and the last one is completed when its run continues", ([, copy]) =>
-  Effect.gen(function* () {
-    const asked = ["air succeeded x1", "rail failed x2 strike", "road interrupted x1"]
-    const continued = Effect.gen(function* () {
-      expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote running x1"]])
-      yield* Effect.andThen(Tour.signal("t", "Vote"), Durable.wait(Tour, "t"))
-      expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote succeeded x1"], undefined])
-    })
-    yield* Effect.provide(continued, Layer.provide(tours, yield* copy))
-  }).pipe(Effect.scoped)
+  ["SQLite", inFile(stored, "1 day")],
+  ["PostgreSQL", Effect.suspend(() => inServer(stored, "1 day", server().url))]
+] as const)(
+  "join summaries stored in %s stay readable, and an unfinished summary is completed when its run resumes",
+  ([, copy]) =>
+    Effect.gen(function* () {
+      const asked = ["air succeeded x1", "rail failed x2 strike", "road interrupted x1"]
+      const continued = Effect.gen(function* () {
+        expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote running x1"]])
+        yield* Effect.andThen(Tour.signal("t", "Vote"), Durable.wait(Tour, "t"))
+        expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote succeeded x1"], undefined])
+      })
+      yield* Effect.provide(continued, Layer.provide(tours, yield* copy))
+    }).pipe(Effect.scoped)
 )

@@ -1,4 +1,4 @@
-/** Runs of 0.2.0 and 0.3.0 whose next step depends on a mark of format 7. */
+/** Tests runs stored by 0.2.0 and 0.3.0 whose next step depends on a marker that format 7 stores. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
@@ -17,7 +17,7 @@ const storedBy030: Stored = { name: "format-7-0.3.0-marks", written: "2026-12-29
 const age = "25 days"
 const continued = continuedBy(resume)
 
-/** What fd202bc2 does when it continues these runs. */
+/** What 0.2.0 does when it resumes these runs. */
 const expected = readFileSync(join(import.meta.dirname, "marks/continued.txt"), "utf8")
   .trimEnd()
   .split("\n")
@@ -25,24 +25,28 @@ const expected = readFileSync(join(import.meta.dirname, "marks/continued.txt"), 
 describe.each([
   { stored, asTexts },
   { stored: storedBy030, asTexts: storedBy030 }
-])("the runs of $stored.name keep their keys, or are blocked before a second payment", ({ asTexts, stored }) => {
+])("runs stored in the fixture $stored.name", ({ asTexts, stored }) => {
   const server = serverOfTests()
   it.live.each([
-    ["a file", inFile(stored, age)],
-    ["a server", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)("in %s", ([, copy]) =>
-    Effect.gen(function* () {
-      expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
-    }).pipe(Effect.scoped)
+    ["SQLite", inFile(stored, age)],
+    ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
+  ] as const)(
+    "in %s, each run resumes with its original idempotency keys, or is blocked before it could pay twice",
+    ([, copy]) =>
+      Effect.gen(function* () {
+        expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
+      }).pipe(Effect.scoped)
   )
 
-  it.live("in browser storage", () =>
-    Effect.gen(function* () {
-      expect(yield* Effect.provide(continued, inStorage(textOf(asTexts, age, "storage")))).toEqual(expected)
-    })
+  it.live(
+    "in browser storage, each run resumes with its original idempotency keys, or is blocked before it could pay twice",
+    () =>
+      Effect.gen(function* () {
+        expect(yield* Effect.provide(continued, inStorage(textOf(asTexts, age, "storage")))).toEqual(expected)
+      })
   )
 
-  it("in a Durable Object", async () => {
+  it("in a Durable Object, each run resumes with its original idempotency keys, or is blocked before it could pay twice", async () => {
     await using object = await startObject()
     await object.call("query", textOf(asTexts, age, "object.sql"))
     expect(await object.call("continueMarks")).toEqual(expected)
@@ -59,7 +63,7 @@ it.live.each([
   "moving signals",
   "signals behind",
   "endedWithCaller"
-])("the runs continue otherwise without the mark %s", (mark) =>
+])("removing the stored marker %s changes how the runs resume, which shows that the fixture covers it", (mark) =>
   Effect.gen(function* () {
     const filename = yield* copyOf(stored, age)
     const db = new DatabaseSync(filename)

@@ -1,4 +1,7 @@
-/** Runs of e4a4cf55, 0.2.0 and 0.3.0 that hold each name that e4a4cf55 stores, and each form of a key. */
+/**
+ * Tests runs stored by 0.1.0c, 0.2.0 and 0.3.0 that contain every name that 0.1.0c stores, and every form of
+ * idempotency key.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
@@ -27,34 +30,32 @@ const age = "25 days"
 const continued = continuedBy(resume)
 
 /**
- * What e4a4cf55 does when it continues these runs, except where it repeats work under another key. It had named the items of the lists `extra`
- * and `reordered` as they were passed. Where it has not stored such an item, nothing can find that name, and the run is blocked. So are the
- * repairs whose results differ after a retry, until an operator decides.
+ * The expected output is what 0.1.0c does when it resumes these runs, except where it would repeat work under a
+ * different key. That release named the items of the lists `extra` and `reordered` by their values as passed in. If it
+ * did not store such an item, the name cannot be recovered, so the run is blocked. Repairs whose results differ after a
+ * retry are also blocked until an operator decides.
  */
 const format6 = { ...stored, ledger: "names/continued.txt" }
 
-/** The same runs as fd202bc2 has left them, and what it does when it continues them. */
+/** The same runs as stored by 0.2.0, and what that release does when it resumes them. */
 const format7 = { name: "format-7-names", written: "2026-12-28T19:04:40Z", ledger: "names/continued-7.txt" }
 
 const storedBy030 = { ...format7, name: "format-7-0.3.0-names", written: "2026-12-29T10:17:22Z" }
 
-describe.each([format6, format7, storedBy030])(
-  "the runs of $name continue under the keys that the external service knows",
-  (stored) => {
-    const expected = readFileSync(join(import.meta.dirname, stored.ledger), "utf8")
-      .trimEnd()
-      .split("\n")
-    const server = serverOfTests()
-    it.live.each([
-      ["a file", inFile(stored, age)],
-      ["a server", Effect.suspend(() => inServer(stored, age, server().url))]
-    ] as const)("in %s", ([, copy]) =>
-      Effect.gen(function* () {
-        expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
-      }).pipe(Effect.scoped)
-    )
-  }
-)
+describe.each([format6, format7, storedBy030])("runs stored in the fixture $name", (stored) => {
+  const expected = readFileSync(join(import.meta.dirname, stored.ledger), "utf8")
+    .trimEnd()
+    .split("\n")
+  const server = serverOfTests()
+  it.live.each([
+    ["SQLite", inFile(stored, age)],
+    ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
+  ] as const)("the runs resume in %s with the idempotency keys that external services have already seen", ([, copy]) =>
+    Effect.gen(function* () {
+      expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
+    }).pipe(Effect.scoped)
+  )
+})
 
 /** Queries for the names in a file, each with the id of its run. */
 const queries = {
@@ -87,13 +88,13 @@ const namesIn = (filename: string): ReadonlySet<string> => {
   )
 }
 
-// Some names decide no key of these runs, but an earlier release reads them during a deploy.
-it.live("the same runs store each of these names today", () =>
+// Some names affect no key in these runs, but an earlier release still reads them during a deploy.
+it.live("for the same runs, the current release still writes the journal entry names that 0.1.0c wrote", () =>
   Effect.gen(function* () {
     const filename = yield* newFile
     const journal = yield* Layer.build(journalAt(filename))
     yield* leave.pipe(Effect.provide(journal), quietly)
-    // Only releases that format 7 refuses have needed this field, and the copy of the row `b-Timer/~ beside`.
+    // This field and the copy of the row `b-Timer/~ beside` were only needed by releases that cannot open format 7.
     const isDropped = (name: string) => name.endsWith("$.hasRefused") || name === "once |  | b-Timer/~"
     const names = [...namesIn(yield* copyOf(stored, age))].filter((name) => !isDropped(name))
     const missing = Effect.sync(() => {
@@ -111,17 +112,17 @@ it.live("the same runs store each of these names today", () =>
   }).pipe(Effect.scoped)
 )
 
-it("the note that only a server has keeps its name", () => {
+it("the PostgreSQL-only journal note for recent dead letters has the same name as in 0.1.0c", () => {
   expect(readFileSync(join(import.meta.dirname, `${stored.name}.sql`), "utf8")).toContain(
     `('${recentDeadLettersNoteName}', `
   )
 })
 
-it("the note of queues whose move a crash has interrupted keeps its text", () => {
+it("the stored value that marks an interrupted move between queues is still 'stale'", () => {
   expect(queuesNoteValues.stale).toBe("stale")
 })
 
-it("the patterns that these runs do not need match the stored names", () => {
+it("the names written for operator actions and store changes match the patterns that are used to read them", () => {
   expect(actionEntryName(1, "cancel")).toMatch(actionEntryPattern)
   for (const what of ["first", "last", "work"] as const)
     expect(isStoreChangeMetadata(storeChangeName("sum", what))).toBe(true)

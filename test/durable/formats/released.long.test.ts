@@ -1,4 +1,4 @@
-/** A process of the release e4a4cf55, from its own sources, meets the upgrade to format 7. */
+/** Runs release 0.1.0c from its own sources, and checks how it behaves when the tables are upgraded to format 7. */
 import { spawn } from "node:child_process"
 import { symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
@@ -35,54 +35,56 @@ for await (const id of createInterface(process.stdin)) {
   console.log("=", await opened.then((talks) => talks.start("old", { id })).catch(String))
 }`
 
-it.live.each(["a file", "a server"])("in %s, its writes and its restart are refused, and its runs continue", (kind) =>
-  Effect.gen(function* () {
-    const file = yield* newFile
-    const [cwd, place] = [dirname(file), kind === "a file" ? file : server().url]
-    executeSync(
-      "git",
-      ["archive", "--output", join(cwd, "old.tar"), "e4a4cf55", "src", "test/support", "package.json"],
-      { cwd: root }
-    )
-    executeSync("tar", ["xf", "old.tar"], { cwd })
-    symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"))
-    writeFileSync(join(cwd, "old.mjs"), program)
-    const begin = Effect.gen(function* () {
-      const child = spawn(process.execPath, ["--import", "./test/support/register.mjs", "old.mjs", place], {
-        cwd,
-        stdio: ["pipe", "pipe", "inherit"]
-      })
-      const kill = Effect.sync(() => child.kill("SIGKILL"))
-      yield* Effect.addFinalizer(() => kill)
-      const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
-      const start = (id: string) =>
-        Effect.promise(async () => {
-          child.stdin.write(`${id}\n`)
-          while (true) {
-            const { done, value } = await lines.next()
-            if (done || value.startsWith("=")) return value
-          }
-        })
-      return { kill, start }
-    })
-    const working = Effect.provide(Durable.layer(talk))
-    const refusal = /JournalUnavailable.*format 7.*upgrade Sluice/
-
-    const old = yield* begin
-    expect(yield* old.start("t")).toBe("= t")
-    yield* Effect.gen(function* () {
-      const early = yield* Effect.flip(Effect.provide(say(1), Durable.client(Talk)))
-      expect(early.message).toContain("those of an earlier release")
-      yield* kind === "a file"
-        ? upgradeFile(file)
-        : Effect.scoped(Effect.flatMap(Durable.Journal, ({ own }) => own(() => {})))
-      expect(yield* old.start("late")).toMatch(refusal)
-      yield* old.kill
-      expect(yield* (yield* begin).start("later")).toMatch(refusal)
-      const runs = yield* working(
-        say(1).pipe(Effect.andThen(Durable.wait(Talk, "t")), Effect.andThen(Durable.list(Talk)))
+it.live.each(["a file", "a server"])(
+  "after the journal in %s is upgraded to format 7, release 0.1.0c can no longer write, and the current release finishes its runs",
+  (kind) =>
+    Effect.gen(function* () {
+      const file = yield* newFile
+      const [cwd, place] = [dirname(file), kind === "a file" ? file : server().url]
+      executeSync(
+        "git",
+        ["archive", "--output", join(cwd, "old.tar"), "e4a4cf55", "src", "test/support", "package.json"],
+        { cwd: root }
       )
-      expect(runs).toMatchObject([{ id: "t", input: "old", payload: 1 }])
-    }).pipe(Effect.provide(journalAt(place)))
-  })
+      executeSync("tar", ["xf", "old.tar"], { cwd })
+      symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"))
+      writeFileSync(join(cwd, "old.mjs"), program)
+      const begin = Effect.gen(function* () {
+        const child = spawn(process.execPath, ["--import", "./test/support/register.mjs", "old.mjs", place], {
+          cwd,
+          stdio: ["pipe", "pipe", "inherit"]
+        })
+        const kill = Effect.sync(() => child.kill("SIGKILL"))
+        yield* Effect.addFinalizer(() => kill)
+        const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+        const start = (id: string) =>
+          Effect.promise(async () => {
+            child.stdin.write(`${id}\n`)
+            while (true) {
+              const { done, value } = await lines.next()
+              if (done || value.startsWith("=")) return value
+            }
+          })
+        return { kill, start }
+      })
+      const working = Effect.provide(Durable.layer(talk))
+      const refusal = /JournalUnavailable.*format 7.*upgrade Sluice/
+
+      const old = yield* begin
+      expect(yield* old.start("t")).toBe("= t")
+      yield* Effect.gen(function* () {
+        const early = yield* Effect.flip(Effect.provide(say(1), Durable.client(Talk)))
+        expect(early.message).toContain("those of an earlier release")
+        yield* kind === "a file"
+          ? upgradeFile(file)
+          : Effect.scoped(Effect.flatMap(Durable.Journal, ({ own }) => own(() => {})))
+        expect(yield* old.start("late")).toMatch(refusal)
+        yield* old.kill
+        expect(yield* (yield* begin).start("later")).toMatch(refusal)
+        const runs = yield* working(
+          say(1).pipe(Effect.andThen(Durable.wait(Talk, "t")), Effect.andThen(Durable.list(Talk)))
+        )
+        expect(runs).toMatchObject([{ id: "t", input: "old", payload: 1 }])
+      }).pipe(Effect.provide(journalAt(place)))
+    })
 )

@@ -1,4 +1,4 @@
-/** Runs of 0.2.0 and 0.3.0 in every kind of journal, each with an outcome that depends on one mark. */
+/** Tests runs stored by 0.2.0 and 0.3.0 in every kind of journal. Each run's outcome depends on one stored marker. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { local, system } from "../../support/shares.ts"
@@ -16,33 +16,39 @@ const expectOutcomes = Effect.gen(function* () {
   for (const { name } of situations) expect.soft(yield* outcomeOf(name), name).toEqual(outcomes[name])
 })
 
-describe.each([stored, storedBy030])(
-  "the runs of $name repeat their release's requests, keys and outcomes",
-  (stored) => {
-    local.it.live("in a file", () =>
-      Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
+describe.each([stored, storedBy030])("runs stored in the fixture $name", (stored) => {
+  local.it.live(
+    "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",
+    () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
+  )
+
+  system.describe("in PostgreSQL", () => {
+    const server = serverOfTests()
+    it.live("the runs resume with the same requests, keys and outcomes as in the release that stored them", () =>
+      Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
     )
+  })
 
-    system.describe("in a server", () => {
-      const server = serverOfTests()
-      it.live("of PostgreSQL", () =>
-        Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
-      )
-    })
+  local.it.live(
+    "in browser storage, the runs resume with the same requests, keys and outcomes as in the release that stored them",
+    () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage")))
+  )
 
-    local.it.live("in browser storage", () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage"))))
-
-    system.it("in a Durable Object", async () => {
+  system.it(
+    "in a Durable Object, the runs resume with the same requests, keys and outcomes as in the release that stored them",
+    async () => {
       await using object = await startObject()
       await object.call("query", textOf(stored, age, "object.sql"))
       for (const { name } of situations) expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
-    })
-  }
-)
+    }
+  )
+})
 
-local.it.live.each(situations)("$name has another outcome without the mark $mark", ({ mark, name }) =>
-  Effect.gen(function* () {
-    const text = textOf(stored, age, "storage").replaceAll(mark, "/unknown")
-    expect(yield* Effect.provide(outcomeOf(name), inStorage(text))).not.toEqual(outcomes[name])
-  })
+local.it.live.each(situations)(
+  "the stored run $name ends differently if its marker $mark is removed, which shows that the fixture covers the marker",
+  ({ mark, name }) =>
+    Effect.gen(function* () {
+      const text = textOf(stored, age, "storage").replaceAll(mark, "/unknown")
+      expect(yield* Effect.provide(outcomeOf(name), inStorage(text))).not.toEqual(outcomes[name])
+    })
 )

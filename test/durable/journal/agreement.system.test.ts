@@ -1,4 +1,7 @@
-/** Whatever is done to runs, and in whichever order: all journals say the same of it. */
+/**
+ * A property test: for any sequence of operations, the SQLite and PostgreSQL journals must return the same results as
+ * the in-memory journal.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Exit, Scope } from "effect"
 import fc from "fast-check"
@@ -13,7 +16,7 @@ const id = fc.constantFrom("a", "b", "c", "d")
 const signalName = fc.constantFrom("Approval", "Other")
 const place = fc.constantFrom("Reserve", "Charge")
 
-/** What somebody does with a journal. */
+/** A random journal operation. */
 const step = fc.oneof(
   fc.record({
     does: fc.constant("create" as const),
@@ -29,7 +32,7 @@ const step = fc.oneof(
   fc.record({
     does: fc.constantFrom("commit" as const, "commit" as const, "commit" as const, "revise" as const),
     id,
-    /** Whether it believes the run to be in the visit before. */
+    /** Whether the write is stale, because it targets the run's previous step. */
     isLate: fc.boolean(),
     next: fc.option(place, { nil: undefined }),
     cells: fc.constantFrom({}, { total: "1" }, { total: "2", owner: "3" }, { total: null }, { lines: "[0]" }),
@@ -87,7 +90,7 @@ type Step = typeof step extends fc.Arbitrary<infer A> ? A : never
 
 const served = { Order: [1] }
 
-/** Does one step at a time, the `now`th, and gives what the journal says. */
+/** Performs one operation at the time `now`, and returns its result. */
 const perform = (journal: Journal, step: Step, now: number) =>
   Effect.gen(function* () {
     if (step.does === "create") {
@@ -95,7 +98,7 @@ const perform = (journal: Journal, step: Step, now: number) =>
       const caller = step.caller && (yield* journal.find("Order", step.caller))?.key
       const wakeAt = wakeIn === undefined ? undefined : now + wakeIn
       const deadline = lasts === undefined ? undefined : now + lasts
-      // What is executed at once replaces nothing.
+      // A run that is executed immediately never replaces a queued run.
       const replaces = latest && queue !== undefined && wakeAt !== undefined
       const run = newRun(id, {
         startedAt: now,
@@ -173,7 +176,7 @@ const perform = (journal: Journal, step: Step, now: number) =>
     }
     if (step.does === "putOff") {
       const run = yield* journal.find("Order", step.id)
-      // Nobody does so with a run that has got on.
+      // The engine only postpones runs that are being recovered.
       if (run === undefined || run.recoveries === 0) return
       if (run.wakeAt === undefined) yield* journal.putOff([run.key], now + step.wakeIn)
       else yield* journal.bringForward(run.key, now + step.wakeIn)
@@ -182,7 +185,10 @@ const perform = (journal: Journal, step: Step, now: number) =>
     if (step.does === "list") return yield* journal.list(step as RunFilter, undefined, 3)
   })
 
-/** What a journal says, but for its keys: these are its own. A list may lack the end of a stream. */
+/**
+ * Removes the row keys from a result, because they differ between journals. Also removes `stream`, which `list` may
+ * omit.
+ */
 const plain = (said: unknown): unknown =>
   JSON.parse(
     JSON.stringify({ said }, (name, value) =>
@@ -190,7 +196,7 @@ const plain = (said: unknown): unknown =>
     ).replaceAll(/~\d+/g, "~")
   )
 
-/** What a journal says at each step, and of its runs in the end. */
+/** Returns the result of each operation, followed by the final contents of the journal. */
 const play = (make: Effect.Effect<Open, never, Scope.Scope>, steps: ReadonlyArray<Step>) =>
   Effect.gen(function* () {
     const journal = yield* yield* make
@@ -224,12 +230,12 @@ const play = (make: Effect.Effect<Open, never, Scope.Scope>, steps: ReadonlyArra
 const server = serverOfTests()
 
 const kinds = {
-  "a file": sqliteJournal,
-  "a server": postgresJournal(() => server().url)
+  SQLite: sqliteJournal,
+  PostgreSQL: postgresJournal(() => server().url)
 }
 
 for (const [place, make] of Object.entries(kinds))
-  it(`a journal in ${place} says the same as one in memory`, () =>
+  it(`a journal in ${place} returns the same results as the in-memory journal for any sequence of operations`, () =>
     fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 60 }), async (steps) => {
         const expected = await Effect.runPromise(play(memoryJournal, steps))

@@ -1,4 +1,6 @@
-/** Parts of a journal that stay readable with a codec. */
+/**
+ * Tests journals that encode their data with a codec: what is hidden, what stays readable, and how keys are rotated.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -35,7 +37,7 @@ const diagnosis = Diagnosis.implement({
     )
 })
 
-/** Has a run of which everything says that it is secret, and gives what is to be seen of it. */
+/** Executes a run in which every value contains the word "secret", and returns the run as `Durable.get` reports it. */
 const examine = Effect.gen(function* () {
   yield* Durable.start(Diagnosis, "secret", { id: "d-1" })
   yield* Diagnosis.signal("d-1", "Result", "a secret result")
@@ -45,7 +47,7 @@ const examine = Effect.gen(function* () {
   return yield* Durable.get(Diagnosis, "d-1")
 }).pipe(Effect.provideService(Durable.Operator, "a secret operator"), Effect.provide(Durable.layer(diagnosis)))
 
-it.live("nothing of what a run carries can be read in the file", () =>
+it.live("with a codec, a run's payloads, signals, errors and operator names cannot be read in the SQLite file", () =>
   Effect.gen(function* () {
     const folder = yield* Effect.acquireRelease(
       Effect.sync(() => mkdtempSync(join(tmpdir(), "sluice-encoded-"))),
@@ -71,43 +73,45 @@ it.live("nothing of what a run carries can be read in the file", () =>
   })
 )
 
-it.effect("a write that is repeated is the same write for the journal", () =>
-  Effect.gen(function* () {
-    const memory = make()
-    const called: Array<string> = []
-    const counting: typeof memory = {
-      ...memory,
-      commit: (change) => {
-        called.push("commit")
-        return memory.commit(change)
-      },
-      revise: (change, from) => {
-        called.push("revise")
-        return memory.revise(change, from)
-      },
-      send: (run, message) => {
-        called.push("send")
-        return memory.send(run, message)
+it.effect(
+  "executing an encoded write twice reuses the same underlying write, so the journal can recognize the retry",
+  () =>
+    Effect.gen(function* () {
+      const memory = make()
+      const called: Array<string> = []
+      const counting: typeof memory = {
+        ...memory,
+        commit: (change) => {
+          called.push("commit")
+          return memory.commit(change)
+        },
+        revise: (change, from) => {
+          called.push("revise")
+          return memory.revise(change, from)
+        },
+        send: (run, message) => {
+          called.push("send")
+          return memory.send(run, message)
+        }
       }
-    }
-    const journal = encodedJournal(counting, { encode: (text) => text, decode: (text) => text })
-    yield* journal.own(() => {})
-    const { key } = yield* journal.create(newRun("o-1"))
-    const writes: ReadonlyArray<Effect.Effect<unknown, Durable.JournalUnavailable>> = [
-      journal.commit({ run: key, seq: 0, next: to("Charge") }),
-      journal.revise({ run: key, seq: 1, standing: standing("paused") }, ["running"]),
-      journal.send({ workflow: "Order", id: "o-1" }, { kind: "signal", name: "Go", payload: "1", at: 3000 })
-    ]
-    assert.deepStrictEqual(called, [])
-    for (const write of writes) yield* Effect.andThen(write, write)
-    assert.deepStrictEqual(called, ["commit", "revise", "send"])
-  })
+      const journal = encodedJournal(counting, { encode: (text) => text, decode: (text) => text })
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      const writes: ReadonlyArray<Effect.Effect<unknown, Durable.JournalUnavailable>> = [
+        journal.commit({ run: key, seq: 0, next: to("Charge") }),
+        journal.revise({ run: key, seq: 1, standing: standing("paused") }, ["running"]),
+        journal.send({ workflow: "Order", id: "o-1" }, { kind: "signal", name: "Go", payload: "1", at: 3000 })
+      ]
+      assert.deepStrictEqual(called, [])
+      for (const write of writes) yield* Effect.andThen(write, write)
+      assert.deepStrictEqual(called, ["commit", "revise", "send"])
+    })
 )
 
-it.effect("the key of a codec can change while runs are in flight, again and again", () =>
+it.effect("a codec's key can be rotated repeatedly while runs are in progress, and older runs stay readable", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
-    /** It writes colons, too. */
+    /** The encoded text contains a colon, which is also the separator that follows a key's name. */
     const codecOf = (key?: string): SqliteJournal.Codec => ({
       key,
       encode: (text) => `${key}:${text}`,
@@ -138,7 +142,7 @@ it.effect("the key of a codec can change while runs are in flight, again and aga
   })
 )
 
-it.effect("a run that the codec cannot read is blocked, and goes on when it can", () =>
+it.effect("a run that the codec cannot decode is blocked, and resumes once the right codec is configured", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const journalOf = (key: string) =>

@@ -1,4 +1,7 @@
-/** A payout has a secret in each kind of data. It rests, restarts and is undone in a journal with a codec. */
+/**
+ * Checks that a codec covers every kind of stored data. The test's run has a secret in each kind, and is parked,
+ * resumed and rolled back.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -92,15 +95,15 @@ const layerOf = (bank: Bank) => {
 }
 
 it.effect.each([
-  ["without a codec has each kind of data", {}, kinds],
-  ["with a codec has none, and each refund has the key of its item", { codec }, []]
-] as const)("the file of a journal %s", ([, options, expected]) =>
+  ["contains all of the run's data in plain text if there is no codec", {}, kinds],
+  ["contains none of the run's data in plain text if there is a codec", { codec }, []]
+] as const)("after a `forEach` run has parked, resumed and rolled back, the SQLite file %s", ([, options, expected]) =>
   Effect.gen(function* () {
     const folder = mkdtempSync(join(tmpdir(), "sluice-encoded-"))
     yield* Effect.addFinalizer(() => Effect.sync(() => rmSync(folder, { recursive: true })))
     const bank = new Bank()
     const asClient = Effect.provide(Durable.client(Payouts))
-    // While the journal is open, its log also has the rows that were deleted.
+    // Read the files while the journal is open, because the write-ahead log then still contains deleted rows.
     const bytes = yield* Effect.gen(function* () {
       const id = yield* asClient(Durable.start(Payouts, "secret_input"))
       yield* Durable.work(layerOf(bank))
@@ -118,17 +121,19 @@ it.effect.each([
   })
 )
 
-it.effect("a codec reads the plain name of an item that an earlier release has stored, beside encoded names", () =>
-  Effect.gen(function* () {
-    const plain = make()
-    const journal = encodedJournal(plain, codec)
-    yield* journal.own(() => {})
-    const { key: run } = yield* journal.create(newRun("o-1"))
-    const [old, ...added] = ["DE89", "DE90", "encoded:", "a\nb"].map(
-      (name, n) => ({ seq: 0, n, state: "Pay", kind: "item", name, value: "{}", undo: true }) as const
-    )
-    yield* plain.commit({ run, seq: 0, parts: [{ ...old!, value: `encoded:${codec.encode("{}")}` }] })
-    yield* journal.commit({ run, seq: 0, parts: added })
-    expect((yield* journal.find("Order", "o-1"))?.parts).toMatchObject([old, ...added])
-  })
+it.effect(
+  "a journal with a codec can read both encoded item names and the unencoded names that earlier releases stored",
+  () =>
+    Effect.gen(function* () {
+      const plain = make()
+      const journal = encodedJournal(plain, codec)
+      yield* journal.own(() => {})
+      const { key: run } = yield* journal.create(newRun("o-1"))
+      const [old, ...added] = ["DE89", "DE90", "encoded:", "a\nb"].map(
+        (name, n) => ({ seq: 0, n, state: "Pay", kind: "item", name, value: "{}", undo: true }) as const
+      )
+      yield* plain.commit({ run, seq: 0, parts: [{ ...old!, value: `encoded:${codec.encode("{}")}` }] })
+      yield* journal.commit({ run, seq: 0, parts: added })
+      expect((yield* journal.find("Order", "o-1"))?.parts).toMatchObject([old, ...added])
+    })
 )

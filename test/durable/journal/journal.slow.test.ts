@@ -1,11 +1,11 @@
-/** The journals, each held against the same tests. */
+/** Runs the shared contract tests against each journal that needs no server. */
 import { Effect } from "effect"
 import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
 import { testJournal } from "./journal.ts"
 
-const turn = (text: string) => [...text].reverse().join("")
-const backwards = { encode: turn, decode: turn }
+const reverse = (text: string) => [...text].reverse().join("")
+const backwards = { encode: reverse, decode: reverse }
 
 const notInMemory = ["stamps", "past"] as const
 

@@ -1,4 +1,4 @@
-/** Journals whose backend has only the members that `makeJournal` needs. */
+/** Tests `makeJournal`, which derives a full journal from a backend that implements only the required methods. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Struct } from "effect"
 import { type JournalCore, makeJournal, pageSize } from "../../../src/durable/journal/makeJournal.ts"
@@ -20,21 +20,21 @@ testJournal(
   ["requeue", "trim", "namedSignals", "bringForward", "stamps", "past", "over"]
 )
 
-/** Core of a journal in memory whose process executes runs. */
+/** The required methods of an in-memory journal that has called `own`. */
 const ownedCore = Effect.gen(function* () {
   const core = coreOf(yield* yield* memoryJournal)
   yield* core.own(() => {})
   return core
 })
 
-it.effect("a member of the backend replaces the derived one", () =>
+it.effect("`makeJournal` uses the backend's own implementation of an optional member instead of the default", () =>
   Effect.gen(function* () {
     const journal = makeJournal({ ...(yield* ownedCore), lastMessage: Effect.succeed(7) })
     expect(yield* journal.lastMessage).toBe(7)
   })
 )
 
-it.effect("`counts` and `firstVisit` read beyond the first page", () =>
+it.effect("the default `counts` and `firstVisit` read beyond the first page of results", () =>
   Effect.gen(function* () {
     const journal = makeJournal(yield* ownedCore)
     const { key } = yield* journal.create(newRun("long"))
@@ -48,7 +48,7 @@ it.effect("`counts` and `firstVisit` read beyond the first page", () =>
   })
 )
 
-it.effect("`wakeWaiting` keeps the notes that a run has written since its page was read", () =>
+it.effect("the default `wakeWaiting` does not overwrite a checkpoint that a run wrote after the runs were listed", () =>
   Effect.gen(function* () {
     const core = yield* ownedCore
     const { key } = yield* core.create(newRun("o-1"))

@@ -1,4 +1,7 @@
-/** Replies: earlier ones cost a request nothing, and other releases find them. */
+/**
+ * Tests how replies are stored: earlier replies must not slow a request down, and other releases must be able to find
+ * them.
+ */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -44,8 +47,8 @@ const inServer = Effect.gen(function* () {
   }
 })
 
-describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {
-  it.live("earlier releases find the replies of this one, and this one finds theirs", () =>
+describe.each(["SQLite", "PostgreSQL"])("stored replies in %s", (kind) => {
+  it.live("earlier releases can read replies stored by the current release, and vice versa", () =>
     Effect.gen(function* () {
       const { journal, query } = kind === "SQLite" ? yield* inFile : yield* inServer
       yield* journal.own(() => {})
@@ -67,7 +70,7 @@ describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {
   )
 })
 
-it.live("SQLite finds a message and its reply by whole keys", () =>
+it.live("SQLite looks up a request and its reply by full index keys instead of scanning", () =>
   Effect.map(inFile, ({ db }) => {
     const plan = db
       .prepare(`explain query plan ${statements.asked}`)
@@ -79,7 +82,7 @@ it.live("SQLite finds a message and its reply by whole keys", () =>
   })
 )
 
-it("the key of a reply fits the columns, whatever the number of its message", () => {
+it("a reply's key fits in 32-bit columns, even for the largest possible message number", () => {
   const name = String(Number.MAX_SAFE_INTEGER)
   const { n, seq } = toStoredPart({ seq: 0, n: 0, state: "Open", kind: "reply", name, value: "7", undo: false })
   assert.isTrue(seq >= firstReplySeq && seq < 2 ** 31 && n < 2 ** 31)
@@ -103,28 +106,31 @@ const account = Account.implement({
   })
 })
 
-it.live("the text in the storage of a browser keeps only the replies to requests with an id", () => {
-  let text: string | null = null
-  const storage = {
-    getItem: () => text,
-    setItem: (_: string, written: string) => {
-      text = written
+it.live(
+  "browser storage keeps a reply only if the request has an id, so requests without an id do not fill it up",
+  () => {
+    let text: string | null = null
+    const storage = {
+      getItem: () => text,
+      setItem: (_: string, written: string) => {
+        text = written
+      }
     }
+    const waits = until(Durable.get(Account, "a"), ({ status }) => status === "waiting")
+    const sizeAfter = (requests: number) =>
+      Effect.gen(function* () {
+        for (let n = 0; n < requests; n++) yield* Account.signal("a", "Count")
+        yield* waits
+        return text!.length
+      })
+    return Effect.gen(function* () {
+      yield* Durable.start(Account, undefined, { id: "a" })
+      const again = Account.signal("a", "Count", undefined, { id: "first" })
+      assert.strictEqual(yield* again, 1)
+      const early = yield* sizeAfter(10)
+      // The last request may still be there. Each earlier one would add more than 200 characters.
+      assert.isBelow(yield* sizeAfter(100), early + 400)
+      assert.strictEqual(yield* again, 1)
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(account), MemoryJournal.inStorage(storage, "runs"))))
   }
-  const waits = until(Durable.get(Account, "a"), ({ status }) => status === "waiting")
-  const sizeAfter = (requests: number) =>
-    Effect.gen(function* () {
-      for (let n = 0; n < requests; n++) yield* Account.signal("a", "Count")
-      yield* waits
-      return text!.length
-    })
-  return Effect.gen(function* () {
-    yield* Durable.start(Account, undefined, { id: "a" })
-    const again = Account.signal("a", "Count", undefined, { id: "first" })
-    assert.strictEqual(yield* again, 1)
-    const early = yield* sizeAfter(10)
-    // The last request may still be there. Each earlier one would add more than 200 characters.
-    assert.isBelow(yield* sizeAfter(100), early + 400)
-    assert.strictEqual(yield* again, 1)
-  }).pipe(Effect.provide(Layer.provide(Durable.layer(account), MemoryJournal.inStorage(storage, "runs"))))
-})
+)

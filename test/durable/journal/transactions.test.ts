@@ -1,4 +1,4 @@
-/** Runs and the user's own tables in one transaction. */
+/** Tests transactions that span both a SQLite journal and the application's own tables. */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -27,7 +27,7 @@ const order = Order.implement({
   })
 })
 
-/** Gives a program a file of its own. */
+/** Calls `program` with the path of a temporary file. */
 const withFile = <A, E>(program: (filename: string) => Effect.Effect<A, E>) =>
   Effect.acquireUseRelease(
     Effect.sync(() => mkdtempSync(join(tmpdir(), "sluice-"))),
@@ -35,7 +35,7 @@ const withFile = <A, E>(program: (filename: string) => Effect.Effect<A, E>) =>
     (folder) => Effect.sync(() => rmSync(folder, { recursive: true }))
   )
 
-/** A program over a file of its own. */
+/** Runs `program` with a worker and a SQL client that share a temporary file. */
 const overFile = <A, E>(program: Effect.Effect<A, E, Order | SqlClient.SqlClient>) =>
   withFile((filename) => {
     const live = Durable.layer(order).pipe(
@@ -45,36 +45,38 @@ const overFile = <A, E>(program: Effect.Effect<A, E, Order | SqlClient.SqlClient
     return Effect.provide(program, live)
   })
 
-it.live("a run is started, and sent signals, with the transaction that the caller is in, or not at all", () =>
-  overFile(
-    Effect.gen(function* () {
-      const sql = yield* SqlClient.SqlClient
-      yield* sql`create table orders (id text primary key)`
-      const place = (id: string) =>
-        sql.withTransaction(
-          Effect.gen(function* () {
-            yield* sql`insert into orders values (${id})`
-            yield* Durable.start(Order, id, { id })
-            yield* Order.signal(id, "Approval")
-            if (id === "bad") return yield* Effect.fail("bad" as const)
-          })
-        )
-      assert.strictEqual(yield* Effect.flip(place("bad")), "bad")
-      assert.deepStrictEqual(yield* Durable.list(Order), [])
-      assert.deepStrictEqual(yield* sql`select * from orders`, [])
+it.live(
+  "starts and signals inside a SQLite transaction are committed or rolled back together with the application's own writes",
+  () =>
+    overFile(
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        yield* sql`create table orders (id text primary key)`
+        const place = (id: string) =>
+          sql.withTransaction(
+            Effect.gen(function* () {
+              yield* sql`insert into orders values (${id})`
+              yield* Durable.start(Order, id, { id })
+              yield* Order.signal(id, "Approval")
+              if (id === "bad") return yield* Effect.fail("bad" as const)
+            })
+          )
+        assert.strictEqual(yield* Effect.flip(place("bad")), "bad")
+        assert.deepStrictEqual(yield* Durable.list(Order), [])
+        assert.deepStrictEqual(yield* sql`select * from orders`, [])
 
-      yield* place("o-1")
-      assert.deepStrictEqual(yield* Durable.wait(Order, "o-1"), { _tag: "Done", payload: 1 })
+        yield* place("o-1")
+        assert.deepStrictEqual(yield* Durable.wait(Order, "o-1"), { _tag: "Done", payload: 1 })
 
-      // An order that is there already is refused, and its run with it.
-      const error = yield* Effect.flip(place("o-1"))
-      assert.strictEqual(typeof error === "string" ? error : error._tag, "SqlError")
-      assert.deepStrictEqual(yield* Durable.counts(Order), { done: 1 })
-    })
-  )
+        // Inserting a duplicate order fails, so no second run is started.
+        const error = yield* Effect.flip(place("o-1"))
+        assert.strictEqual(typeof error === "string" ? error : error._tag, "SqlError")
+        assert.deepStrictEqual(yield* Durable.counts(Order), { done: 1 })
+      })
+    )
 )
 
-it.live("runs go on beside a transaction, as soon as it is over", () =>
+it.live("runs started while application transactions are in progress on the same file all complete", () =>
   overFile(
     Effect.gen(function* () {
       const sql = yield* SqlClient.SqlClient
@@ -102,7 +104,7 @@ class Transfer extends Workflow.define("Transfer")
   .exit("Booked", Schema.String)
   .start("Book") {}
 
-it.live("the SQL of a state is written once, however often its visit begins", () =>
+it.live("`Durable.once` commits a step's SQL once per run, and rolls the SQL back if the step fails", () =>
   withFile((filename) =>
     Effect.gen(function* () {
       let works = 0
@@ -124,7 +126,7 @@ it.live("the SQL of a state is written once, however often its visit begins", ()
       })
       const sql = yield* SqlClient.SqlClient
       yield* sql`create table bookings (sum integer)`
-      // In memory, a run of an id that was used before is another one.
+      // In memory, reusing an id starts a separate run.
       const book = (sum: number) => transfer.run(sum, { id: "t-1" })
       assert.deepStrictEqual(yield* book(7), { _tag: "Booked", payload: "14, and 1 for us" })
       assert.deepStrictEqual(yield* book(7), { _tag: "Booked", payload: "14, and 1 for us" })
@@ -135,7 +137,7 @@ it.live("the SQL of a state is written once, however often its visit begins", ()
   )
 )
 
-it.live("warns once of a transaction in another database", () =>
+it.live("starting runs inside a transaction on a different database logs a single warning", () =>
   withFile((filename) => {
     const log: Array<string> = []
     const start = Durable.start(Order, "lamp")
@@ -154,34 +156,38 @@ it.live("warns once of a transaction in another database", () =>
   })
 )
 
-it.live("a transaction knows the input of a run that it has started", () =>
-  overFile(
-    Effect.gen(function* () {
-      const sql = yield* SqlClient.SqlClient
-      const start = (item: string) => Durable.start(Order, item, { id: "o" })
-      const [, , error] = yield* sql.withTransaction(
-        Effect.all([start("desk"), start("desk"), Effect.flip(start("sofa"))])
-      )
-      assert.strictEqual(error._tag, "RunIdInUse")
-      assert.propertyVal(yield* Durable.get(Order, "o"), "input", "desk")
-    })
-  )
+it.live(
+  "within one transaction, repeating a start succeeds, but reusing the id with different input fails with `RunIdInUse`",
+  () =>
+    overFile(
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        const start = (item: string) => Durable.start(Order, item, { id: "o" })
+        const [, , error] = yield* sql.withTransaction(
+          Effect.all([start("desk"), start("desk"), Effect.flip(start("sofa"))])
+        )
+        assert.strictEqual(error._tag, "RunIdInUse")
+        assert.propertyVal(yield* Durable.get(Order, "o"), "input", "desk")
+      })
+    )
 )
 
 class Jobs extends Scheduler.define("Jobs", { order: Scheduler.job(Order, { input: "lamp" }) }) {}
 
-long.describe("a durable job", () => {
-  it.live("refuses a caller whose transaction has locked its file, but not a fiber that outlasts the transaction", () =>
-    Effect.gen(function* () {
-      const sql = yield* SqlClient.SqlClient
-      const calls = [Effect.asVoid(Jobs.trigger("order")), Jobs.pause("order"), Jobs.cancel("order")]
-      const exits = yield* sql.withTransaction(Effect.forEach(calls, Effect.exit, { concurrency: "unbounded" }))
-      for (const exit of exits) assert.include(String(exit), "after the commit")
-      assert.deepStrictEqual(yield* Durable.list(Order), [])
-      yield* Fiber.join(
-        yield* sql.withTransaction(Effect.forkDetach(Jobs.trigger("order"), { startImmediately: true }))
-      )
-      assert.lengthOf(yield* Durable.list(Order), 1)
-    }).pipe(Effect.provide(Jobs.layer()), overFile)
+long.describe("scheduled jobs and SQLite transactions", () => {
+  it.live(
+    "controlling a job inside a transaction is rejected, but a detached fiber that outlives the transaction can trigger the job",
+    () =>
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        const calls = [Effect.asVoid(Jobs.trigger("order")), Jobs.pause("order"), Jobs.cancel("order")]
+        const exits = yield* sql.withTransaction(Effect.forEach(calls, Effect.exit, { concurrency: "unbounded" }))
+        for (const exit of exits) assert.include(String(exit), "after the commit")
+        assert.deepStrictEqual(yield* Durable.list(Order), [])
+        yield* Fiber.join(
+          yield* sql.withTransaction(Effect.forkDetach(Jobs.trigger("order"), { startImmediately: true }))
+        )
+        assert.lengthOf(yield* Durable.list(Order), 1)
+      }).pipe(Effect.provide(Jobs.layer()), overFile)
   )
 })

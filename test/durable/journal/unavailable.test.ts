@@ -1,4 +1,4 @@
-/** Durable runs whose journal cannot be written for a while. */
+/** Tests durable runs whose journal is temporarily unavailable. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Logger, Metric, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -16,7 +16,7 @@ class Note extends Workflow.define("Note")
 
 const note = Note.implement({ Write: ({ payload, to }) => Effect.delay(Effect.succeed(to.Done(payload)), "1 second") })
 
-/** The workflow over a disk that can be filled, and what is logged. */
+/** Sets up the workflow with a disk that can be made full, and captures the log. */
 const setUp = () => {
   const disk = { isFull: false }
   const logged: Array<unknown> = []
@@ -32,7 +32,7 @@ const setUp = () => {
   return { disk, logged, live }
 }
 
-it.effect("wait until it can, and say so once", () => {
+it.effect("runs wait while the journal cannot be written, and the outage and the recovery are each logged once", () => {
   const { disk, live, logged } = setUp()
   return Effect.gen(function* () {
     const others = yield* Effect.replicateEffect(Effect.forkChild(Note.run("b")), 9)
@@ -51,35 +51,38 @@ it.effect("wait until it can, and say so once", () => {
   }).pipe(Effect.provide(live))
 })
 
-it.effect("are waited for while it cannot be read", () => {
-  class Rest extends Workflow.define("Rest")
-    .state("Sleep", Schema.Void, ["Up"])
-    .exit("Up", Schema.Void)
-    .start("Sleep") {}
-  const journal = make()
-  let isAway = false
-  const unlessAway = <A>(effect: Effect.Effect<A, JournalUnavailable>) =>
-    Effect.suspend(() => (isAway ? new JournalUnavailable({ reason: "the server is away" }) : effect))
-  const live = Layer.provide(
-    Durable.layer(Rest.implement({ Sleep: Rest.pause("Sleep", "1 hour", ({ to }) => to.Up()) })),
-    Layer.succeed(Durable.Journal, {
-      ...journal,
-      find: (workflow, id) => unlessAway(journal.find(workflow, id)),
-      awaitEnd: (run) => unlessAway(journal.awaitEnd(run))
-    })
-  )
-  return Effect.gen(function* () {
-    isAway = true
-    const run = yield* Effect.forkChild(Rest.run())
-    yield* TestClock.adjust("1 minute")
-    isAway = false
-    yield* TestClock.adjust("2 hours")
-    assert.deepStrictEqual(yield* Fiber.join(run), { _tag: "Up", payload: undefined })
-  }).pipe(Effect.provide(live))
-})
+it.effect(
+  "a caller waiting for a run's outcome still gets it after the journal has been temporarily unreadable",
+  () => {
+    class Rest extends Workflow.define("Rest")
+      .state("Sleep", Schema.Void, ["Up"])
+      .exit("Up", Schema.Void)
+      .start("Sleep") {}
+    const journal = make()
+    let isAway = false
+    const unlessAway = <A>(effect: Effect.Effect<A, JournalUnavailable>) =>
+      Effect.suspend(() => (isAway ? new JournalUnavailable({ reason: "the server is away" }) : effect))
+    const live = Layer.provide(
+      Durable.layer(Rest.implement({ Sleep: Rest.pause("Sleep", "1 hour", ({ to }) => to.Up()) })),
+      Layer.succeed(Durable.Journal, {
+        ...journal,
+        find: (workflow, id) => unlessAway(journal.find(workflow, id)),
+        awaitEnd: (run) => unlessAway(journal.awaitEnd(run))
+      })
+    )
+    return Effect.gen(function* () {
+      isAway = true
+      const run = yield* Effect.forkChild(Rest.run())
+      yield* TestClock.adjust("1 minute")
+      isAway = false
+      yield* TestClock.adjust("2 hours")
+      assert.deepStrictEqual(yield* Fiber.join(run), { _tag: "Up", payload: undefined })
+    }).pipe(Effect.provide(live))
+  }
+)
 
 it.effect.each(["the workflow that it calls is worked on here", "that is done elsewhere"])(
-  "and that call others, wait to begin and to undo these: %s",
+  "a parent waits for an unavailable journal when starting or compensating its child, wherever the child runs (%s)",
   (where) => {
     class Hotel extends Workflow.define("Hotel")
       .failure(CompensationFailed)
@@ -130,7 +133,7 @@ it.effect.each(["the workflow that it calls is worked on here", "that is done el
         assert.isTrue(isAway)
         isAway = false
         yield* TestClock.adjust("1 minute")
-        // Who works elsewhere is told by the journal.
+        // Simulates the notification that the journal would send to another process.
         for (const ring of rings) ring()
       }
       yield* TestClock.adjust("1 hour")
@@ -153,7 +156,7 @@ it.effect.each(["the workflow that it calls is worked on here", "that is done el
   }
 )
 
-it.effect("do not keep their process from stopping", () =>
+it.effect("a process can shut down while its runs are waiting for an unavailable journal", () =>
   Effect.gen(function* () {
     const { disk, live } = setUp()
     const process = yield* Scope.make()
@@ -161,7 +164,7 @@ it.effect("do not keep their process from stopping", () =>
     disk.isFull = true
     yield* TestClock.adjust("1 minute")
     const stopping = yield* Effect.forkChild(Scope.close(process, Exit.void))
-    // As long as runs have to end, and until the journal is tried again.
+    // Long enough for the shutdown timeout to pass and the journal to be tried once more.
     yield* TestClock.adjust("31 seconds")
     yield* Fiber.join(stopping)
   })

@@ -1,7 +1,7 @@
 /**
- * Several programs that work on the runs of one server, and a client that has no handlers. Each of them is killed, told to stop,
- * frozen, and cut off from the server at random, which itself is away at times; whoever ends is replaced, from some time on by a later
- * version.
+ * A torture test for several workers and one client that share a PostgreSQL server. Each process is randomly killed,
+ * stopped, frozen or disconnected, and the server is sometimes restarted. A process that ends is replaced, from halfway
+ * on by a later workflow version.
  */
 import { mkdtempSync, rmSync, statSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -16,18 +16,21 @@ import { filesOf, type Share } from "./orders.ts"
 import { nameOf } from "./storage.ts"
 import { killAll, type Program, type Programs, random, start } from "./torture.ts"
 
-/** What can happen to a program. */
+/** The disruptions, called strikes, that a process can suffer. */
 const strikes = ["killed", "stopped", "frozen", "cut off", "without server"] as const
 
 type Strike = (typeof strikes)[number]
 
-/** How many programs a cluster has; the last one is a client. */
+/** The number of processes in a cluster. The last one is a client. */
 export const size = 4
 
-/** How many bytes the ledger has of a parcel at least, when that has been dealt with. */
-const ofParcel = 1000
+/** The minimum size of a finished parcel's ledger entries. */
+const minBytesPerParcel = 1000
 
-/** Lease that lets a process lose its runs often, in milliseconds. On a busy machine, that can happen without a strike. */
+/**
+ * A lease, in milliseconds, that is short enough for processes to lose their runs often. On a busy machine, that can
+ * happen without a strike.
+ */
 export const shortLease = 500
 
 interface Options extends Programs {
@@ -38,7 +41,7 @@ interface Options extends Programs {
   readonly signal?: AbortSignal
 }
 
-/** What a torture has come to. */
+/** The results of one round. */
 export interface Report extends Findings {
   readonly strikes: Readonly<Record<Strike, number>>
 }
@@ -49,8 +52,8 @@ const shuffled = <A>(all: ReadonlyArray<A>): ReadonlyArray<A> =>
     .sort((one, other) => one.at - other.at)
     .map(({ one }) => one)
 
-/** Has the server do something, on a connection of its own. */
-const tell = (url: string, statement: string) =>
+/** Executes a statement on a separate connection. */
+const executeSql = (url: string, statement: string) =>
   Effect.runPromise(
     PgClient.PgClient.use((sql) => sql.unsafe(statement)).pipe(
       Effect.provide(PgClient.layer({ url: Redacted.make(url) }))
@@ -58,8 +61,8 @@ const tell = (url: string, statement: string) =>
   )
 
 /**
- * Has so many parcels delivered while each program is struck so many times; gives what was found. Those of an earlier release begin, if it is
- * given, until a deploy replaces them.
+ * Delivers `parcels` parcels while disrupting each process `times` times, and returns the results. If an earlier
+ * release is given, its processes run first, until a deploy replaces them.
  */
 const deliver = async (
   program: string,
@@ -71,18 +74,18 @@ const deliver = async (
   { earlier, isAsync, isPooled = false, lease = shortLease, signal }: Options
 ): Promise<Report> => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
-  await tell(server.url, `create database ${database}`)
+  await executeSql(server.url, `create database ${database}`)
   const shared = { url: url.replace(/postgres$/, database), isPooled, lease, of: size }
   const counts = { killed: 0, stopped: 0, frozen: 0, "cut off": 0, "without server": 0 }
   const { ledger } = filesOf(folder)
   const started: Array<Program> = []
-  /** All kinds of strikes have their turns, whichever program it is. */
+  /** Every kind of strike occurs equally often, across all processes. */
   const toCome = Array.from({ length: Math.ceil((times * size) / strikes.length) }, () => shuffled(strikes)).flat()
   let struck = 0
   let isOver = false
   let busy: Promise<unknown> = Promise.resolve()
 
-  /** Does something with the server when it is there. */
+  /** Queues an operation on the server, so that it cannot overlap with a restart. */
   const whenThere = (work: () => Promise<unknown>) => {
     busy = busy.then(() => isOver || work())
     return busy
@@ -92,7 +95,7 @@ const deliver = async (
     if (isOver) throw new Error("The torture has ended")
     const life = started.length
     const share: Share = { ...shared, first, isWorker: first < size - 1 }
-    // From the middle on, whoever begins is of the next version.
+    // From halfway on, new processes use the next workflow version.
     const version = struck * 2 < times * size ? 1 : 2
     const one = start(release, { folder, parcels, life, share, isAsync }, version)
     started.push(one)
@@ -116,20 +119,23 @@ const deliver = async (
     } else if (how === "cut off") {
       one.cutOff()
       const cut = `select pg_terminate_backend(pid) from pg_stat_activity where application_name = '${one.name}'`
-      await whenThere(() => tell(server.url, cut))
+      await whenThere(() => executeSql(server.url, cut))
     } else await whenThere(restart)
   }
 
   let ready = 0
   let isUpgraded = false
 
-  /** Replaces a program of an earlier release. The first new one upgrades the tables, while the others still work and are refused. */
+  /**
+   * Replaces a process of an earlier release. The first new process upgrades the tables while the old ones are still
+   * running, so their writes are rejected.
+   */
   const deploy = async (first: number, release: string) => {
     const old = begin(first, release)
     await old.says("ready")
     ready++
     await old.until(() =>
-      first === 0 ? ready === size && statSync(ledger).size >= (parcels * ofParcel) / 5 : isUpgraded
+      first === 0 ? ready === size && statSync(ledger).size >= (parcels * minBytesPerParcel) / 5 : isUpgraded
     )
     old.kill("SIGKILL")
     await old.ended
@@ -139,11 +145,14 @@ const deliver = async (
     return one
   }
 
-  /** Has one of the programs work, and strikes it; gives the one that is there in the end, when its parcels are delivered. */
+  /**
+   * Runs one process, disrupting and replacing it repeatedly. Returns the last replacement once its parcels are
+   * delivered.
+   */
   const torment = async (first: number) => {
     let one = earlier === undefined ? begin(first) : await deploy(first, earlier)
-    // They are spread over the work, however fast that goes.
-    const marks = Array.from({ length: times }, () => random(parcels * ofParcel * 0.9))
+    // Strikes are triggered by the ledger's size, which spreads them over the work at any speed.
+    const marks = Array.from({ length: times }, () => random(parcels * minBytesPerParcel * 0.9))
     for (const mark of marks.sort((one, other) => one - other)) {
       const how = toCome.pop()!
       await one.says("ready")
@@ -154,7 +163,7 @@ const deliver = async (
       if (how === "killed") await one.ended
       if (how !== "killed" && how !== "stopped") continue
       if (earlier !== undefined) {
-        // It refuses the tables of a later release, and never works.
+        // The earlier release rejects the upgraded tables, so it never executes anything.
         const back = begin(first, earlier)
         await Promise.race([back.says("ready"), sleep(2 * lease)])
         back.kill("SIGKILL")
@@ -175,7 +184,8 @@ const deliver = async (
   signal?.addEventListener("abort", end)
   try {
     const last = await Promise.all(Array.from({ length: size }, (_, first) => torment(first)))
-    // The ledger says nothing of this: whoever is still there has had the time to hear of all that happened to it.
+    // This shutdown is not recorded in the ledger, because the remaining processes have had time to notice every
+    // strike.
     for (const { kill } of last) kill("SIGINT")
     await Promise.all(last.map(({ ended }) => ended))
     const share = { ...shared, first: 0, isWorker: false }
@@ -189,7 +199,10 @@ const deliver = async (
   }
 }
 
-/** Goes on with new parcels until the time is up, in milliseconds; gives what was found each time. An abort leaves no program. */
+/**
+ * Runs rounds with new parcels for `duration` milliseconds, and yields the results of each round. Aborting kills all
+ * processes.
+ */
 export async function* tortureCluster(
   program: string,
   duration: number,

@@ -1,6 +1,6 @@
 /**
- * Programs that share a server, to which one thing after the other happens that happens to servers and networks: how soon they are as fast
- * as before, and what has come of their runs.
+ * Subjects processes that share a PostgreSQL server to a series of typical server and network failures. Measures how
+ * soon their throughput recovers, and checks their runs.
  */
 import { mkdtempSync, rmSync, statSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -20,14 +20,14 @@ import { killAll, start } from "./torture.ts"
 const cutting = { time: 60_000, every: 100 }
 
 /** Number of leases after a disturbance in which the programs may be slower than before. Any more is a fault. */
-const mostSlowLeases = 2
+const maxSlowLeases = 2
 
-/** The largest file that a server needs for its log, in bytes. */
+/** The size in bytes of a write-ahead log segment, the largest file that the server's log needs. */
 const segment = 16 * 1024 * 1024
 
 /**
- * Has so many parcels delivered, and gives how many milliseconds after each disturbance the programs are as fast as before: as in the third
- * slowest of ten leases, for they never go evenly.
+ * Delivers `parcels` parcels, and reports how many milliseconds throughput takes to recover after each disturbance.
+ * Because throughput fluctuates, the baseline is the third slowest of ten lease periods.
  */
 export async function* drill(
   program: string,
@@ -52,7 +52,7 @@ export async function* drill(
         Effect.provide(PgClient.layer({ url: Redacted.make(server.url) }))
       )
     )
-  /** Limits what the processes of the server may write into a file. */
+  /** Limits the size of the files that the server's processes can write. */
   const limit = async (bytes: string) => {
     const [postmaster] = await ask<{ pid: string }>(
       "select split_part(pg_read_file('postmaster.pid'), chr(10), 1) as pid"
@@ -62,7 +62,7 @@ export async function* drill(
       try {
         executeSync("prlimit", [`--fsize=${bytes}:`, "--pid", String(pid)], { stdio: "ignore" })
       } catch {
-        // That one has ended.
+        // The process has already ended.
       }
     }
   }
@@ -87,7 +87,7 @@ export async function* drill(
     "a replica is promoted": async () => {
       const replica = await startServer({ follows: server.url })
       servers.push(replica)
-      // The check of the ledger excuses no forgotten start or signal, so the replica confirms each commit.
+      // The ledger check does not tolerate a lost start or signal, so the replica must confirm each commit.
       await ask("alter system set synchronous_standby_names = '*'")
       await ask("select pg_reload_conf()")
       const hasCaughtUp = async () =>
@@ -103,7 +103,7 @@ export async function* drill(
       address.pointTo(replica.url)
     },
     "the disk is full": async () => {
-      // Four of them fill a page, and leave no room for others.
+      // Four of these rows fill a page completely, so other rows need new pages.
       await ask(`insert into sluice.sluice_step (run, seq, place, payload, at, version)
         select -1, n, 'Filler', repeat('x', 1960), 0, 1 from generate_series(1, ${segment / 2048}) as n`)
       await limit(String(segment))
@@ -112,7 +112,7 @@ export async function* drill(
     }
   }
 
-  /** How much is written down in the time of a lease. */
+  /** Measures how many bytes are added to the ledger during one lease period. */
   const speed = async () => {
     const before = statSync(ledger).size
     await sleep(lease)
@@ -138,9 +138,9 @@ export async function* drill(
             `A minute after ${what}, they are slower than before. If all parcels are delivered, use more --parcels`
           )
       }
-      // They were as fast in the lease that has ended.
+      // Throughput was already back to normal during the last lease period, so don't count it.
       strikes[what] = Date.now() - over - lease
-      if (slowLeases > mostSlowLeases)
+      if (slowLeases > maxSlowLeases)
         late.push({
           kind: "speed",
           what: `After ${what}, the programs were slower than before for ${slowLeases} leases`

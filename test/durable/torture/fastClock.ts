@@ -1,7 +1,10 @@
-/** A clock on which a second passes in a few milliseconds, so that a run can wait for hours. Every process has the same time by it. */
+/**
+ * A clock on which a second passes in a few milliseconds, so that runs can wait for hours. All processes agree on its
+ * time.
+ */
 import { Clock, Duration, Effect } from "effect"
 
-/** A clock that is so many times as fast as that of the machine. */
+/** A clock that runs `factor` times as fast as the system clock. */
 export const fastClock = (factor: number) => {
   const millis = () => Date.now() * factor
   const nanos = () => process.hrtime.bigint() * BigInt(factor)

@@ -1,6 +1,7 @@
 /**
- * `npm run torture -- --kills 1000`: kills a program so many times, and prints what has come of its durable runs. With `--beside 447b08d`, the
- * program of that commit begins, and comes back in every other life. With `--async`, the handlers are async functions.
+ * `npm run torture -- --kills 1000` kills a worker 1,000 times, and prints what happened to its durable runs. With
+ * `--beside <commit>`, the worker from that commit starts first, and returns on every second restart. With `--async`,
+ * the handlers are async functions.
  */
 import { parseArgs } from "node:util"
 import { bundle, torture } from "./torture.ts"

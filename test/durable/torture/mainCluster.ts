@@ -1,9 +1,13 @@
 /**
- * `npm run torture:cluster -- --minutes 10`: disturbs programs that share a server for so long, and prints what has come of their runs. With
- * `--beside 447b08d`, the programs of that commit begin, and are replaced one after the other. With `--pooler`, they work through PgBouncer.
- * With `--async`, the handlers are async functions.
- * On a busy machine, give a longer `--lease`, in milliseconds: the check excuses repeated work only after a strike.
- * With `--drill`, it prints how soon they are as fast as before, and fails if that takes more than two leases.
+ * `npm run torture:cluster -- --minutes 10` disrupts processes that share a PostgreSQL server for ten minutes, and
+ * prints what happened to their runs.
+ *
+ * - `--beside <commit>` starts with processes from that commit, and replaces them one by one.
+ * - `--pooler` connects through PgBouncer.
+ * - `--async` uses async functions as handlers.
+ * - `--lease` is in milliseconds. Raise it on a busy machine, because the check tolerates repeated work only after a
+ *   deliberate disruption.
+ * - `--drill` prints how soon throughput recovers, and fails if that takes more than two leases.
  */
 import { parseArgs } from "node:util"
 import { shortLease, tortureCluster } from "./cluster.ts"

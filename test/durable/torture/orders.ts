@@ -1,20 +1,23 @@
-/** Orders for a program that delivers parcels, given at its start. */
+/** The configuration that a torture worker receives at startup. */
 import { join } from "node:path"
 
 /**
- * Where a program can be halted: when work is done that no journal knows of, when a change is handed to the journal, when it is
- * written, and when runs have been taken to be worked on.
+ * The points at which a worker can be halted: after doing work that is not yet in the journal, before a commit, after a
+ * commit, and after claiming runs.
  */
 export const boundaries = ["worked", "committing", "committed", "taken"] as const
 
 export interface Orders {
-  /** Where its files are. */
+  /** The folder for the journal and the ledger. */
   readonly folder: string
   /** How many parcels there are. */
   readonly parcels: number
-  /** How many programs have been started before. */
+  /** How many processes were started before this one. */
   readonly life: number
-  /** Where it sends itself a signal, or waits for a word if there is none, and the how many-th time that it is there. */
+  /**
+   * When the worker reaches the point `at` for the `count`th time, it sends itself `signal`. Without a signal, it waits
+   * for input on stdin.
+   */
   readonly halt?:
     | {
         readonly at: (typeof boundaries)[number]
@@ -22,24 +25,24 @@ export interface Orders {
         readonly signal?: "SIGKILL" | "SIGTERM" | undefined
       }
     | undefined
-  /** Whether its handlers are async functions. The program of a release without them ignores this. */
+  /** Whether the handlers are async functions. Releases that do not support them ignore this. */
   readonly isAsync?: boolean | undefined
-  /** Where the runs are if they are in no file, and what it does that is one of several programs. */
+  /** Set if the worker is part of a cluster on PostgreSQL. Otherwise it uses a SQLite file. */
   readonly share?: Share | undefined
 }
 
-/** What one of several programs does that share a database. */
+/** The role of one process in a cluster that shares a database. */
 export interface Share {
-  /** The database, in a server. */
+  /** The URL of the PostgreSQL database. */
   readonly url: string
-  /** Whether the URL is that of a pooler. */
+  /** Whether `url` points to a connection pooler. */
   readonly isPooled?: boolean
   /** Time without a heartbeat after which others continue its runs, in milliseconds. */
   readonly lease: number
-  /** The first of the parcels that it sends off; the others follow at a distance of `of`. */
+  /** This process starts the parcels `first`, `first + of`, `first + 2 * of` and so on. */
   readonly first: number
   readonly of: number
-  /** Whether it works on runs. One that does not is a client, and has no handlers. */
+  /** Whether this process executes runs. Otherwise it is a client without handlers. */
   readonly isWorker: boolean
 }
 

@@ -1,19 +1,19 @@
-/** Storage of parcels: their runs, and the payments for them. */
+/** The database for the torture tests, which holds the runs and the `payments` table. */
 import { PgClient } from "@effect/sql-pg"
 import { Layer, Redacted } from "effect"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { filesOf, type Orders, type Share } from "./orders.ts"
 
-/** The name of a program for the server. */
+/** The `application_name` under which a process connects to PostgreSQL. */
 export const nameOf = (life: number): string => `program-${life}`
 
-/** The database of some programs: a file in their folder, or one in a server. */
+/** Uses PostgreSQL for a cluster, and otherwise a SQLite file in the folder. */
 export const storageOf = ({ folder, life, share }: Pick<Orders, "folder" | "life" | "share">) =>
   share === undefined
     ? Layer.merge(SqliteJournal.layer(filesOf(folder)), SqliteJournal.sqlClient(filesOf(folder)))
     : PostgresJournal.layer({ lease: share.lease }).pipe(Layer.provideMerge(clientOf(share, nameOf(life))))
 
 const clientOf = ({ isPooled, url }: Share, applicationName: string) =>
-  // By the fast clock, a connection would have no time to be made.
+  // On the fast clock, the default timeout would expire before a connection is established.
   PgClient.layer({ url: Redacted.make(url), applicationName, connectTimeout: "10 minutes", prepare: !isPooled })

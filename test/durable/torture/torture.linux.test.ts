@@ -1,4 +1,4 @@
-/** Durable runs in real processes, which are killed and stopped, share a file or a server, and lose a part of it. */
+/** Tests durable runs in real processes that are killed, stopped or frozen, or whose storage fails. */
 import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -24,27 +24,30 @@ beforeAll(async () => {
   return bundled.remove
 })
 
-it("go through kills at any moment and at every boundary", async ({ signal }) => {
+it("all runs finish correctly although their process is repeatedly killed, both at random moments and around journal writes", async ({
+  signal
+}) => {
   for await (const { faults } of torture(program, 8, parcels, signal)) expect(faults).toEqual([])
 })
 
 long.it(
-  "go on in other programs on the same server when theirs is killed, stopped, frozen or cut off",
+  "other processes on the same PostgreSQL server finish the runs of a process that is killed, stopped, frozen or disconnected",
   async ({ signal }) => {
-    // The check excuses repeated work only after a strike. So the load of the machine alone must not end a lease.
+    // The check tolerates repeated work only after a deliberate disruption, so the lease must not expire merely because
+    // the machine is busy.
     const reports = tortureCluster(program, 0, parcels, 2, { lease: 3000, signal })
     for await (const { faults } of reports) expect(faults).toEqual([])
   }
 )
 
-long.describe("a program", () => {
+long.describe("a worker process that uses SQLite", () => {
   let folder = ""
   const begun: Array<Program> = []
   beforeEach(() => {
     folder = newFolder()
   })
   afterEach(async () => {
-    // A test that has failed may have left some.
+    // A failed test may have left processes running.
     await killAll(begun.splice(0))
     rmSync(folder, { recursive: true })
   })
@@ -54,7 +57,7 @@ long.describe("a program", () => {
     begun.push(started)
     return started
   }
-  /** Begins a program and waits until it is in the middle of its work. */
+  /** Starts a worker and waits until it halts in the middle of its work. */
   const beginAndHalt = async () => {
     const begun = begin(0, { at: "worked", count: 100 })
     await begun.says("halted")
@@ -62,14 +65,14 @@ long.describe("a program", () => {
   }
   const findings = () => Effect.runPromise(check(folder, parcels))
 
-  it("that is stopped lets states end, and repeats and undoes nothing for it", async () => {
+  it("on SIGTERM, the worker lets running steps finish, so no step or compensation is repeated after the restart", async () => {
     for (let life = 0; ; life++) {
       if ((await begin(life, { at: "worked", count: 100, signal: "SIGTERM" }).ended) === undefined) break
     }
     expect(await findings()).toMatchObject({ doneAgain: 0, undoneAgain: 0, faults: [] })
   })
 
-  it("waits while its disk is full", async () => {
+  it("the worker waits while the disk is full, and then finishes its runs without repeating any work", async () => {
     const { ended, goOn, pid, says } = await beginAndHalt()
     const limit = (bytes: string) => executeSync("prlimit", [`--fsize=${bytes}:`, "--pid", String(pid)])
     limit("200000")
@@ -80,7 +83,7 @@ long.describe("a program", () => {
     expect(await findings()).toMatchObject({ doneAgain: 0, undoneAgain: 0, faults: [] })
   })
 
-  it("waits while another one has its file locked", async () => {
+  it("the worker waits while another process locks the file, and then finishes its runs without repeating any work", async () => {
     const { ended, goOn, says } = await beginAndHalt()
     const other = new DatabaseSync(filesOf(folder).filename)
     other.exec("begin immediate")
@@ -92,7 +95,7 @@ long.describe("a program", () => {
     expect(await findings()).toMatchObject({ doneAgain: 0, undoneAgain: 0, faults: [] })
   })
 
-  it("takes the place of one that has died, and works on nothing before", async () => {
+  it("a standby worker executes nothing until the first worker dies, and then finishes its runs", async () => {
     const first = await beginAndHalt()
     const second = begin(1)
     await second.says("ready")
@@ -104,11 +107,11 @@ long.describe("a program", () => {
     expect((await findings()).faults).toEqual([])
   })
 
-  it("goes on from what is left when the end of what SQLite has written is lost", async () => {
+  it("all runs reach the correct outcome even if the end of SQLite's write-ahead log is lost in a crash", async () => {
     const { filename, ledger } = filesOf(folder)
     expect(await begin(0, { at: "committed", count: 80, signal: "SIGKILL" }).ended).toBe("SIGKILL")
     truncateSync(`${filename}-wal`, Math.floor(statSync(`${filename}-wal`).size * 0.7))
-    // It has to start the runs again that were lost.
+    // Remove the records of starts, so that the next worker starts the lost runs again.
     const isLeft = (line: string) => !line.includes('"started"')
     writeFileSync(ledger, readFileSync(ledger, "utf8").split("\n").filter(isLeft).join("\n"))
     expect(await begin(1).ended).toBeUndefined()

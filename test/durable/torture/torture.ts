@@ -1,6 +1,6 @@
 /**
- * Kills a program that works on durable runs, starts it again until all of them have ended, and checks what has come of that.
- * When it is killed is random, and so are the answers that its runs are given.
+ * Repeatedly kills and restarts a worker until all its durable runs have ended, and then checks the results. The
+ * moments of the kills are random, and so are the responses that the runs receive.
  */
 import { spawn } from "node:child_process"
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs"
@@ -15,25 +15,25 @@ import { check, type Findings } from "./check.ts"
 import { fileLedger } from "./ledger.ts"
 import { boundaries, filesOf, type Orders } from "./orders.ts"
 
-/** A program that works. */
+/** A running worker process. */
 export interface Program {
   readonly pid: number
   readonly kill: (signal: NodeJS.Signals) => void
-  /** Writes down that it is cut off from its server. */
+  /** Records in the ledger that the process is disconnected from its server. */
   readonly cutOff: () => void
-  /** Lets it go on that has halted. */
+  /** Resumes a halted process. */
   readonly goOn: () => void
-  /** The signal that has ended it; `undefined` when it had dealt with all parcels. */
+  /** The signal that ended the process, or `undefined` if it finished all its parcels. */
   readonly ended: Promise<NodeJS.Signals | undefined>
   /** Waits until a condition holds. Fails if the program ends first, or after a long time. */
   readonly until: (holds: () => boolean) => Promise<void>
-  /** Waits until it has said something. */
+  /** Waits until the process has printed the given text. */
   readonly says: (what: string) => Promise<void>
 }
 
 /**
- * Makes a program of one file, which starts several times as fast, in a folder that `remove` removes. Its sources are those here, or of a
- * commit.
+ * Bundles the worker into one file, which starts several times faster. Uses the sources of `commit` if it is given, and
+ * otherwise the working tree. `remove` deletes the bundle.
  */
 export const bundle = async (commit?: string): Promise<{ readonly program: string; readonly remove: () => void }> => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
@@ -63,7 +63,7 @@ export const start = (file: string, orders: Orders, version = 1): Program => {
   child.stderr.on("data", read)
   const ended = new Promise<NodeJS.Signals | undefined>((resolve, reject) => {
     child.on("close", (code, signal) => {
-      // What is interrupted by a signal has a code of its own.
+      // A process that is interrupted by a signal exits with code 130.
       if (code === 0 || code === 130) resolve(code === 0 ? undefined : "SIGTERM")
       else if (signal !== null) resolve(signal)
       else reject(new Error(`A program has ended with ${code}: ${output}`))
@@ -116,19 +116,19 @@ export interface Programs {
   readonly isAsync?: boolean
 }
 
-/** What a torture has come to. */
+/** The results of one round. */
 export interface Report extends Findings {
   readonly kills: Readonly<Record<(typeof boundaries)[number] | "any moment", number>>
 }
 
 /**
- * Has so many parcels delivered by a program that is killed at most so many times; gives what was found. One of an earlier release begins, if
- * it is given, and comes back in every other life.
+ * Delivers `parcels` parcels with a worker that is killed at most `maxKills` times, and returns the results. If an
+ * earlier release is given, it starts first and returns on every second restart.
  */
 const deliver = async (
   program: string,
   parcels: number,
-  mostKills: number,
+  maxKills: number,
   signal: AbortSignal,
   { earlier = program, isAsync }: Programs
 ): Promise<Report> => {
@@ -136,11 +136,11 @@ const deliver = async (
   const kills = { worked: 0, committing: 0, committed: 0, taken: 0, "any moment": 0 }
   try {
     for (let life = 0; ; life++) {
-      const isLast = life >= mostKills
-      // Every other time it is killed by the clock, which hits SQLite and the system as well.
+      const isLast = life >= maxKills
+      // Every second kill comes from a timer, so that it can also land inside SQLite or a system call.
       const isAnyMoment = life % 2 === 0
-      // The boundaries have their turns by the kills that are left, of all deliveries.
-      const at = boundaries[Math.floor((mostKills - life) / 2) % boundaries.length]!
+      // Choose the halting point by the number of remaining kills, so that the rotation continues across rounds.
+      const at = boundaries[Math.floor((maxKills - life) / 2) % boundaries.length]!
       const count = 1 + random(at === "taken" ? 3 : 100)
       const halt = isLast || isAnyMoment ? undefined : ({ at, count, signal: "SIGKILL" } as const)
       const { ended, kill, says } = start(isAnyMoment && !isLast ? earlier : program, {
@@ -169,8 +169,8 @@ const deliver = async (
 }
 
 /**
- * Goes on with new parcels until a program has been killed so many times; gives what was found each time. When the signal is aborted, no
- * program is left.
+ * Runs rounds with new parcels until the worker has been killed `kills` times, and yields the results of each round.
+ * Aborting the signal kills the worker.
  */
 export async function* torture(
   program: string,

@@ -2,7 +2,7 @@ import { join } from "node:path"
 import { expect, it } from "vitest"
 import { startShop } from "./withShop.ts"
 
-it("a run that a failure has blocked in a Durable Object is retried, gets past a signal, or is undone", async () => {
+it("in a Durable Object, a run that is blocked by a failure can be cancelled, retried, or retried without the failing signal", async () => {
   await using shop = await startShop({ entry: join(import.meta.dirname, "blocks.ts"), objects: { ORDERS: "Orders" } })
   const { call } = shop
   const wait = (id: string) => call("wait", id, { unlessBlocked: true })

@@ -1,4 +1,7 @@
-/** A Worker whose orders block after a failure. Its object shares the isolate, and so the shop. */
+/**
+ * A Worker whose orders become blocked after a failure. Its Durable Object runs in the same isolate, so both see the
+ * same mock shop.
+ */
 import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import { open } from "sluice/promise"

@@ -1,4 +1,7 @@
-/** A Worker whose object has the data of format 7: appends, a stream, and a signal that starts a run. */
+/**
+ * A Worker whose Durable Object uses the features that storage format 7 added: list appends, streams, and signals that
+ * start a run.
+ */
 import { Effect, Layer, Stream } from "effect"
 import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"

@@ -1,18 +1,18 @@
-/** The contract of journals, within a Durable Object in workerd. */
+/** Runs the contract tests that every journal must pass inside a Durable Object in workerd. */
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
 import { startWorkerd } from "../../../support/workerd.ts"
 import * as kit from "./contractKit.ts"
 
-/** Cases that cannot apply to an object. */
+/** Contract tests that do not apply to a Durable Object. */
 const excused = [
-  // The platform lets one instance of an object live, so a new one has nobody to wait for.
+  // Cloudflare runs only one instance of an object at a time, so a new instance has no predecessor to wait for.
   "own > waits until the process before it has ended, and finds due what that worked on",
-  // An object always has a worker: its alarm starts one.
+  // An object always has a worker, because its alarm starts one.
   "says whether somebody works on runs"
 ]
 
-/** Cases in which two living processes hear of each other. Two instances never do that, so the second process is a Worker. */
+/** Tests that need two live processes. An object never has two live instances, so a Worker plays the second process. */
 const withWorker = [
   "awaitEnd > waits until a run has ended, in whichever process",
   "own > tells all who work in the process when another one has written something"
@@ -30,17 +30,17 @@ const withoutKind = (name: string) => name.replace(/^.*? > /, "")
 const applies = (name: string) =>
   !excused.includes(withoutKind(name)) && name.startsWith("with a Worker") === withWorker.includes(withoutKind(name))
 
-describe("the journal of an object", () => {
+describe("the journal of a Durable Object", () => {
   for (const [n, name] of names.entries())
     if (applies(name)) it(name, async () => expect(await (await workerd.fetch(`/${n}`)).text()).toBe("passed"))
 
-  it("is excused only from cases that the contract has", () => {
+  it("every test name in the lists of skipped and Worker-only tests exists in the journal contract", () => {
     expect(names.map(withoutKind)).toEqual(expect.arrayContaining([...excused, ...withWorker]))
   })
 })
 
 it.each(["toEqual", "toMatchObject"] as const)(
-  "the stand-in for vitest accepts only what vitest accepts: %s",
+  "the minimal replacement for vitest's `%s` never accepts a value that vitest rejects",
   (matcher) => {
     const values = [
       ...[1, "1", null, undefined, {}, { b: undefined }, { b: 1 }, { b: 2 }, { b: 1, c: 1 }],

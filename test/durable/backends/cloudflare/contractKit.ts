@@ -1,4 +1,7 @@
-/** As much of `@effect/vitest` as the contract of journals uses, for a runtime without vitest. */
+/**
+ * A minimal replacement for `@effect/vitest`, so that the journal contract tests can run in workerd, where vitest
+ * cannot.
+ */
 import { Effect, Predicate, type Scope } from "effect"
 import * as TestClock from "effect/testing/TestClock"
 
@@ -31,15 +34,15 @@ export const it = { effect: Object.assign(effect, { each }) }
 const isCollection = (value: unknown) => value instanceof Map || value instanceof Set
 const tagOf = (value: unknown) => Object.prototype.toString.call(value)
 
-/** Compares as `toEqual` does, or as `toMatchObject` does if `wanted` is a part. */
-const matches = (got: unknown, wanted: unknown, isPart: boolean): boolean => {
+/** Compares like `toEqual`, or like `toMatchObject` if `isPartial` is true. */
+const matches = (got: unknown, wanted: unknown, isPartial: boolean): boolean => {
   if (!Predicate.isObjectOrArray(got) || !Predicate.isObjectOrArray(wanted)) return Object.is(got, wanted)
   if (tagOf(got) !== tagOf(wanted)) return false
   if (isCollection(got) && isCollection(wanted))
-    return got.size === wanted.size && [...wanted].every((one) => [...got].some((its) => matches(its, one, isPart)))
+    return got.size === wanted.size && [...wanted].every((one) => [...got].some((its) => matches(its, one, isPartial)))
   if (Array.isArray(wanted) && Reflect.get(got, "length") !== wanted.length) return false
-  return Object.keys(isPart ? wanted : { ...got, ...wanted }).every(
-    (key) => (!isPart || key in got) && matches(Reflect.get(got, key), Reflect.get(wanted, key), isPart)
+  return Object.keys(isPartial ? wanted : { ...got, ...wanted }).every(
+    (key) => (!isPartial || key in got) && matches(Reflect.get(got, key), Reflect.get(wanted, key), isPartial)
   )
 }
 
@@ -49,7 +52,7 @@ const matchers = (got: unknown, should: boolean) => {
   const must = (holds: boolean, wanted: unknown) => {
     if (holds !== should) throw new Error(`Expected ${should ? "" : "not "}${show(wanted)}, got ${show(got)}`)
   }
-  // The contract asks for items and lengths only of collections. Anything else throws.
+  // The contract tests call `toContain` and `toHaveLength` only on collections. Any other value throws.
   const items = () => [...(got as Iterable<unknown>)]
   return {
     toBe: (wanted: unknown) => must(Object.is(got, wanted), wanted),

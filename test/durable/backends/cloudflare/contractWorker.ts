@@ -1,4 +1,7 @@
-/** Worker that has the contract of journals. `/` lists the cases, and `/7` runs one of them in an empty object. */
+/**
+ * A Worker that runs the journal contract tests. `/` lists the tests, and `/7` runs the test with index 7 in an empty
+ * Durable Object.
+ */
 import { Effect } from "effect"
 import type { Stub } from "../../../../src/durable/backends/cloudflare/protocol.ts"
 import { remoteJournal } from "../../../../src/durable/backends/cloudflare/remoteJournal.ts"
@@ -8,10 +11,10 @@ import { testConversations } from "../../journal/conversations.ts"
 import { testJournal } from "../../journal/journal.ts"
 import { cases } from "./contractKit.ts"
 
-/** Time after which a case counts as hanging, in milliseconds. */
-const patience = 120_000
+/** A test that takes longer than this is reported as hanging. */
+const timeoutMillis = 120_000
 
-/** Storage of the present case. Cases run one after the other. */
+/** The storage of the current test. One variable is enough, because tests run sequentially. */
 let storage: ObjectStorage
 
 const turn = (text: string) => [...text].reverse().join("")
@@ -21,7 +24,10 @@ for (const [kind, codec] of [["plain"], ["with a codec", { encode: turn, decode:
 
 testConversations("plain", Effect.succeed(Effect.sync(() => openStorage(storage).journal)))
 
-/** The first process is the object. Each further one is a Worker, whose calls and answers are copied as the platform copies them. */
+/**
+ * The Durable Object plays the first process, and a Worker plays each further one. Calls and responses are cloned, as
+ * they are on Cloudflare.
+ */
 testJournal(
   "with a Worker",
   Effect.sync(() => {
@@ -48,7 +54,7 @@ export class Case {
         (error) => `${error}\n${error.stack}`
       )
     )
-    const limited = Effect.timeoutOrElse(outcome, { duration: patience, orElse: () => Effect.succeed("hangs") })
+    const limited = Effect.timeoutOrElse(outcome, { duration: timeoutMillis, orElse: () => Effect.succeed("hangs") })
     return new Response(await Effect.runPromise(limited))
   }
 }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { expect, it, vi } from "vitest"
 import { startShop } from "./withShop.ts"
 
-it("a durable order in a Durable Object gets its timeout, blocks, and refunds a charge that lands after a cancellation", async () => {
+it("in a Durable Object, a `Workflow.durable` run refunds a charge that completes after the run was cancelled", async () => {
   await using shop = await startShop({ entry: join(import.meta.dirname, "durable.ts"), objects: { ORDERS: "Orders" } })
   const { call } = shop
   const refunded = ["0: 40", "0/refund: -40"]

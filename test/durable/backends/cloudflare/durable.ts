@@ -1,4 +1,7 @@
-/** A Worker whose orders come from `Workflow.durable`. Its object shares the isolate, and so the bank. */
+/**
+ * A Worker whose workflows are defined with `Workflow.durable`. Its Durable Object runs in the same isolate, so both
+ * see the same mock bank.
+ */
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"

@@ -2,7 +2,7 @@ import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { startWorkerd } from "../../../support/workerd.ts"
 
-it("an object undoes steps whose results fit into no row", async () => {
+it("a Durable Object compensates a step even if the step's result is too large for a SQLite row", async () => {
   const workerd = await startWorkerd({ entry: join(import.meta.dirname, "large.ts"), objects: { SCANS: "Scans" } })
   onTestFinished(() => workerd.stop())
   for (const [name, end] of Object.entries({ usual: "payloadLimit", raised: "SQLITE_TOOBIG", branch: "Refused" }))
@@ -11,7 +11,7 @@ it("an object undoes steps whose results fit into no row", async () => {
       .toEqual({ end: expect.stringContaining(end), refunds: [true], pieces: 0 })
 })
 
-it("a Worker reads a run with a full input, payload, store value, list and stream after a restart", async () => {
+it("after a restart, a Worker can read a run whose input, payload, store and stream are all near their size limits", async () => {
   const workerd = await startWorkerd({
     entry: join(import.meta.dirname, "sizes.ts"),
     objects: { ARCHIVES: "Archives" }

@@ -1,4 +1,4 @@
-/** A Worker whose steps have results that fit into no row. */
+/** A Worker whose steps return results that are too large for a SQLite row. */
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -1,4 +1,7 @@
-/** The cells of `test/laws` within a Durable Object in workerd, each at one moment. */
+/**
+ * Runs the scenarios of `test/laws` inside a Durable Object in workerd. Each scenario is played once, rather than at
+ * every possible moment.
+ */
 import { join } from "node:path"
 import { Array } from "effect"
 import { afterAll, describe, expect, it } from "vitest"
@@ -18,15 +21,18 @@ const workerd = await startWorkerd({
 })
 afterAll(workerd.stop)
 
-describe(`the seven laws in an object, in ${cells.length} cells, with seed ${seed}`, () => {
-  it.each(Array.chunksOf(cells, 100).map((cells) => ({ cells })))("hold in part %$", async ({ cells }) => {
-    const body = JSON.stringify({ cells, moments: 1, seed } satisfies Job)
-    const response = await workerd.fetch("/", { method: "POST", body })
-    expect(response.status, workerd.logs()).toBe(200)
-    const { faults, missed, plays, runs }: Report = await response.json()
-    expect(faults).toEqual([])
-    expect(plays).toBe(cells.length)
-    expect(missed).toBeLessThan(0.1 * plays + 1)
-    expect(runs).toBeGreaterThanOrEqual(plays)
-  })
+describe(`the engine's seven invariants in a Durable Object (${cells.length} scenarios, seed ${seed})`, () => {
+  it.each(Array.chunksOf(cells, 100).map((cells) => ({ cells })))(
+    "no scenario in batch %$ violates an invariant",
+    async ({ cells }) => {
+      const body = JSON.stringify({ cells, moments: 1, seed } satisfies Job)
+      const response = await workerd.fetch("/", { method: "POST", body })
+      expect(response.status, workerd.logs()).toBe(200)
+      const { faults, missed, plays, runs }: Report = await response.json()
+      expect(faults).toEqual([])
+      expect(plays).toBe(cells.length)
+      expect(missed).toBeLessThan(0.1 * plays + 1)
+      expect(runs).toBeGreaterThanOrEqual(plays)
+    }
+  )
 })

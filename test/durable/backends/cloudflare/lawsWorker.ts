@@ -1,8 +1,8 @@
-/** Worker that checks the cells of a request in an empty object. */
+/** A Worker that runs the `test/laws` scenarios listed in a request, in an empty Durable Object. */
 import type { ObjectStorage } from "../../../../src/durable/backends/cloudflare/storage.ts"
 import type { Cell } from "../../../laws/cells.ts"
 import { check, describeFault, type Options } from "../../../laws/check.ts"
-import { present } from "./lawsJournals.ts"
+import { current } from "./lawsJournals.ts"
 
 export interface Job extends Pick<Options, "moments" | "seed"> {
   readonly cells: ReadonlyArray<Cell>
@@ -25,7 +25,7 @@ export class Table {
 
   async fetch(request: Request): Promise<Response> {
     const { cells, ...options }: Job = await request.json()
-    present.storage = this.storage
+    current.storage = this.storage
     const { faults, missed, plays } = await check("SQLite", cells, options)
     const runs = Number(this.storage.sql.exec("select count(*) as n from sluice_run").toArray()[0]!.n)
     return Response.json({ faults: faults.map(describeFault), missed, plays, runs } satisfies Report)

@@ -1,4 +1,4 @@
-/** Durable Objects in workerd, as a Worker uses them. */
+/** Tests workflows that run in Durable Objects, through a Worker in workerd. */
 import { describe, expect, it } from "vitest"
 import { isLong } from "../../../support/long.ts"
 import { startShop } from "./withShop.ts"
@@ -9,8 +9,8 @@ const decided = { until: "Decide" }
 const hour = 3_600_000
 const eventually = { timeout: 120_000, interval: 200 }
 
-describe("a Durable Object", () => {
-  it("charges, takes signals and requests, and undoes, in a Worker without Node", async () => {
+describe("workflows in a Durable Object", () => {
+  it("a Worker without Node compatibility can start a run, send it signals and requests, and see it roll back", async () => {
     await using shop = await startShop()
     const { call, keys, workerd } = shop
     const id = await call("Order/start", lamp)
@@ -35,8 +35,8 @@ describe("a Durable Object", () => {
 })
 
 if (isLong)
-  describe("a Durable Object, at length", () => {
-    it("refuses starts and reads if its class has no SQLite, and says what to do", async () => {
+  describe("workflows in a Durable Object (slow tests)", () => {
+    it("`start` and `list` fail with instructions if the Durable Object class does not have SQLite enabled", async () => {
       await using shop = await startShop({ sqlite: false })
       const refusal = "the class has no SQLite: name it in `new_sqlite_classes`"
       await expect(shop.call("Order/start", lamp)).rejects.toThrow(refusal)
@@ -44,7 +44,7 @@ if (isLong)
       expect(await shop.call("used")).toMatchObject({ alarmsSet: 0 })
     })
 
-    it("starts one run after the other for the signals of a Worker", async () => {
+    it("concurrent signals with `start` for the same id create consecutive runs, one for each signal", async () => {
       await using shop = await startShop()
       const send = (payload: boolean) => shop.call("Order/signal", "o", { ...decide(payload), start: { input: lamp } })
       await Promise.all([send(true), send(true), send(true)])
@@ -54,7 +54,7 @@ if (isLong)
       expect(new Set(shop.keys("charge")).size).toBe(4)
     })
 
-    it("goes on after SIGKILL in a charge and in its refund, with no request to wake it", async () => {
+    it("after SIGKILL during a step or its compensation, the run resumes with the same idempotency key and needs no incoming request", async () => {
       await using shop = await startShop({ variables: { PATIENCE: "300" } })
       const { call, hanging, heard, keys, workerd } = shop
       hanging.add("charge").add("refund")
@@ -72,7 +72,7 @@ if (isLong)
       ])
     })
 
-    it("sleeps until the retry of a refund, however often it is restarted meanwhile", async () => {
+    it("a compensation that waits for its retry is not retried early, however often the object restarts", async () => {
       const began = Date.now()
       await using shop = await startShop({ variables: { PATIENCE: "300", CLOSED_UNTIL: String(began + 59_000) } })
       const { call, heard, keys, workerd } = shop
@@ -84,7 +84,7 @@ if (isLong)
       expect(keys("refund")).toEqual([...keys("charge"), ...keys("charge")])
     })
 
-    it("keeps a long step across alarms, and wakes if it dies in a later one", async () => {
+    it("a long step keeps running across several alarms, and is recovered if the object is killed during a later alarm", async () => {
       await using shop = await startShop()
       const { call, hanging, heard, keys, workerd } = shop
       hanging.add("charge")
@@ -96,14 +96,14 @@ if (isLong)
       expect(new Set(keys("charge")).size).toBe(1)
     })
 
-    it("is evicted while a run waits, and wakes for its timer", async () => {
+    it("the object is evicted from memory while a run waits, and wakes up when the run's timer is due", async () => {
       await using shop = await startShop({ variables: { PATIENCE: "25000" } })
       await shop.call("Order/start", lamp)
       await shop.heard("refund", 1)
       expect(await shop.call("used")).toMatchObject({ instances: 2 })
     })
 
-    it("blocks a poison run after more deaths than the platform retries, and goes on with the others", async () => {
+    it("a run that keeps crashing the object is eventually blocked, even beyond Cloudflare's retry limit, and other runs still complete", async () => {
       await using shop = await startShop()
       const { call, heard, keys } = shop
       const id = await call("Job/start", "poison")
@@ -113,7 +113,7 @@ if (isLong)
       expect(keys("poison")).toHaveLength(8)
     })
 
-    it("keeps limits, and undoes called runs", async () => {
+    it("a tag's concurrency limit queues the second run, and a parent's rollback compensates its child workflow", async () => {
       await using shop = await startShop()
       const { call, keys } = shop
       const [first, second] = [await call("Trip/start", "ada"), await call("Trip/start", "ada")]
@@ -127,7 +127,7 @@ if (isLong)
       expect(keys("refund")).toEqual(keys("charge").slice(0, 1))
     })
 
-    it("takes a start and a signal once if each answer is lost", async () => {
+    it("each start and signal takes effect only once, even if the first response to every call is lost", async () => {
       await using shop = await startShop()
       const { call, keys } = shop
       const id = await call("Order/start?losing", lamp)
@@ -138,7 +138,7 @@ if (isLong)
       expect(keys("charge")).toHaveLength(1)
     })
 
-    it("lets a wait survive its reset, and migrates its runs after a deploy", async () => {
+    it("a pending `wait` survives a reset of the object, and waiting runs are migrated after a new version is deployed", async () => {
       await using shop = await startShop()
       const { call, workerd } = shop
       const [one, other] = [await call("Order/start", lamp), await call("Order/start", lamp)]
@@ -155,7 +155,7 @@ if (isLong)
       expect(await call("Order2/get", other)).toMatchObject({ version: 2 })
     })
 
-    it("stores data through its codec, and sets its alarm to delete ended runs", async () => {
+    it("the object stores run data through its codec, and sets an alarm to delete ended runs when their retention expires", async () => {
       await using shop = await startShop({ variables: { CODEC: "reversed", KEEP: String(2 * hour) } })
       const { call } = shop
       const id = await call("Order/start", lamp)
@@ -173,7 +173,7 @@ if (isLong)
       await expect.poll(() => call("object/nextAlarm"), eventually).toBeNull()
     })
 
-    it("sleeps while its job has tripped, and ticks again after a reset", async () => {
+    it("the object sets no alarm while its scheduled job is stopped by failures, and runs the job again after `reset`", async () => {
       await using shop = await startShop({ variables: { FRAGILE: "true" } })
       const { call, heard, keys } = shop
       const notes = async () => (await call("object/query", "select * from sluice_note")).flatMap(Object.values)
@@ -190,7 +190,7 @@ if (isLong)
       expect(keys("broken")).toHaveLength(2)
     })
 
-    it("fires the ticks of a scheduler from its first call on, each once, also after SIGKILL", async () => {
+    it("a scheduler starts with the first call to the object and continues after SIGKILL, firing each tick once", async () => {
       await using shop = await startShop()
       const { call, heard, keys, workerd } = shop
       await call("Ticks/list")

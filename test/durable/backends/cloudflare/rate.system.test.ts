@@ -2,7 +2,7 @@ import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { startWorkerd } from "../../../support/workerd.ts"
 
-it("Guard.sharedRate in an object delays the calls of all its runs", async () => {
+it("`Guard.sharedRate` applies one rate limit to the calls of all runs in a Durable Object", async () => {
   const workerd = await startWorkerd({ entry: join(import.meta.dirname, "rate.ts"), objects: { SCANS: "Scans" } })
   onTestFinished(() => workerd.stop())
   const delays: ReadonlyArray<number> = JSON.parse(await (await workerd.fetch("/")).text())
@@ -10,7 +10,7 @@ it("Guard.sharedRate in an object delays the calls of all its runs", async () =>
   expect(Math.max(...delays)).toBeGreaterThanOrEqual(5 * 300)
 })
 
-it("Guard.sharedRate without a journal paces concurrent requests, and answers each of them", async () => {
+it("in a Worker without a journal, `Guard.sharedRate` spaces out calls from concurrent requests, and every request gets a response", async () => {
   const workerd = await startWorkerd({ entry: join(import.meta.dirname, "rate.ts"), objects: { SCANS: "Scans" } })
   onTestFinished(() => workerd.stop())
   const request = async (): Promise<Array<number>> => JSON.parse(await (await workerd.fetch("/memory")).text())

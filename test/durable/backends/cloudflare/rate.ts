@@ -1,4 +1,4 @@
-/** A Worker whose runs share a rate. */
+/** A Worker whose runs share a rate limit. */
 import { Clock, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -3,8 +3,10 @@ import { setTimeout } from "node:timers/promises"
 import { expect, it, onTestFinished } from "vitest"
 import { startWorkerd } from "../../../support/workerd.ts"
 
-/** Shorter than the minute after which a reader looks by itself. */
-const patience = { timeout: 40_000 }
+/**
+ * Readers fall back to polling after a minute. This timeout is shorter, so the tests pass only if readers are notified.
+ */
+const pollOptions = { timeout: 40_000 }
 
 const withReaders = async (headers: Record<string, string> = {}) => {
   const workerd = await startWorkerd({
@@ -23,44 +25,44 @@ const withReaders = async (headers: Record<string, string> = {}) => {
     const end = () => seen.ends++
     body!.pipeThrough(new TextDecoderStream()).pipeTo(new WritableStream({ write })).then(end, end)
   }
-  await expect.poll(() => seen.stream, patience).toContain("Kept")
+  await expect.poll(() => seen.stream, pollOptions).toContain("Kept")
   const finish = async () => {
     await ask("/say/bye")
     await expect
-      .poll(() => seen, patience)
+      .poll(() => seen, pollOptions)
       .toEqual({ stream: expect.stringContaining("bye"), events: expect.stringContaining("ended"), ends: 2 })
   }
   return { ask, finish, seen, workerd }
 }
 
-it("idle readers in a Worker let their object hibernate, and get its next token", async () => {
+it("idle stream readers in a Worker let the Durable Object hibernate, and still receive later events", async () => {
   const { ask, finish, workerd } = await withReaders()
   // workerd evicts an object after ten seconds without work.
-  const wakesAnew = async () => {
+  const wakesAsNewInstance = async () => {
     const before = await ask("/counts")
     await setTimeout(13_000)
     expect((await ask("/counts")).calls - before.calls).toBeLessThan(20)
     return (await ask("/say/again")).instances > before.instances
   }
-  await expect.poll(wakesAnew, { timeout: 100_000 }).toBe(true)
+  await expect.poll(wakesAsNewInstance, { timeout: 100_000 }).toBe(true)
   await finish()
   expect(workerd.logs()).not.toContain("Uncaught")
 })
 
-it("readers in a Worker continue after a restart of their object", async () => {
+it("stream readers in a Worker keep receiving events after the Durable Object restarts", async () => {
   const { ask, finish } = await withReaders()
   await ask("/reset")
   await finish()
 })
 
-it("readers in a Worker end when `deleteAll` removes their run", async () => {
+it("open streams in a Worker end when `deleteAll` deletes their run", async () => {
   const { ask, seen } = await withReaders()
   await setTimeout(1000)
   await ask("/erase")
-  await expect.poll(() => seen.ends, patience).toBe(2)
+  await expect.poll(() => seen.ends, pollOptions).toBe(2)
 })
 
-it("readers in a Worker get the tokens of a class with its own `fetch`, and never call that", async () => {
+it("streams work if the Durable Object class defines its own `fetch` method, which Sluice never calls", async () => {
   const { ask, finish } = await withReaders({ own: "yes" })
   await finish()
   expect((await ask("/counts")).fetches).toBe(0)

@@ -1,4 +1,7 @@
-/** What released mains have stored in an object, and what their Workers send to it. These files never change. */
+/**
+ * Tests compatibility with the data that earlier releases stored in a Durable Object, and with the calls that their
+ * Workers send. The fixture files must never change.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
@@ -6,7 +9,7 @@ import { startShop } from "./withShop.ts"
 
 const read = (name: string) => readFileSync(join(import.meta.dirname, name), "utf8")
 
-it("continues the runs of format 6, and answers the calls of protocol 1", async () => {
+it("a Durable Object resumes runs stored in format 6, and answers Workers that still use protocol 1", async () => {
   await using shop = await startShop({ variables: { PATIENCE: String(100 * 365 * 86_400_000) } })
   const { call, keys } = shop
   await call("object/query", read("format-6.sql"))
@@ -30,7 +33,7 @@ it("continues the runs of format 6, and answers the calls of protocol 1", async 
     expect(await call("object/journal", newer)).toEqual({ unavailable: expect.stringContaining("deploy the class") })
 })
 
-it("continues the lists and streams of format 7, and answers the calls of protocol 2", async () => {
+it("a Durable Object resumes runs with lists and streams stored in format 7, and answers Workers that use protocol 2", async () => {
   await using shop = await startShop({ entry: join(import.meta.dirname, "chats.ts"), objects: { CHATS: "Chats" } })
   const { call } = shop
   await call("query", read("format-7.sql"))

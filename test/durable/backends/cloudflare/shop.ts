@@ -1,4 +1,7 @@
-/** A Worker for the tests. Its handlers report to a mock, which may hold its answer back. */
+/**
+ * The main Worker for these tests. Its handlers report to a mock server, which can withhold its response to keep a step
+ * running.
+ */
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -39,7 +42,7 @@ const orderOf = (version: 1) =>
     .start("Charge")
 
 class Order extends orderOf(1) {}
-/** The next version has the same states, so the types of the first one fit it. */
+/** Version 2 has the same states as version 1, so it can reuse the types of version 1. */
 class Order2 extends orderOf(2 as 1) {}
 
 /** Refunds fail until the time `closedUntil`. */
@@ -91,7 +94,7 @@ class Job extends Workflow.define("Job")
   .failure(Rejected)
   .start("Work") {}
 
-/** The object that works. Only one is at work in a test that aborts it. */
+/** The object whose alarm fired last. Tests that abort it use only one object. */
 let working: { abort(reason: string): void } | undefined
 
 const job = Job.implement({
@@ -141,10 +144,10 @@ const Base = ObjectJournal.make(
   { codec: (env) => (env.CODEC === undefined ? undefined : { encode: reversed, decode: reversed }) }
 )
 
-/** What the objects of this process have used. */
+/** Resource usage of all Durable Objects in this process. */
 const used = { instances: 0, rows: 0, alarmsSet: 0, alarms: 0, calls: 0 }
 
-/** The calls that they have got. */
+/** The journal calls that the objects have received. */
 const calls: Array<unknown> = []
 
 type State = { readonly storage: ObjectStorage & { getAlarm(): Promise<number | null> }; abort(reason: string): void }
@@ -193,12 +196,12 @@ export class Orders extends Base {
     return this.#state.storage.getAlarm()
   }
 
-  /** Lets the time until the alarm pass. */
+  /** Makes the alarm fire now. */
   ringNow() {
     return this.#state.storage.setAlarm(Date.now())
   }
 
-  /** Does what a deploy does to an object. */
+  /** Aborts the object, as a deploy does. */
   reset() {
     this.#state.abort("Durable Object reset because its code was updated")
   }
@@ -206,7 +209,7 @@ export class Orders extends Base {
 
 export class Ticks extends ObjectJournal.make(() => [Durable.layer(job), Jobs.layer()]) {}
 
-/** A binding that loses the first answer to each call. */
+/** Wraps a binding so that the first response to each call is lost. */
 const losing = (objects: Env["ORDERS"]) => {
   const seen = new Set<string>()
   return {

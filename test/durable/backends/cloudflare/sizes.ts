@@ -1,4 +1,4 @@
-/** A Worker with a run just below the limits of its data. */
+/** A Worker with a run whose data is just below the size limits. */
 import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import { open } from "sluice/promise"

@@ -1,4 +1,7 @@
-/** What the platform does to a tenant in production: deaths, kept clients, limits, bills and deletion. */
+/**
+ * Tests one Durable Object per tenant under production conditions: crashes, cached clients, platform limits, billed
+ * reads and deletion.
+ */
 import { join } from "node:path"
 import { Array } from "effect"
 import { describe, expect, it } from "vitest"
@@ -12,7 +15,7 @@ const go = { signal: "Go" }
 const held = { until: "Hold" }
 const done = { _tag: "Done" }
 
-it("serves requests that wait on one client, sleeps towards 9999, and starts anew after its deletion", async () => {
+it("one cached client serves concurrent waiting requests, and keeps working after the Durable Object's storage is deleted", async () => {
   await using shop = await start()
   const { call, keys, workerd } = shop
   const ids = ["a", "b", "c"]
@@ -43,9 +46,9 @@ it("serves requests that wait on one client, sleeps towards 9999, and starts ane
 })
 
 if (isLong)
-  describe("a tenant, at length", () => {
+  describe("one Durable Object per tenant (slow tests)", () => {
     it.each(["endless", "count"])(
-      "blocks the run '%s' that never gives way, and repeats no finished step",
+      "a run stuck in an infinite loop is blocked after two restarts, and its completed steps are not repeated (input '%s')",
       async (id) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -63,7 +66,7 @@ if (isLong)
       }
     )
 
-    it("ends its alarms, answers, and keeps deadlines beside runs that only compute", async () => {
+    it("CPU-bound runs do not stop the object from finishing alarms, answering requests or firing timers", async () => {
       await using shop = await start()
       const { call, heard } = shop
       for (const input of ["spin", "spin", "spin", "later"]) await call("acme/start", input)
@@ -73,7 +76,7 @@ if (isLong)
       expect(await call("acme/counts")).toEqual({ running: 3, done: 1 })
     })
 
-    it("lists runs and steps of more than 32 MiB", async () => {
+    it("`list` and `history` work even if the runs or steps total more than 32 MiB", async () => {
       await using shop = await start()
       const { call, workerd } = shop
       const ids = Array.makeBy(40, String)
@@ -88,7 +91,7 @@ if (isLong)
     })
 
     it.each(["", "/Task", "/Task/0"])(
-      "reads few rows for the open view 'runs%s', and reports a change",
+      "watching the dashboard page 'runs%s' reads few rows while nothing changes, and reports when a run changes",
       async (view) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -118,7 +121,7 @@ if (isLong)
       }
     )
 
-    it("knows its name in jobs and handlers, also if only its alarm wakes it", async () => {
+    it("scheduled jobs and handlers can read the object's name, even if only an alarm woke the object", async () => {
       await using shop = await start()
       const { call, heard, keys, workerd } = shop
       await call("ticking/list")
@@ -128,28 +131,34 @@ if (isLong)
       expect(new Set(keys("tick-ticking"))).toEqual(new Set(["ticking"]))
     })
 
-    it.each(["spin", "hang"])("stays deleted although it had a job and the step '%s' in progress", async (input) => {
-      await using shop = await start()
-      const { call, hanging, heard, workerd } = shop
-      hanging.add("hang")
-      await call("ticking/start", input)
-      await heard("tick-ticking", 1)
-      await call("ticking/erase")
-      // The timers of another tenant outlast the alarm.
-      for (const _ of [1, 2]) await call("acme/wait", await call("acme/start", "later"))
-      expect(await call("ticking/stored")).toEqual({ tables: 0, alarm: null })
-      expect(workerd.logs()).not.toMatch(/ERROR|no such table/)
-    })
+    it.each(["spin", "hang"])(
+      "deleted storage stays empty even if a scheduled job and a step ('%s') were active during the deletion",
+      async (input) => {
+        await using shop = await start()
+        const { call, hanging, heard, workerd } = shop
+        hanging.add("hang")
+        await call("ticking/start", input)
+        await heard("tick-ticking", 1)
+        await call("ticking/erase")
+        // Wait for timers in another tenant, so that the deleted object's alarm has time to finish.
+        for (const _ of [1, 2]) await call("acme/wait", await call("acme/start", "later"))
+        expect(await call("ticking/stored")).toEqual({ tables: 0, alarm: null })
+        expect(workerd.logs()).not.toMatch(/ERROR|no such table/)
+      }
+    )
 
-    it.each(["spin", "hang"])("keeps the deleted run '%s' from the run that has its key now", async (input) => {
-      await using shop = await start()
-      const { call, hanging, workerd } = shop
-      hanging.add("hang")
-      await call("acme/wait", await call("acme/start", input), { until: input === "spin" ? "Spin" : "Tell" })
-      await call("acme/erase")
-      const id = await call("acme/start", "later")
-      expect(await call("acme/wait", id)).toMatchObject(done)
-      expect(await call("acme/history", id)).toMatchObject([{ state: "Begin" }, { state: "Tell" }, { state: "Done" }])
-      expect(workerd.logs()).not.toMatch(/ERROR|no such table/)
-    })
+    it.each(["spin", "hang"])(
+      "a deleted run that is still executing ('%s') cannot write to a new run that reuses its row key",
+      async (input) => {
+        await using shop = await start()
+        const { call, hanging, workerd } = shop
+        hanging.add("hang")
+        await call("acme/wait", await call("acme/start", input), { until: input === "spin" ? "Spin" : "Tell" })
+        await call("acme/erase")
+        const id = await call("acme/start", "later")
+        expect(await call("acme/wait", id)).toMatchObject(done)
+        expect(await call("acme/history", id)).toMatchObject([{ state: "Begin" }, { state: "Tell" }, { state: "Done" }])
+        expect(workerd.logs()).not.toMatch(/ERROR|no such table/)
+      }
+    )
   })

@@ -1,4 +1,6 @@
-/** A Worker that keeps its clients, for tenants whose steps compute, have large data, or wait for centuries. */
+/**
+ * A Worker that caches one client per tenant. Its runs can be CPU-bound, hold large payloads, or wait for centuries.
+ */
 import { Schema } from "effect"
 import { Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -22,7 +24,7 @@ class Task extends Workflow.define("Task")
   .failure(Rejected)
   .start("Begin") {}
 
-/** Length of a large text. With a euro sign, each of its characters takes two bytes in a call. */
+/** The length of a large string. If the string contains a euro sign, each character takes two bytes in an RPC call. */
 const large = 500_000
 
 const endless = (): never => {

@@ -2,7 +2,7 @@ import { join } from "node:path"
 import { expect, it } from "vitest"
 import { startShop } from "./withShop.ts"
 
-it("handlers see the `AsyncLocalStorage` of their object's alarm, but not that of a request", async () => {
+it("handlers see an `AsyncLocalStorage` value set around the Durable Object's alarm, but not a value set around a request", async () => {
   await using shop = await startShop({
     entry: join(import.meta.dirname, "traced.ts"),
     objects: { PROBES: "Probes" },

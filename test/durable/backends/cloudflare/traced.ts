@@ -1,4 +1,7 @@
-/** A Worker with `nodejs_compat`, whose object wraps its alarm in an `AsyncLocalStorage`, as error trackers do. It keeps its client. */
+/**
+ * A Worker with `nodejs_compat` whose Durable Object wraps its alarm in an `AsyncLocalStorage`, as error trackers do.
+ * The Worker reuses one client across requests.
+ */
 import { AsyncLocalStorage } from "node:async_hooks"
 import { Schema } from "effect"
 import { Workflow } from "sluice"

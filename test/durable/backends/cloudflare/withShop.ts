@@ -9,7 +9,7 @@ export const entry = join(import.meta.dirname, "shop.ts")
 
 export const startShop = async (options: Partial<Options> = {}) => {
   const told: Array<{ what: string; key: string }> = []
-  /** Requests of these kinds get no answer, once. */
+  /** The next request of each kind in this set gets no response. */
   const hanging = new Set<string>()
   const bank = createServer((request, response) => {
     const url = new URL(request.url!, "http://bank.test")
@@ -32,7 +32,10 @@ export const startShop = async (options: Partial<Options> = {}) => {
       if (!response.ok) throw new Error(await response.text(), { cause: workerd.logs().slice(-4000) })
       return response.json()
     },
-    /** Waits until the mock has had so many requests of a kind. Sends nothing to the Worker. */
+    /**
+     * Waits until the mock has received `count` requests of a kind. Sends nothing to the Worker, so it cannot wake the
+     * object.
+     */
     heard: async (kind: string, count: number) => {
       const signal = AbortSignal.timeout(120_000)
       while (keys(kind).length < count)

@@ -1,4 +1,4 @@
-/** A chat whose answer comes letter by letter. */
+/** A chat workflow that streams its answer one letter at a time. */
 import { Schema } from "effect"
 import { Rejected, Workflow } from "sluice"
 

@@ -1,4 +1,4 @@
-/** A process that never ends its answer. */
+/** A process that streams an endless answer, until the test kills or freezes it. */
 import { open, work } from "sluice/promise"
 import { chatOf } from "./chat.ts"
 import { journalAt } from "./journals.ts"

@@ -1,4 +1,7 @@
-/** A reader has the exact text after the owner of its run has died or was frozen, in real processes. */
+/**
+ * Uses real processes to check that a stream's reader ends up with exactly the right text after the run's owner is
+ * killed or frozen.
+ */
 import { spawn } from "node:child_process"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -40,38 +43,41 @@ it.each([
   ["PostgreSQL", "work", "SIGKILL"],
   ["PgBouncer", "work", "SIGKILL"],
   ["PgBouncer", "open", "SIGSTOP"]
-] as const)("in %s, under `%s`, after %s", async (kind, way, signal) => {
-  const address = await addressOf(kind)
-  await using chats = await open.client(Chat, { journal: journalAt(address) })
-  const id = await chats.start(answer)
-  const [register, program] = ["../../../support/register.mjs", "owner.ts"].map((path) =>
-    join(import.meta.dirname, path)
-  )
-  const owner = spawn(process.execPath, ["--import", register!, program!, address, way])
-  onTestFinished(() => kill(owner))
-  let output = ""
-  owner.stdout.on("data", (text) => (output += text))
-  const entries: Array<Entry> = []
-  const read = async () => {
-    for await (const entry of chats.stream(id, { after: entries.at(-1)?.n })) entries.push(entry)
+] as const)(
+  "in %s, a stream reader gets the exact text after a worker started with `%s` receives %s mid-stream",
+  async (kind, way, signal) => {
+    const address = await addressOf(kind)
+    await using chats = await open.client(Chat, { journal: journalAt(address) })
+    const id = await chats.start(answer)
+    const [register, program] = ["../../../support/register.mjs", "owner.ts"].map((path) =>
+      join(import.meta.dirname, path)
+    )
+    const owner = spawn(process.execPath, ["--import", register!, program!, address, way])
+    onTestFinished(() => kill(owner))
+    let output = ""
+    owner.stdout.on("data", (text) => (output += text))
+    const entries: Array<Entry> = []
+    const read = async () => {
+      for await (const entry of chats.stream(id, { after: entries.at(-1)?.n })) entries.push(entry)
+    }
+    const reading = read()
+    await expect.poll(() => entries.length, eventually).toBeGreaterThan(5)
+    owner.kill(signal)
+    const journal = journalAt(address)
+    await using next = way === "open" ? await open(chatOf(false), { journal }) : undefined
+    const working = () => next?.get(id) ?? work(chatOf(false), { journal }).then(() => chats.get(id))
+    await expect.poll(working, eventually).toMatchObject({ status: "done" })
+    await reading
+    if (signal === "SIGSTOP") {
+      owner.kill("SIGCONT")
+      await expect.poll(() => output, eventually).toContain("aborted")
+      await read()
+    }
+    expectExact(entries)
   }
-  const reading = read()
-  await expect.poll(() => entries.length, eventually).toBeGreaterThan(5)
-  owner.kill(signal)
-  const journal = journalAt(address)
-  await using next = way === "open" ? await open(chatOf(false), { journal }) : undefined
-  const working = () => next?.get(id) ?? work(chatOf(false), { journal }).then(() => chats.get(id))
-  await expect.poll(working, eventually).toMatchObject({ status: "done" })
-  await reading
-  if (signal === "SIGSTOP") {
-    owner.kill("SIGCONT")
-    await expect.poll(() => output, eventually).toContain("aborted")
-    await read()
-  }
-  expectExact(entries)
-})
+)
 
-it("in a Durable Object, over HTTP", async () => {
+it("an HTTP client that resumes a stream after its Durable Object restarts gets the exact text", async () => {
   const entry = join(import.meta.dirname, "object.ts")
   await using workerd = await startWorkerd({ entry, objects: { CHATS: "Chats" }, variables: { ENDLESS: "true" } })
   const body = JSON.stringify({ id: "c", input: answer })
@@ -87,13 +93,13 @@ it("in a Durable Object, over HTTP", async () => {
       if (done || entries.length >= count) return reader.cancel().then(() => entries)
     }
   }
-  // The second request outlasts the first one.
+  // The second request stays open after the first has ended.
   const [, first] = await Promise.all([read(5), read(100)])
   await workerd.restart({ variables: {} })
   expectExact([...first, ...(await read(Number.POSITIVE_INFINITY, { "last-event-id": `${first.at(-1)!.n}` }))])
 })
 
-it("in a Durable Object, with more than a row or a call can hold", async () => {
+it("a Durable Object can store and return a stream and a list that exceed the row and RPC size limits", async () => {
   const entry = join(import.meta.dirname, "largeObject.ts")
   await using workerd = await startWorkerd({ entry, objects: { ALBUMS: "Albums" } })
   const all = Array.from({ length: 40 }, (_, n) => n)
