@@ -1,4 +1,7 @@
-/** A sender leaves while its signal is being written. The timers stand still, so no regular search finds the signal. */
+/**
+ * A sender aborts while its signal is being written. Timers are frozen, so the worker cannot rely on periodic polling
+ * to find the signal.
+ */
 import { setImmediate } from "node:timers"
 import { afterEach, beforeEach, expect, it, vi } from "@effect/vitest"
 import { Array, Effect } from "effect"
@@ -28,7 +31,7 @@ beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 for (const [name, journalIn] of Object.entries(journals))
-  it.live(`in ${name}, a signal that is aborted and sent again reaches its run`, () =>
+  it.live(`a signal whose sender aborts during the write still reaches its run when it is sent again (${name})`, () =>
     Effect.flatMap(newFile, (filename) =>
       Effect.promise(async () => {
         let begun = (): void => {}

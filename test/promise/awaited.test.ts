@@ -23,7 +23,7 @@ const calls: Record<string, (made: ReturnType<typeof make>) => unknown> = {
   "Durable.cancel": ({ Echo }) => Durable.cancel(Echo, "r-1")
 }
 
-describe("an Effect that is awaited", () => {
+describe("awaiting an Effect by mistake", () => {
   const lines: Array<string> = []
   beforeEach(() => {
     lines.length = 0
@@ -35,15 +35,18 @@ describe("an Effect that is awaited", () => {
     vi.restoreAllMocks()
   })
 
-  it.each(Object.entries(calls))("is warned of once, with the place: %s", async (name, call) => {
-    const made = make(name)
-    await call(made)
-    await call(made)
-    vi.runAllTimers()
-    expect(lines).toEqual([expect.stringMatching(/was awaited, and has not run.*toPromise.*awaited\.test\.ts/s)])
-  })
+  it.each(Object.entries(calls))(
+    "a single warning says that the awaited Effect has not run, and gives the source location (%s)",
+    async (name, call) => {
+      const made = make(name)
+      await call(made)
+      await call(made)
+      vi.runAllTimers()
+      expect(lines).toEqual([expect.stringMatching(/was awaited, and has not run.*toPromise.*awaited\.test\.ts/s)])
+    }
+  )
 
-  it("is no mistake if an async function returns it to a caller that runs it", async () => {
+  it("no warning is logged if an async function returns an Effect that its caller then runs", async () => {
     const { echo } = make("returned")
     const prepare = async () => echo.run("a")
     const effect = await prepare()

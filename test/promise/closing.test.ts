@@ -19,7 +19,7 @@ class Mail extends Workflow.define("Mail").state("Send", z.void(), ["Sent"]).exi
 
 const journal = MemoryJournal.layer
 
-/** Opens runs of which one is in a step. It calls `last` a while after `close`. */
+/** Opens a workflow and starts a run, whose step calls `last` shortly after `close` is called. */
 const inLastStep = async (last: () => Promise<string>) => {
   const [begun, closed] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
   const sale = Sale.implement({
@@ -40,22 +40,25 @@ const inLastStep = async (last: () => Promise<string>) => {
   return { close, outcome }
 }
 
-it.each([true, false])("lets the last step call runs that are closed together with it, first: %s", async (isFirst) => {
-  const mails = await open(Mail.implement({ Send: ({ to }) => to.Sent() }), { journal })
-  const sales = await inLastStep(() => mails.start(undefined, { id: "m" }))
-  await Promise.all((isFirst ? [mails, sales] : [sales, mails]).map((runs) => runs.close()))
-  expect(await sales.outcome).toEqual({ _tag: "Told", payload: "m" })
-  await expect(mails.get("m")).rejects.toThrow("are closed")
-})
+it.each([true, false])(
+  "during `close`, a running step can still call another workflow that is being closed at the same time (other closed first: %s)",
+  async (isFirst) => {
+    const mails = await open(Mail.implement({ Send: ({ to }) => to.Sent() }), { journal })
+    const sales = await inLastStep(() => mails.start(undefined, { id: "m" }))
+    await Promise.all((isFirst ? [mails, sales] : [sales, mails]).map((runs) => runs.close()))
+    expect(await sales.outcome).toEqual({ _tag: "Told", payload: "m" })
+    await expect(mails.get("m")).rejects.toThrow("are closed")
+  }
+)
 
-it("lets the last step close other runs", async () => {
+it("a step that is finishing during `close` can close another workflow's client without a deadlock", async () => {
   const mails = await open.client(Mail, { journal })
   const sales = await inLastStep(() => mails.close().then(() => "closed"))
   await sales.close()
   expect(await sales.outcome).toEqual({ _tag: "Told", payload: "closed" })
 })
 
-it("close ends the server-sent events of `handler` without an error, after the tokens of the last step", async () => {
+it("`close` ends SSE responses cleanly, after delivering the events of the step that is still running", async () => {
   class Chat extends Workflow.define("Chat")
     .event("Token", z.string(), { keep: "all" })
     .failure(Rejected)
@@ -93,7 +96,7 @@ it("close ends the server-sent events of `handler` without an error, after the t
   expect(seen.isOpen()).toBe(true)
 })
 
-it("close ends a response without an error that has not read its journal yet", async () => {
+it("`close` cleanly ends a streaming response that has not yet read from the journal", async () => {
   class Chat extends Workflow.define("Chat")
     .event("Token", z.string(), { keep: "all" })
     .signal("Stop", z.null())

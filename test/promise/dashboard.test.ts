@@ -15,7 +15,7 @@ const year = Year.implement({
 })
 const journal = MemoryJournal.layer
 
-it("one dashboard shows several workflows, and each step links to its child", async () => {
+it("one dashboard shows several workflows, and links each parent step to its child run", async () => {
   await using invoices = await open(invoice, { journal })
   await using years = await open(year, { journal, provide: [invoices.layer] })
   await years.wait(await years.start(1, { id: "2027" }))
@@ -30,7 +30,7 @@ it("one dashboard shows several workflows, and each step links to its child", as
   expect(await read(links[0]![0]!)).toContain('href="/runs/Year/2027"')
 })
 
-it("`workflows` takes only open runs, and needs `page`", async () => {
+it("the `workflows` option of `handler` requires `page`, and accepts only results of `open`", async () => {
   await using invoices = await open(invoice, { journal })
   expect(() => invoices.handler({ api: "/api", workflows: [invoices] })).toThrow("give `page` a path")
   // @ts-expect-error A workflow is not open runs.

@@ -1,4 +1,4 @@
-/** Who reads what of a failed durable run: the log, the dashboard, and clients. */
+/** Tests which details of a failed durable run appear in the log, on the dashboard and in the HTTP API. */
 import { Cause, Effect, Layer, Logger, References, Schema } from "effect"
 import { CompensationFailed, Rejected, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -60,7 +60,7 @@ const opened = async (level: "Error" | undefined) => {
 }
 
 it.each(Object.entries(ways))(
-  "operators read the stack and the causes of '%s', and clients do not",
+  "the log and dashboard show a failure's stack and causes, but the HTTP API shows only a short reason (%s)",
   async (id, [, reason]) => {
     await using shop = await opened("Error")
     await shop.end(id)
@@ -80,7 +80,7 @@ it.each(Object.entries(ways))(
   }
 )
 
-it("a defect is not declared, although the schema of the failures accepts it", async () => {
+it('the HTTP API reports a defect as "unexpected error", even if its value matches the workflow\'s failure schema', async () => {
   await using shop = await opened(undefined)
   await shop.end("text")
   expect(JSON.parse(await shop.ask("/api/text")).reason).toBe("unexpected error")
@@ -93,7 +93,7 @@ it("a run that reaches its exit logs nothing", async () => {
   expect(shop.logs).toEqual([])
 })
 
-it("a cancelled run whose compensation fails logs once", async () => {
+it("a cancelled run whose compensation fails logs that failure exactly once", async () => {
   await using shop = await opened("Error")
   const id = await shop.orders.start("refund cancelled")
   await shop.orders.wait(id, { until: "Save" })

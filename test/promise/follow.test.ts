@@ -3,7 +3,7 @@ import { open } from "sluice/promise"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { makeOrder } from "./shop.ts"
 
-/** Follows a run that waits after two steps, and reads some of them. */
+/** Follows a run that waits for a signal in its second step, and reads the first `read` steps. */
 const following = async (read: number) => {
   const orders = await open(makeOrder(), { journal: MemoryJournal.layer })
   onTestFinished(() => orders.close())
@@ -18,33 +18,36 @@ const following = async (read: number) => {
 const done = { done: true, value: undefined }
 const reason = new Error("gone")
 
-describe("`follow` of a run that waits ends", () => {
-  it("by `return`, while `next` is pending", async () => {
+describe("stopping `follow` while the run is waiting", () => {
+  it("calling `return` on the iterator also ends a pending `next`", async () => {
     const { steps } = await following(2)
     expect(await Promise.all([steps.next(), steps.return!(), steps.next()])).toEqual([done, done, done])
   })
 
-  it("by `throw`", async () => {
+  it("calling `throw` on the iterator rejects with the given error and ends a pending `next`", async () => {
     const { steps } = await following(2)
     const next = steps.next()
     await expect(steps.throw!(reason)).rejects.toBe(reason)
     expect(await next).toEqual(done)
   })
 
-  it("by its signal, while `next` is pending", async () => {
+  it("aborting the AbortSignal rejects a pending `next` with the abort reason", async () => {
     const { controller, steps } = await following(2)
     const next = steps.next()
     controller.abort(reason)
     await expect(next).rejects.toBe(reason)
   })
 
-  it.each([0, 1, 2])("by its signal, after %i steps", async (read) => {
-    const { controller, steps } = await following(read)
-    controller.abort(reason)
-    await expect(steps.next()).rejects.toBe(reason)
-  })
+  it.each([0, 1, 2])(
+    "aborting the AbortSignal after reading %i steps makes the following `next` reject",
+    async (read) => {
+      const { controller, steps } = await following(read)
+      controller.abort(reason)
+      await expect(steps.next()).rejects.toBe(reason)
+    }
+  )
 
-  it("when the body of its response is cancelled", async () => {
+  it("cancelling the body of an `events` HTTP response ends a pending read", async () => {
     const { id, orders } = await following(0)
     const handler = orders.handler({ api: "/orders", endpoints: ["events"] })
     const response = await handler(new Request(`http://localhost/orders/${id}/events`))

@@ -1,4 +1,4 @@
-/** A charge that never answers, in a durable child workflow and a journal with SQL. */
+/** Tests a durable child workflow whose async handler never settles. */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -45,7 +45,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 const patiently = { timeout: 60_000 }
 
 it.concurrent.for(["SQLite", "PostgreSQL"])(
-  "its parent shows it in %s, and the next process undoes it",
+  "a cancelled parent reports its hung child in `stalled`, and the next process compensates the child (%s)",
   async (kind, { expect }) => {
     const { ledger, payment } = hanging()
     const journal =
@@ -70,21 +70,24 @@ it.concurrent.for(["SQLite", "PostgreSQL"])(
 it.each([
   [undefined, 5],
   ["10 seconds", 10]
-] as const)("with a `shutdownTimeout` of %s, it delays `close` by %i seconds", async (shutdownTimeout, seconds) => {
-  vi.useFakeTimers()
-  onTestFinished(() => void vi.useRealTimers())
-  const { ledger, payment } = hanging()
-  const orders = await open(order, {
-    journal: MemoryJournal.layer,
-    provide: [Durable.layer(payment, { shutdownTimeout })],
-    shutdownTimeout: "5 seconds",
-    logger: false
-  })
-  await orders.start(5)
-  await vi.advanceTimersByTimeAsync(1000)
-  expect(ledger).toEqual([5])
-  const began = Date.now()
-  const closing = orders.close().then(() => Math.floor((Date.now() - began) / 1000))
-  await vi.advanceTimersByTimeAsync(60_000)
-  expect(await closing).toBe(seconds)
-})
+] as const)(
+  "a hung child workflow with a `shutdownTimeout` of %s delays the parent's `close` by %i seconds",
+  async (shutdownTimeout, seconds) => {
+    vi.useFakeTimers()
+    onTestFinished(() => void vi.useRealTimers())
+    const { ledger, payment } = hanging()
+    const orders = await open(order, {
+      journal: MemoryJournal.layer,
+      provide: [Durable.layer(payment, { shutdownTimeout })],
+      shutdownTimeout: "5 seconds",
+      logger: false
+    })
+    await orders.start(5)
+    await vi.advanceTimersByTimeAsync(1000)
+    expect(ledger).toEqual([5])
+    const began = Date.now()
+    const closing = orders.close().then(() => Math.floor((Date.now() - began) / 1000))
+    await vi.advanceTimersByTimeAsync(60_000)
+    expect(await closing).toBe(seconds)
+  }
+)

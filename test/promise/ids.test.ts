@@ -14,7 +14,7 @@ class Ticket extends Workflow.define("Ticket")
 const ticket = Ticket.implement({ Open: Ticket.wait("Open", { Close: ({ to }) => to.Closed() }) })
 const journal = MemoryJournal.layer
 
-describe("an id", () => {
+describe("unusual run ids", () => {
   const ids = [
     "x".repeat(2000),
     "ü".repeat(150),
@@ -27,14 +27,14 @@ describe("an id", () => {
     "...",
     "/",
     "../a",
-    // The router of Effect 4.1 cannot be kept from misreading "İ".
+    // Effect 4.1's router misreads "İ", and there is no workaround.
     effect.version.startsWith("4.1.") ? "😀" : "İ😀",
     "a\nb",
     "a\\b",
     "a+b@c"
   ]
 
-  it("that `start` accepts is reached by the endpoints and the dashboard", async () => {
+  it("a run whose id is very long or has special characters is reachable through the HTTP API and the dashboard", async () => {
     await using tickets = await open(ticket, { journal })
     const handler = tickets.handler({ api: "/api", page: "/ops", endpoints: ["get", "signalClose"] })
     const ask = (path: string, method = "GET") => handler(new Request(`http://localhost${path}`, { method }))
@@ -48,17 +48,20 @@ describe("an id", () => {
     }
   })
 
-  it.each([".", ".."])("that names a folder is accepted by `start` and `fork`: '%s'", async (id) => {
-    await using tickets = await open(ticket, { journal })
-    await tickets.start("help", { id })
-    const fork = await tickets.fork(id, { from: 0, id: id === "." ? ".." : "." })
-    for (const each of [id, fork]) {
-      await tickets.signal(each, { signal: "Close" })
-      expect(await tickets.wait(each)).toMatchObject({ _tag: "Closed" })
+  it.each([".", ".."])(
+    "`start` and `fork` accept the run id '%s', although it looks like a relative path",
+    async (id) => {
+      await using tickets = await open(ticket, { journal })
+      await tickets.start("help", { id })
+      const fork = await tickets.fork(id, { from: 0, id: id === "." ? ".." : "." })
+      for (const each of [id, fork]) {
+        await tickets.signal(each, { signal: "Close" })
+        expect(await tickets.wait(each)).toMatchObject({ _tag: "Closed" })
+      }
     }
-  })
+  )
 
-  it.each([""])("that no URL can have is refused: '%s'", async (id) => {
+  it.each([""])("`start` and `fork` reject the run id '%s', because it cannot be part of a URL", async (id) => {
     await using tickets = await open(ticket, { journal })
     await expect(tickets.start("help", { id })).rejects.toThrow("cannot be part of a URL")
     const other = await tickets.start("help")
@@ -75,7 +78,7 @@ class Till extends Workflow.define("Till")
   .exit("Counted", z.int())
   .start("Count") {}
 
-it("signals with an empty id are no repetitions of each other", async () => {
+it("signals with an empty id are not treated as duplicates of each other", async () => {
   const till = Till.implement({
     Count: Till.wait("Count", {
       Payment: ({ payload, signal, to }) => (signal === 0 ? to.Counted(payload) : to.Count(payload + signal))

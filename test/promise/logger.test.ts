@@ -20,7 +20,7 @@ afterEach(() => {
   expect(printed).toEqual([])
 })
 
-it("`open` logs a failed run with its id and its cause", async () => {
+it("`open` logs a failed run, with its id and cause, to the `logger` option", async () => {
   const logger = makeLogger()
   const orders = await open(order, { journal, logger })
   await expect(orders.wait(await orders.start("gold", { id: "o-1" }))).rejects.toBeInstanceOf(Declined)
@@ -28,7 +28,7 @@ it("`open` logs a failed run with its id and its cause", async () => {
   expect(logger.error.mock.calls).toEqual([failure])
 })
 
-it("so does `work`", async () => {
+it("`work` logs a failed run, with its id and cause, to the `logger` option", async () => {
   const logger = makeLogger()
   await using orders = await open.client(Order, { journal })
   await orders.start("gold", { id: "o-1" })
@@ -36,11 +36,12 @@ it("so does `work`", async () => {
   expect(logger.error.mock.calls).toEqual([failure])
 })
 
-it("the journal, other Layers and the fetch handler log there, also while they close", async () => {
+it("the journal, other Layers and the fetch handler all write to the `logger` option, even during `close`", async () => {
   const logger = makeLogger()
   const talking = (name: string) =>
     Layer.effectDiscard(Effect.acquireRelease(Effect.log(`+${name}`), () => Effect.log(`-${name}`)))
-  // The warning comes once for each definition, and other files of this process serve `Order`.
+  // Use a new definition, because the warning is logged once per definition and other test files in this process serve
+  // `Order`.
   class Logged extends Workflow.define("Logged").state("Work", Schema.Void, ["Done"]).exit("Done").start("Work") {}
   const orders = await open.client(Logged, {
     journal: Layer.merge(journal, talking("journal")),
@@ -56,16 +57,16 @@ it("the journal, other Layers and the fetch handler log there, also while they c
   expect(logger.warn).toHaveBeenCalledWith(expect.stringContaining("`endpoints`"), expect.anything())
 })
 
-it("a logger with `child` gets the fields there", async () => {
+it("a logger that has a `child` method receives log annotations through that method", async () => {
   const inner = makeLogger()
   const child = vi.fn(() => inner)
   await toPromise(Effect.annotateLogs(Effect.logFatal("late by", { days: 2 }), "id", 7), { logger: { child } })
   expect([child.mock.calls, inner.error.mock.calls]).toEqual([[[{ id: 7 }]], [['late by {"days":2}']]])
 })
 
-it("`false` logs nothing", () => toPromise(Effect.logError("unseen"), { logger: false }))
+it("`logger: false` turns logging off", () => toPromise(Effect.logError("unseen"), { logger: false }))
 
-it("a logger that throws or rejects breaks nothing, and its lines go to the standard error", async () => {
+it("if the logger throws or rejects, the program continues and the log lines go to `console.error`", async () => {
   const printed = vi.spyOn(console, "error").mockImplementation(() => {})
   const logger = { ...makeLogger(), info: () => JSON.parse(""), warn: () => Promise.reject(new Error("full")) }
   await toPromise(Effect.all([Effect.log("one"), Effect.logWarning("two")]), { logger })
@@ -76,7 +77,7 @@ it("a logger that throws or rejects breaks nothing, and its lines go to the stan
   ])
 })
 
-it("anything else is refused", async () => {
+it("`open` rejects a `logger` option that lacks the logging methods", async () => {
   // @ts-expect-error A function is not a logger.
   await expect(open(order, { journal, logger: console.log })).rejects.toThrow("`logger` must have the methods")
 })

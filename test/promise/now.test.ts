@@ -15,7 +15,7 @@ class Loan extends Workflow.define("Loan")
 
 const day = 86_400_000
 
-it("each function has the virtual time of its own run, also after an await", async () => {
+it("under `Testing.run`, `Workflow.now` gives every handler the virtual time of its own run, even after an `await`", async () => {
   const daysSeen = async (days: number) => {
     const seen: Array<number> = []
     const note = async (context: Parameters<typeof Workflow.now>[0]) => {
@@ -53,7 +53,7 @@ it("each function has the virtual time of its own run, also after an await", asy
   ])
 })
 
-it("a context that is built by hand has the real time", () => {
+it("`Workflow.now` returns the real time for a hand-built context object", () => {
   const before = Date.now()
   expect(+Workflow.now({ store: {} })).toBeGreaterThanOrEqual(before)
 })

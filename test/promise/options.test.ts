@@ -1,4 +1,4 @@
-/** Options that take a plain form in place of an Effect or a Schedule. */
+/** Tests options that accept an async function or a plain object instead of an Effect or a Schedule. */
 import { CompensationFailed, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -10,7 +10,7 @@ import { makePayout, Payout } from "../testing/bank.ts"
 
 const journal = MemoryJournal.layer
 
-describe("the async `undo` of a migration", () => {
+describe("an async `undo` function in a migration", () => {
   class V1 extends Workflow.define("Order")
     .state("Charge", z.int(), ["Ship"])
     .state("Ship", z.int(), ["Done"])
@@ -45,7 +45,7 @@ describe("the async `undo` of a migration", () => {
     return [(await orders.get(id)).status, (await orders.toUndo(id)).length]
   }
 
-  it("is awaited", async () => {
+  it("a rollback waits for the migration's async `undo` function to finish", async () => {
     const refunds: Array<number> = []
     expect(await cancelled((cents) => new Promise(setImmediate).then(() => refunds.push(cents)))).toEqual([
       "cancelled",
@@ -54,13 +54,13 @@ describe("the async `undo` of a migration", () => {
     expect(refunds).toEqual([5])
   })
 
-  it("leaves its step to undo if it is rejected", async () => {
+  it("if the `undo` function rejects, the run fails and its step stays listed in `toUndo`", async () => {
     expect(await cancelled(() => Promise.reject(new Error("503")))).toEqual(["failed", 1])
   })
 })
 
-describe("`backoff` with a delay", () => {
-  it("doubles up to `maxDelay`", async () => {
+describe("a scheduled job's `backoff` given as a plain object", () => {
+  it("the delay doubles after each failure, up to `maxDelay`", async () => {
     vi.useFakeTimers({ now: 0 })
     onTestFinished(() => void vi.useRealTimers())
     class Jobs extends Scheduler.define("Jobs", {
@@ -79,7 +79,7 @@ describe("`backoff` with a delay", () => {
     [{ delay: 2, maxDelay: 1 }, "`maxDelay` of `backoff` is less than its `delay`"],
     [{ delay: -1 }, "`delay` of `backoff`"],
     [JSON.parse("{}"), "`backoff` has no `delay`"]
-  ])("refuses %o", (backoff, problem) => {
+  ])("`Scheduler.define` rejects the invalid backoff %o", (backoff, problem) => {
     expect(() => Scheduler.define("Jobs", { pay: Scheduler.job(Payout, { input: 0, backoff }) })).toThrow(problem)
   })
 })

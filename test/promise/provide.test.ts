@@ -1,4 +1,4 @@
-/** What a program sets up around its runs, without an import of Effect. */
+/** Tests setting up observers, guards, a scheduler, HTTP endpoints and tracing through `sluice/promise`. */
 import * as OtelTracer from "@effect/opentelemetry/OtelTracer"
 import { context, trace } from "@opentelemetry/api"
 import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks"
@@ -23,8 +23,8 @@ const logged = (): ReadonlyArray<string> => {
   return lines
 }
 
-describe("provide and alongside", () => {
-  it("take observers that are async or return nothing, and log their errors", async () => {
+describe("the `provide` and `alongside` options", () => {
+  it("observers may be async or plain functions, and their errors are logged", async () => {
     const lines = logged()
     const seen: Array<string> = []
     const provide = [
@@ -45,7 +45,7 @@ describe("provide and alongside", () => {
     expect(lines.filter((line) => /Observer failed.*no audit/s.test(line))).toHaveLength(2)
   })
 
-  it("take guards, which keep their counts from one call to the next", async () => {
+  it("circuit breakers and rate limiters keep their counts across `toPromise` calls that share a `Guard.layer`", async () => {
     const breaking = Payment.implement({ Charge: declining.guard(Guard.circuitBreaker({ key: "bank" })) })
     const limited = Payment.implement({
       Charge: declining.guard(Guard.rateLimiter({ key: "bank", limit: 2, window: "1 hour" }))
@@ -60,7 +60,7 @@ describe("provide and alongside", () => {
     expect(() => Guard.layer({ failures: 0 })).toThrow("failures")
   })
 
-  it("take a scheduler, whose jobs toPromise steers", async () => {
+  it("a job of a scheduler that runs `alongside` can be triggered through `toPromise`", async () => {
     class Jobs extends Scheduler.define("Jobs", { restock: Scheduler.job(Order, { every: "1 day", input: "lamp" }) }) {}
     await using orders = await open(order, { journal, alongside: [Jobs.layer({ shutdownTimeout: 0 })] })
     const { id } = await toPromise(Jobs.trigger("restock", { input: "desk" }), { provide: [orders.layer] })
@@ -69,7 +69,7 @@ describe("provide and alongside", () => {
   })
 })
 
-describe("handler", () => {
+describe("the fetch handler", () => {
   const get = (path: string) => new Request(`http://localhost${path}`)
   const post = (path: string, body: unknown, headers = {}) =>
     new Request(get(path), {
@@ -78,7 +78,7 @@ describe("handler", () => {
       body: JSON.stringify(body)
     })
 
-  it("serves the chosen endpoints, their description, the page and the metrics", async () => {
+  it("`handler` serves the selected endpoints, their OpenAPI document, the dashboard and the metrics", async () => {
     const lines = logged()
     await using orders = await open(order, { journal, provide: [Metrics.layer], alongside: [Durable.metrics(Order)] })
     const handler = orders.handler({
@@ -110,7 +110,7 @@ describe("handler", () => {
     await expect(handler(get("/runs"))).rejects.toThrow("are closed")
   })
 
-  it("warns if all endpoints are open, and refuses options that cannot work", async () => {
+  it("`handler` warns if `endpoints` is omitted, and rejects invalid combinations of options", async () => {
     const lines = logged()
     await using orders = await open.client(Order, { journal })
     expect((await orders.handler({ api: "/orders" })(get("/orders"))).status).toBe(200)
@@ -125,7 +125,7 @@ describe("handler", () => {
   })
 })
 
-describe("the global provider of OpenTelemetry", () => {
+describe("tracing with the global OpenTelemetry provider", () => {
   const exporter = new InMemorySpanExporter()
   const provide = [OtelTracer.layerGlobal]
   beforeAll(() => {
@@ -142,7 +142,7 @@ describe("the global provider of OpenTelemetry", () => {
     trace.getTracer("shop").startActiveSpan("request", (span) => work().finally(() => span.end()))
   const traced = makeOrder((what) => trace.getTracer("shop").startSpan(what).end())
 
-  /** Returns the names of a span and of those above it. */
+  /** Returns the names of a span and its ancestors. */
   const ancestry = (name: string): ReadonlyArray<string> => {
     const spans = exporter.getFinishedSpans()
     const from = (span: (typeof spans)[number] | undefined): ReadonlyArray<string> =>
@@ -150,12 +150,12 @@ describe("the global provider of OpenTelemetry", () => {
     return from(spans.find((span) => span.name === name))
   }
 
-  it("receives the spans of a run in memory, between the active span and those of its handlers", async () => {
+  it("an in-memory run's spans are nested under the active span, and contain the spans that its handlers create", async () => {
     await expect(inRequest(() => toPromise(traced.run("gold"), { provide }))).rejects.toBeInstanceOf(Declined)
     expect(ancestry("charge")).toEqual(["charge", "attempt Charge", "state Charge", "run Order", "request"])
   })
 
-  it("receives those of a durable run below the request that started it, also after a wait", async () => {
+  it("a durable run's spans are nested under the request that started the run, even after a wait", async () => {
     const orders = await open(traced, { journal, provide })
     const id = await inRequest(() => orders.start("lamp"))
     await orders.wait(id, { until: "Approve" })

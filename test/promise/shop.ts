@@ -1,4 +1,4 @@
-/** A workflow with every way into a run, for the tests of `sluice/promise`. */
+/** Test workflows for `sluice/promise`, with handlers, a signal and a compensation. */
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 
@@ -40,7 +40,7 @@ export class Payment extends Workflow.define("Payment")
   .exit("Paid", Schema.Void)
   .start("Charge") {}
 
-/** Handler that declines each item. */
+/** A handler that declines every item. */
 export const declining = Payment.task("Charge", ({ payload, to }) =>
   Effect.as(Effect.fail(new Declined({ item: payload })), to.Paid())
 )

@@ -1,4 +1,4 @@
-/** `work` within a durable run, and beside one. */
+/** Calling `work` is rejected inside a durable run, but allowed concurrently with one. */
 import { Effect, Latch, Schema } from "effect"
 import { CompensationFailed, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -29,8 +29,8 @@ const journal = MemoryJournal.layer
 const working = () => work(other, { journal }).then(() => "worked", String)
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve))
 
-describe("work", () => {
-  it("is refused in an async handler and in its compensation, also after an await", async () => {
+describe("calling `work` while a durable run is executing", () => {
+  it("`work` is rejected inside an async handler or compensation, even after an `await`", async () => {
     const results: Array<string> = []
     const calling = async () => {
       results.push(await working())
@@ -44,7 +44,7 @@ describe("work", () => {
     expect(results).toEqual(Array(6).fill(expect.stringContaining("within a run of workflow 'Task'")))
   })
 
-  it("is not refused beside a run, although that run has let the caller continue", async () => {
+  it("`work` is allowed in code outside the run, even if one of the run's handlers resumed that code", async () => {
     const [begun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
     let resume = () => {}
     const resumed = Effect.callback<void>((done) => {
@@ -66,7 +66,7 @@ describe("work", () => {
     expect([...results, await working()]).toEqual(Array(4).fill("worked"))
   })
 
-  it("is not refused in a callback that a run has left behind", async () => {
+  it("`work` is allowed in a callback that a handler scheduled, once the run has ended", async () => {
     const ended = Latch.makeUnsafe()
     let later: Promise<string> | undefined
     const task = taskOf(async () => {

@@ -3,7 +3,7 @@ import { Effect, Logger } from "effect"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { z } from "zod"
 
-it("`work` gives no handler the storage of its request, or of the request that has loaded Sluice", async () => {
+it("handlers executed by `work` see neither the caller's AsyncLocalStorage context nor the context in which Sluice was imported", async () => {
   const tenant = new AsyncLocalStorage<string>()
   const { open, work } = await tenant.run("first", () => import("sluice/promise"))
   const { layer: journal } = await import("sluice/durable/memory")
@@ -21,7 +21,7 @@ it("`work` gives no handler the storage of its request, or of the request that h
   expect(seen).toEqual(["charge undefined", "refund undefined"])
 })
 
-it("`work` gives it to no job and no migration either", async () => {
+it("scheduled jobs and migrations executed by `work` do not see the caller's AsyncLocalStorage context", async () => {
   const { Workflow } = await import("sluice")
   const { migrate } = await import("sluice/durable")
   const { layer: journal } = await import("sluice/durable/memory")
@@ -71,9 +71,14 @@ class WithoutSymbol {
 }
 
 it.each([
-  ["is empty if Node renames its symbol", WithOtherSymbol, undefined, []],
-  ["warns once if Node hides its stores", WithoutSymbol, "first", [expect.stringContaining("outside of any request")]]
-])("the context of `work` %s", async (_, AsyncResource, store, warnings) => {
+  ["is still empty if Node renames the internal symbol of `AsyncResource`", WithOtherSymbol, undefined, []],
+  [
+    "cannot be emptied if Node hides the stores of `AsyncResource`, which causes one warning",
+    WithoutSymbol,
+    "first",
+    [expect.stringContaining("outside of any request")]
+  ]
+])("the async context used by `work` %s", async (_, AsyncResource, store, warnings) => {
   const hooks = vi.spyOn(process, "getBuiltinModule").mockReturnValue({ AsyncLocalStorage, AsyncResource })
   onTestFinished(() => hooks.mockRestore())
   const load = (): Promise<typeof import("../../src/durable/worker/asyncContext.ts")> =>

@@ -1,4 +1,4 @@
-/** The assertion on a report: what it lets pass, and what it says and shows of the rest. */
+/** Tests which reports `Testing.assertReport` accepts, and how it describes a mismatch. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Data, Effect, Exit, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -36,7 +36,7 @@ const report = (input: string) => Testing.run(errand, input, { patience: "10 mil
 
 type Expected = Testing.Expected<typeof Errand, Busy>
 
-/** What is thrown when a run is not as expected. */
+/** Returns the error that `assertReport` throws for a run that does not match `expected`. */
 const mismatch = (input: string, expected: Expected) =>
   Effect.map(report(input), (report) => {
     try {
@@ -50,26 +50,46 @@ const mismatch = (input: string, expected: Expected) =>
 const messageOf = (input: string, expected: Expected) =>
   Effect.map(mismatch(input, expected), ({ message }) => message.split("\n").slice(1))
 
-describe("a report that is as expected", () => {
+describe("`Testing.assertReport` with a matching report", () => {
   it.effect.each<[string, string, Expected]>([
-    ["in nothing", "ride", {}],
-    ["in its path", "late", { path: ["Book", "Ride", "Walk", "There"] }],
-    ["in its outcome", "ride", { outcome: { _tag: "There", payload: { minutes: 10, by: "bus" } } }],
-    ["in the name of its outcome", "ride", { outcome: "There" }],
-    ["in how it failed, wherever it did", "busy", { exit: Exit.fail(new Busy({ line: "1" })) }],
-    ["in how it died", "faulty", { exit: Exit.die(new Fault("a flat tyre")) }],
-    ["in how it ended", "ride", { exit: Exit.succeed({ _tag: "There", payload: { minutes: 10, by: "bus" } }) }],
-    ["in where it is stuck", "endless", { stuck: "Ride", path: ["Book", "Ride"] }],
-    ["in how long it took", "walk", { duration: "50 minutes" }],
-    ["in that nothing was undone", "ride", { compensations: [] }],
-    ["in whose steps were undone", "faulty", { compensations: ["Book"] }],
+    ["an empty expectation matches any report", "ride", {}],
     [
-      "in what was undone",
+      "the assertion passes if `path` lists the states that the run went through",
+      "late",
+      { path: ["Book", "Ride", "Walk", "There"] }
+    ],
+    [
+      "the assertion passes if `outcome` has the run's exit and payload",
+      "ride",
+      { outcome: { _tag: "There", payload: { minutes: 10, by: "bus" } } }
+    ],
+    ["the assertion passes if `outcome` is just the name of the run's exit", "ride", { outcome: "There" }],
+    [
+      "the assertion passes if `exit` has the run's failure, wherever it occurred",
+      "busy",
+      { exit: Exit.fail(new Busy({ line: "1" })) }
+    ],
+    ["the assertion passes if `exit` has the run's defect", "faulty", { exit: Exit.die(new Fault("a flat tyre")) }],
+    [
+      "the assertion passes if `exit` has the run's successful outcome",
+      "ride",
+      { exit: Exit.succeed({ _tag: "There", payload: { minutes: 10, by: "bus" } }) }
+    ],
+    [
+      "the assertion passes if `stuck` names the state in which the run hangs",
+      "endless",
+      { stuck: "Ride", path: ["Book", "Ride"] }
+    ],
+    ["the assertion passes if `duration` equals the run's virtual duration", "walk", { duration: "50 minutes" }],
+    ["the assertion passes if `compensations` is empty and nothing was compensated", "ride", { compensations: [] }],
+    ["the assertion passes if `compensations` names the compensated states", "faulty", { compensations: ["Book"] }],
+    [
+      "the assertion passes if `compensations` has the details of each compensation",
       "faulty",
       { compensations: [{ state: "Book", target: "Ride", payload: seat, exit: Exit.void }] }
     ],
     [
-      "in events, with others among them",
+      "the assertion passes if `events` occur in order, with other events between them",
       "busy",
       {
         events: [
@@ -82,15 +102,15 @@ describe("a report that is as expected", () => {
     ]
   ])("%s", ([, input, expected]) => Effect.map(report(input), (report) => Testing.assertReport(report, expected)))
 
-  it.effect("in that it was interrupted", () =>
+  it.effect("the assertion passes if `exit` is an interruption and the run was interrupted", () =>
     Effect.map(Testing.run(errand, "walk", { interruptAt: "1 minute" }), (report) =>
       Testing.assertReport(report, { exit: Exit.interrupt(), duration: "1 minute" })
     )
   )
 })
 
-describe("a report that is not as expected", () => {
-  it.effect("says of which workflow it is, and which sign means what", () =>
+describe("`Testing.assertReport` with a report that does not match", () => {
+  it.effect("the `AssertionError` names the workflow and explains the + and - markers", () =>
     Effect.gen(function* () {
       const { message, name } = yield* mismatch("ride", { outcome: "There", path: [] })
       expect(name).toBe("AssertionError")
@@ -98,7 +118,7 @@ describe("a report that is not as expected", () => {
     })
   )
 
-  it.effect("shows the path beside the other, and how the run ended", () =>
+  it.effect("a path mismatch is shown as a diff, followed by how the run ended", () =>
     Effect.gen(function* () {
       expect(yield* messageOf("late", { path: ["Book", "Ride", "There"] })).toEqual([
         "  path:",
@@ -114,7 +134,7 @@ describe("a report that is not as expected", () => {
     })
   )
 
-  it.effect("shows the lines in which a value differs", () =>
+  it.effect("an outcome mismatch is shown as a line-by-line diff of the values", () =>
     Effect.gen(function* () {
       expect(yield* messageOf("ride", { outcome: { _tag: "There", payload: { minutes: 9, by: "bus" } } })).toEqual([
         "  outcome:",
@@ -151,15 +171,17 @@ describe("a report that is not as expected", () => {
     ],
     ["faulty", { exit: Exit.interrupt() }, ["- is interrupted", "+ dies with Fault: a flat tyre"]],
     ["ride", { stuck: "Ride" }, ["- Ride", "+ ended at There"]]
-  ])("says how the run %s ended instead of %j", ([input, expected, lines]) =>
-    Effect.gen(function* () {
-      const [part, ...rest] = yield* messageOf(input, expected)
-      expect(part).toBe(`  ${Object.keys(expected)[0]}:`)
-      expect(rest.map((line) => line.slice(4))).toEqual(lines)
-    })
+  ])(
+    "the error shows how the run with input %s actually ended, when the expectation is %j",
+    ([input, expected, lines]) =>
+      Effect.gen(function* () {
+        const [part, ...rest] = yield* messageOf(input, expected)
+        expect(part).toBe(`  ${Object.keys(expected)[0]}:`)
+        expect(rest.map((line) => line.slice(4))).toEqual(lines)
+      })
   )
 
-  it.effect("shows what was undone, as far as something is expected of it", () =>
+  it.effect("a mismatch in `compensations` shows only the fields that the expectation mentions", () =>
     Effect.gen(function* () {
       expect(yield* messageOf("faulty", { compensations: ["Ride", "Book"] })).toEqual([
         "  compensations:",
@@ -173,7 +195,7 @@ describe("a report that is not as expected", () => {
     })
   )
 
-  it.effect("says after which event none is like the one that is expected", () =>
+  it.effect("an event mismatch shows the last matching event, the missing event and the events that followed", () =>
     Effect.gen(function* () {
       const events = [
         { _tag: "StateEntered", state: "Ride" } as const,
@@ -194,22 +216,24 @@ describe("a report that is not as expected", () => {
     })
   )
 
-  it.effect("shows test runners all that was compared, and nothing else", () =>
-    Effect.gen(function* () {
-      const error = yield* mismatch("ride", {
-        path: ["Book"],
-        outcome: "There",
-        duration: "1 second",
-        compensations: []
+  it.effect(
+    "the error's `actual` and `expected` contain every compared field, while its message shows only the differences",
+    () =>
+      Effect.gen(function* () {
+        const error = yield* mismatch("ride", {
+          path: ["Book"],
+          outcome: "There",
+          duration: "1 second",
+          compensations: []
+        })
+        expect(error.actual).toEqual({
+          path: ["Book", "Ride", "There"],
+          outcome: "There",
+          duration: "0 ms",
+          compensations: []
+        })
+        expect(error.expected).toEqual({ path: ["Book"], outcome: "There", duration: "1000 ms", compensations: [] })
+        expect(error.message).not.toContain("outcome")
       })
-      expect(error.actual).toEqual({
-        path: ["Book", "Ride", "There"],
-        outcome: "There",
-        duration: "0 ms",
-        compensations: []
-      })
-      expect(error.expected).toEqual({ path: ["Book"], outcome: "There", duration: "1000 ms", compensations: [] })
-      expect(error.message).not.toContain("outcome")
-    })
   )
 })

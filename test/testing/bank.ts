@@ -1,4 +1,4 @@
-/** A payout and its bank, without Effect. */
+/** A payout workflow written without Effect. */
 import { Rejected, Workflow } from "sluice"
 import { z } from "zod"
 
@@ -8,7 +8,7 @@ export class Payout extends Workflow.define("Payout")
   .failure(Rejected)
   .start("Pay") {}
 
-/** Makes a workflow that pays, and ends so many milliseconds later as it has paid cents. */
+/** Creates a workflow that calls `pay`, and then waits one millisecond per cent before it ends. */
 export const makePayout = (pay: (key: string, cents: number) => unknown = () => {}) =>
   Payout.implement({
     Pay: async ({ payload, run, to }) => {

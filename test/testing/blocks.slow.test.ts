@@ -22,10 +22,10 @@ const survived = async (options: Options) => {
   return [report.run.status, ...report.effects]
 }
 
-it("assertSurvives accepts a run that stays blocked", async () =>
+it("`Testing.assertSurvives` accepts a run that stays blocked", async () =>
   expect(await survived({})).toEqual(["blocked", "charge", "ship"]))
 
-it("the timeout undoes a run that onBlocked leaves blocked", async () =>
+it("in a crash test, a run that `onBlocked` leaves blocked is rolled back when its timeout passes", async () =>
   expect(await survived({ timeout: "1 hour", onBlocked: () => undefined })).toEqual([
     "failed",
     "charge",
@@ -33,7 +33,7 @@ it("the timeout undoes a run that onBlocked leaves blocked", async () =>
     "refund"
   ]))
 
-it("onBlocked cancels by an Effect", async () =>
+it('in a crash test, `onBlocked` can cancel a blocked run by returning an Effect of "cancel"', async () =>
   expect(await survived({ onBlocked: () => Effect.succeed("cancel") })).toEqual([
     "cancelled",
     "charge",
@@ -41,7 +41,7 @@ it("onBlocked cancels by an Effect", async () =>
     "refund"
   ]))
 
-it("an async onBlocked sees the ledger, retries, and skips a signal", async () => {
+it("in a crash test, an async `onBlocked` can inspect side effects, retry a step and skip a signal", async () => {
   const result = await survived({
     signals: [-1, 2].map((payload) => ({ at: "1 minute", signal: "Tip", payload })),
     onBlocked: async ({ state }) => {
@@ -58,6 +58,6 @@ it.each<readonly [string, Options["onBlocked"]]>([
   ["skipping a signal needs", () => "skipSignal"],
   ["`onBlocked` has returned", () => "again" as never],
   ["wrong ledger", () => Promise.reject(new Error("wrong ledger"))]
-])("crashes fails for onBlocked with: %s", (message, onBlocked) =>
+])('`Testing.crashes` fails if `onBlocked` misbehaves, with an error that contains "%s"', (message, onBlocked) =>
   expect(survived({ onBlocked })).rejects.toThrow(message)
 )

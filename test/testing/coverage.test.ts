@@ -1,4 +1,7 @@
-/** Coverage: what counts as exercised, by report, by Layer and by data, and what the assertion lists. */
+/**
+ * Tests `Testing.coverage`: what reports, Layers and saved data count as covered, and what `assertCovered` lists as
+ * missing.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema, Stream } from "effect"
 import { Join, Workflow, WorkflowDefinitionError } from "sluice"
@@ -19,15 +22,15 @@ import {
 const approval = [{ at: "1 hour", signal: "Approval", payload: { by: "Ada" } }] as const
 const sending = Testing.run(checkout, order, { signals: approval })
 
-/** The parts of a kind that were exercised. */
+/** Returns the covered entries that match `kind`. */
 const exercised = (coverage: Coverage<typeof Checkout>, kind: RegExp) =>
   coverage.toJSON().exercised.filter((part) => kind.test(part))
 
 const edges = / > /
 const branches = / (succeeded|failed|interrupted)$/
 
-describe("a report", () => {
-  it.effect("counts for the states, edges, branches and the exit that its run came by", () =>
+describe("adding a run's report to a coverage", () => {
+  it.effect("the states, edges, branches and exit that the run went through count as covered", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(checkout)
       coverage.add(yield* sending)
@@ -61,7 +64,7 @@ describe("a report", () => {
     }).pipe(Effect.provide(openShop().layer))
   )
 
-  it.effect("counts for how its branches and items ended", () =>
+  it.effect("coverage records whether each branch or item succeeded, failed or was interrupted", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(checkout)
       const shelf = Effect.fail(new OutOfStock({ line: "" }))
@@ -90,7 +93,7 @@ describe("a report", () => {
     }).pipe(Effect.provide(openShop().layer))
   )
 
-  it.effect("counts for a workflow that its run has called, but not when that was stood in for", () =>
+  it.effect("a parent's report adds to the coverage of its child workflow, unless the child was stubbed", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(Delivery)
       const stub = Testing.layer(Delivery, ({ to }) => to.NoBox())
@@ -101,7 +104,7 @@ describe("a report", () => {
     }).pipe(Effect.provide(openShop().layer))
   )
 
-  it.effect("does not count for an exit that was not reached", () =>
+  it.effect("an interrupted run covers no exit, and no edge that it did not take", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(checkout)
       coverage.add(yield* Testing.run(checkout, order, { interruptAt: 1 }))
@@ -111,8 +114,8 @@ describe("a report", () => {
   )
 })
 
-describe("the Layer", () => {
-  it.effect("counts every run below it, be it called by another, and leaves others out", () =>
+describe("collecting coverage with a Layer", () => {
+  it.effect("`coverage.layer` counts every run that it is provided to, including child runs, and no others", () =>
     Effect.gen(function* () {
       const coverages = [Testing.coverage(checkout), Testing.coverage(Delivery)] as const
       const outside = Testing.coverage(checkout)
@@ -130,22 +133,24 @@ describe("the Layer", () => {
   )
 })
 
-describe("an edge to a fallback", () => {
-  it.effect("is one for all states, apart from one that a state declares itself", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(checkout)
-      const approved = {
-        Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
-      }
-      coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
-      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
-      const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
-      coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
-      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
-    }).pipe(Effect.provide(openShop().layer))
+describe("coverage of edges to a fallback target", () => {
+  it.effect(
+    "all states share one fallback edge, which is counted separately from a state's own edge to the same exit",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(checkout)
+        const approved = {
+          Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
+        }
+        coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
+        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
+        const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
+        coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
+        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
+      }).pipe(Effect.provide(openShop().layer))
   )
 
-  it.effect("does not count for an exit whose rollback failed", () =>
+  it.effect("if the rollback at an exit fails, the edge counts as covered but the exit does not", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(checkout)
       const report = yield* Testing.run(checkout, { ...order, id: "huge" }, { signals: approval })
@@ -171,17 +176,19 @@ describe("an edge to a fallback", () => {
     { policy: (step) => step.catch(({ to }) => to.Broken()) }
   )
 
-  it.effect("is taken by what follows a failure, where a state declares the same place", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(either)
-      coverage.add(yield* Testing.run(either, false))
-      expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
-      coverage.add(yield* Testing.run(either, true))
-      expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
-    })
+  it.effect(
+    "a transition from the shared `catch` policy covers the fallback edge, even if the state declares the same target",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(either)
+        coverage.add(yield* Testing.run(either, false))
+        expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
+        coverage.add(yield* Testing.run(either, true))
+        expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
+      })
   )
 
-  it.effect("is not taken by an attempt that succeeds after one that failed", () =>
+  it.effect("a transition from a successful retry covers the state's own edge, not the fallback edge", () =>
     Effect.gen(function* () {
       const retrying = Either.implement(
         {
@@ -199,8 +206,8 @@ describe("an edge to a fallback", () => {
   )
 })
 
-describe("coverage as data", () => {
-  it.effect("goes through JSON, and adds up", () =>
+describe("saving and merging coverage", () => {
+  it.effect("coverage survives a JSON round trip, and several coverages can be merged", () =>
     Effect.gen(function* () {
       const [one, two, both] = [Testing.coverage(checkout), Testing.coverage(checkout), Testing.coverage(checkout)]
       one.add(yield* sending)
@@ -210,7 +217,7 @@ describe("coverage as data", () => {
     }).pipe(Effect.provide(openShop().layer))
   )
 
-  it("is refused for another workflow", () => {
+  it("adding the coverage of a different workflow throws", () => {
     const add = () => Testing.coverage(checkout).add(Testing.coverage(Delivery).toJSON())
     expect(add).toThrow(
       new WorkflowDefinitionError({
@@ -220,14 +227,14 @@ describe("coverage as data", () => {
     )
   })
 
-  it("of what a workflow has no more is forgotten", () => {
+  it("saved coverage of states and edges that no longer exist is ignored", () => {
     const coverage = Testing.coverage(Delivery)
     coverage.add({ workflow: "Delivery", exercised: ["Pack", "Wrap", "Wrap > Hand"] })
     expect(coverage.toJSON().exercised).toEqual(["Pack"])
   })
 })
 
-describe("the assertion", () => {
+describe("`Testing.assertCovered`", () => {
   class Fork extends Workflow.define("Fork")
     .state("Split", Schema.String, ["Each", "Left"])
     .state("Each", Schema.String, ["Right"])
@@ -259,7 +266,7 @@ describe("the assertion", () => {
     }
   }
 
-  it.effect("counts a branch as failed, too, whose own catch gives a value", () =>
+  it.effect("a branch whose own `catch` recovers counts as both failed and succeeded", () =>
     Effect.gen(function* () {
       const recovering = Fork.split("Split", { one: () => Effect.fail("no") })
         .policy({ one: (branch) => branch.catch(() => 1) })
@@ -272,7 +279,7 @@ describe("the assertion", () => {
     })
   )
 
-  it.effect("lists what is missing of each kind", () =>
+  it.effect("the error lists the missing states, exits, edges and branches", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(fork)
       coverage.add(yield* Testing.run(fork, ""))
@@ -304,7 +311,7 @@ describe("the assertion", () => {
     })
   )
 
-  it.effect("passes when nothing is missing but what may be", () =>
+  it.effect("the assertion passes if everything is covered or listed in `except`", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(fork)
       coverage.add(yield* Testing.run(fork, "ab"))
@@ -315,7 +322,7 @@ describe("the assertion", () => {
     })
   )
 
-  it.effect("asks for the ends of branches that it is to ask for", () =>
+  it.effect("the `branches` option selects which branch outcomes must be covered", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(fork)
       coverage.add(yield* Testing.run(fork, "ab"))
@@ -326,7 +333,7 @@ describe("the assertion", () => {
     })
   )
 
-  it.effect("asks nothing of the branches of a definition, which does not know them", () =>
+  it.effect("coverage made from a definition requires no branches, because only handlers declare them", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(Fork)
       coverage.add(yield* Testing.run(fork, "ab"))

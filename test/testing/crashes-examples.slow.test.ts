@@ -1,4 +1,4 @@
-/** The examples whose partners know no keys: the same becomes of their runs whenever the process dies. */
+/** Crash tests for the examples whose external services do not use idempotency keys. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import * as Testing from "sluice/testing"
@@ -30,8 +30,8 @@ const market = Layer.mergeAll(
   })
 )
 
-describe("whenever its process dies, the same becomes of", () => {
-  it.effect("an auction", () =>
+describe("crash tests of the examples without idempotency keys", () => {
+  it.effect("the ad auction example has the same outcome wherever its process crashes", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(adExchange, request, { world: market })
       expect(report.run.state).toBe("Filled")

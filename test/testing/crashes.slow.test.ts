@@ -1,4 +1,4 @@
-/** Report of the test kit on the death of processes. */
+/** Tests `Testing.crashes`, which reruns a workflow with a crash at every possible point and reports the results. */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Console, Context, Duration, Effect, Layer, Logger, Redacted, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -18,7 +18,7 @@ class Bank extends Context.Service<
   }
 >()("Bank") {}
 
-/** Charges once for each key, and each time without one. */
+/** Charges only once per idempotency key, but charges every time if no key is given. */
 const bank = Layer.sync(Bank, () => {
   const charges = new Map<unknown, number>()
   return {
@@ -53,45 +53,49 @@ const unsafe = Purchase.implement({
   Ship
 })
 
-describe("crashes", () => {
-  it.effect("kills the process before and after all that is written, and within the work of states", () =>
-    Effect.gen(function* () {
-      const report = yield* Testing.crashes(safe, 1200, { world: bank, effects })
-      expect(report).toMatchObject({
-        run: { status: "done", outcome: { _tag: "Shipped", payload: 1200 } },
-        effects: 1200
+describe("`Testing.crashes`", () => {
+  it.effect(
+    "the process is crashed before and after each journal write and during each step, and repeated steps are reported",
+    () =>
+      Effect.gen(function* () {
+        const report = yield* Testing.crashes(safe, 1200, { world: bank, effects })
+        expect(report).toMatchObject({
+          run: { status: "done", outcome: { _tag: "Shipped", payload: 1200 } },
+          effects: 1200
+        })
+        const charging = { workflow: "Purchase", state: "Charge", key: "test/0" }
+        const shipping = { workflow: "Purchase", state: "Ship", key: "test/1" }
+        const [first, ...rest] = report.crashes
+        expect(first).toMatchObject({ state: "Charge", moment: "before writing", isSame: true, repeated: [charging] })
+        expect(rest).toContainEqual(expect.objectContaining({ state: "Ship", moment: "after writing", repeated: [] }))
+        expect(rest).toContainEqual(expect.objectContaining({ moment: "before writing", repeated: [shipping] }))
+        expect(rest).toContainEqual(expect.objectContaining({ moment: "at work", repeated: [charging] }))
+        Testing.assertSurvives(report)
       })
-      const charging = { workflow: "Purchase", state: "Charge", key: "test/0" }
-      const shipping = { workflow: "Purchase", state: "Ship", key: "test/1" }
-      const [first, ...rest] = report.crashes
-      expect(first).toMatchObject({ state: "Charge", moment: "before writing", isSame: true, repeated: [charging] })
-      expect(rest).toContainEqual(expect.objectContaining({ state: "Ship", moment: "after writing", repeated: [] }))
-      expect(rest).toContainEqual(expect.objectContaining({ moment: "before writing", repeated: [shipping] }))
-      expect(rest).toContainEqual(expect.objectContaining({ moment: "at work", repeated: [charging] }))
-      Testing.assertSurvives(report)
-    })
   )
 
-  it.effect("finds out what is charged twice, and says where", () =>
-    Effect.gen(function* () {
-      const report = yield* Testing.crashes(unsafe, 1200, { world: bank, effects })
-      const twice = "step 'Charge' (test/0) ran twice. Result: done at 'Shipped' with 1200, effects: 2400"
-      expect(() => Testing.assertSurvives(report)).toThrow(
-        new RegExp(
-          [
-            "^\\d+ of \\d+ crashes changed the result of the run:",
-            `  In state 'Charge', crash before the result was written: ${twice}`,
-            `  In state 'Charge', crash during the work: ${twice}`,
-            "  Without a crash: done at 'Shipped' with 1200, effects: 1200$"
-          ]
-            .join("\n")
-            .replaceAll(/[()]/g, "\\$&")
+  it.effect(
+    "`assertSurvives` detects a double charge, and reports the state and moment of the crash that caused it",
+    () =>
+      Effect.gen(function* () {
+        const report = yield* Testing.crashes(unsafe, 1200, { world: bank, effects })
+        const twice = "step 'Charge' (test/0) ran twice. Result: done at 'Shipped' with 1200, effects: 2400"
+        expect(() => Testing.assertSurvives(report)).toThrow(
+          new RegExp(
+            [
+              "^\\d+ of \\d+ crashes changed the result of the run:",
+              `  In state 'Charge', crash before the result was written: ${twice}`,
+              `  In state 'Charge', crash during the work: ${twice}`,
+              "  Without a crash: done at 'Shipped' with 1200, effects: 1200$"
+            ]
+              .join("\n")
+              .replaceAll(/[()]/g, "\\$&")
+          )
         )
-      )
-    })
+      })
   )
 
-  it.effect("goes by the outcome where there is no world", () =>
+  it.effect("without the `effects` option, crashed runs are compared by their outcome", () =>
     Effect.gen(function* () {
       let charged = 0
       const report = yield* Testing.crashes(safe, 1200, {
@@ -101,7 +105,7 @@ describe("crashes", () => {
     }).pipe(Effect.provide(bank))
   )
 
-  it.effect("runs what the workflow calls in the same processes", () =>
+  it.effect("a child workflow passed in `process` runs in the same crashing process as its parent", () =>
     Effect.gen(function* () {
       class Sale extends Workflow.define("Sale")
         .state("Buy", Schema.Int, ["Sold"])
@@ -117,7 +121,7 @@ describe("crashes", () => {
   )
 })
 
-/** What the suppliers have been asked for and not been told to forget, by its key. They are away at first. */
+/** The requests that external services have accepted and that have not been withdrawn, by idempotency key. */
 class Books extends Context.Service<Books, Set<string>>()("Books") {}
 
 const suppliers = Layer.effect(
@@ -139,7 +143,10 @@ const suppliers = Layer.effect(
   })
 ).pipe(Layer.provideMerge(Layer.sync(Books, () => new Set<string>())))
 
-/** Those whom an onboarding asks: what they have made is found by its key. The forum may not want to. */
+/**
+ * The external services of the onboarding example, which record what they create by idempotency key. The forum refuses
+ * unless `forum` is set.
+ */
 const neighbours = (forum: boolean) =>
   Layer.effect(
     Neighbours,
@@ -152,11 +159,11 @@ const neighbours = (forum: boolean) =>
     }))
   ).pipe(Layer.provideMerge(Layer.sync(Books, () => new Set<string>())))
 
-describe("the examples survive", () => {
+describe("crash tests of the examples", () => {
   const lamp = { item: "a lamp", price: "40 euros" }
   const open = Books.use((books) => Effect.sync(() => [...books]))
 
-  it.effect("an order that is approved", () =>
+  it.effect("an approved order is reserved, charged and shipped exactly once, wherever the process crashes", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(order, lamp, {
         signals: [{ at: "1 day", signal: "Approval", payload: { by: "Ada" } }],
@@ -168,7 +175,7 @@ describe("the examples survive", () => {
     })
   )
 
-  it.effect("an order that nobody approves, and that gives everything back", () =>
+  it.effect("an order that nobody approves is fully compensated, wherever the process crashes", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(order, lamp, { world: suppliers, effects: open })
       expect(report).toMatchObject({ run: { status: "undone", state: "Cancelled" }, effects: [] })
@@ -177,20 +184,25 @@ describe("the examples survive", () => {
   )
 
   it.effect.each([
-    { what: "an onboarding", forum: true, state: "Opened", made: ["mails test/1", "billing test", "forum test"] },
     {
-      what: "one that the forum refuses, and billing takes back",
+      what: "an onboarding creates each account exactly once",
+      forum: true,
+      state: "Opened",
+      made: ["mails test/1", "billing test", "forum test"]
+    },
+    {
+      what: "an onboarding that one service refuses removes the billing account again",
       forum: false,
       state: "Refused",
       made: ["mails test/1"]
     }
-  ])("$what", ({ forum, made, state }) =>
+  ])("$what, wherever the process crashes", ({ forum, made, state }) =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(
         onboarding,
         { name: "Ada", email: "ada@example.org" },
         {
-          // Its token is a random one otherwise.
+          // Stub this state, because it would otherwise generate a random token.
           stubs: { Register: ({ to }) => to.Write({ token: Redacted.make("t"), mails: 0 }) },
           signals: [{ at: "5 hours", signal: "Confirm", payload: { token: "t" } }],
           world: neighbours(forum),
@@ -202,29 +214,31 @@ describe("the examples survive", () => {
     })
   )
 
-  it.effect("a parcel that is followed for days", () =>
-    Effect.gen(function* () {
-      const carriers = Layer.succeed(Carriers)({
-        locate: () =>
-          Effect.map(Clock.currentTimeMillis, (now) =>
-            now < Duration.toMillis("25 hours") ? "on its way" : "delivered"
-          )
+  it.effect(
+    "the parcel tracking example, which polls for over a day, ends as delivered wherever the process crashes",
+    () =>
+      Effect.gen(function* () {
+        const carriers = Layer.succeed(Carriers)({
+          locate: () =>
+            Effect.map(Clock.currentTimeMillis, (now) =>
+              now < Duration.toMillis("25 hours") ? "on its way" : "delivered"
+            )
+        })
+        const report = yield* Testing.crashes(
+          parcel,
+          { number: "H-1", carrier: "Heron", daysLeft: 3 },
+          { world: Layer.merge(carriers, breaker) }
+        )
+        expect(report.run).toMatchObject({ status: "done", state: "Delivered" })
+        Testing.assertSurvives(report)
       })
-      const report = yield* Testing.crashes(
-        parcel,
-        { number: "H-1", carrier: "Heron", daysLeft: 3 },
-        { world: Layer.merge(carriers, breaker) }
-      )
-      expect(report.run).toMatchObject({ status: "done", state: "Delivered" })
-      Testing.assertSurvives(report)
-    })
   )
 })
 
-describe("the log of Testing.crashes", () => {
+describe("logging in `Testing.crashes`", () => {
   class Note extends Workflow.define("Note").state("Write", Schema.Int, ["Done"]).exit("Done").start("Write") {}
 
-  /** Its step logs twice, and a third time if a crash has made it start again. */
+  /** The step logs two lines, and a third if a crash has restarted it. */
   const crashes = Effect.suspend(() => {
     let starts = 0
     const note = Note.implement({
@@ -242,16 +256,18 @@ describe("the log of Testing.crashes", () => {
     })
   })
 
-  it.effect("prints the run without a crash, and once each warning that only a crash causes", () =>
-    Effect.gen(function* () {
-      const lines: Array<unknown> = []
-      const log = (_prefix: string, message: unknown) => void lines.push(message)
-      yield* Effect.provideService(crashes, Console.Console, { ...console, log })
-      expect(lines).toEqual(["writing", "little ink", "written twice"])
-    })
+  it.effect(
+    "the console shows the log of the crash-free run, plus one copy of each warning that only a crash causes",
+    () =>
+      Effect.gen(function* () {
+        const lines: Array<unknown> = []
+        const log = (_prefix: string, message: unknown) => void lines.push(message)
+        yield* Effect.provideService(crashes, Console.Console, { ...console, log })
+        expect(lines).toEqual(["writing", "little ink", "written twice"])
+      })
   )
 
-  it.effect("reaches a logger of the test from every run", () =>
+  it.effect("a logger that the test provides receives the log lines of every run", () =>
     Effect.gen(function* () {
       const lines: Array<string> = []
       const report = yield* Effect.provide(

@@ -1,5 +1,5 @@
 /**
- * `Testing.explore` on a shop: no order may be charged and not shipped, whatever happens in whatever order.
+ * Uses `Testing.explore` to check that a shop never charges for an order without shipping it, in any order of events.
  */
 import { Cause, Context, Effect, Exit, Layer, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
@@ -21,7 +21,7 @@ class Courier extends Context.Service<Courier, { collect(key: string): Effect.Ef
 ) {}
 
 interface Mistakes {
-  /** Charges under another key after each death. */
+  /** Uses a new key for the charge after each crash. */
   readonly forgetsKey?: boolean
   readonly rollsBack?: boolean
 }
@@ -78,7 +78,7 @@ const explore = (mistakes?: Mistakes, surprises = 2) => {
               charged[key] = true
               return true
             }),
-          // Asked again under a key, a bank says what it has said.
+          // A bank gives the same answer when it is asked again with the same key.
           declined: ({ charged }) => Effect.sync(() => charged[key] === true),
           "paid, without an answer": ({ charged }) =>
             Effect.suspend(() => {
@@ -110,35 +110,35 @@ const explore = (mistakes?: Mistakes, surprises = 2) => {
   })
 }
 
-/** The message with which a search ends that has found something. */
-const storyOf = async (mistakes: Mistakes) => {
+/** Returns the error message of an exploration that finds a violation. */
+const violationOf = async (mistakes: Mistakes) => {
   const exit = await Effect.runPromiseExit(explore(mistakes))
   return Exit.isFailure(exit) ? String((Cause.squash(exit.cause) as Error).message) : "nothing"
 }
 
-describe("a search through all orders of events", () => {
-  it("ends with the number of ends if no order breaks the rule", async () => {
+describe("`Testing.explore`", () => {
+  it("if no order of events violates the invariant, the result reports how many endings were checked", async () => {
     const { ends, processes } = await Effect.runPromise(explore({}, 1))
     expect(ends).toBeGreaterThan(5)
     expect(processes).toBeLessThan(5000)
   })
 
-  it("tells the plainest story of an exit that does not roll back", async () => {
-    expect(await storyOf({ rollsBack: false })).toMatchInlineSnapshot(`
+  it("the error shows the simplest sequence of events that violates the invariant, here an exit without a rollback", async () => {
+    expect(await violationOf({ rollsBack: false })).toMatchInlineSnapshot(`
       "Aborted: charged, and not shipped:
         charge: paid
         Abort"
     `)
   })
 
-  it("finds a charge that is not the same after a death", async () => {
-    expect(await storyOf({ forgetsKey: true })).toMatchInlineSnapshot(`
+  it("a charge that ignores the run's idempotency key is found to violate the invariant", async () => {
+    expect(await violationOf({ forgetsKey: true })).toMatchInlineSnapshot(`
       "GivenUp: charged, and not shipped:
         charge: paid, without an answer · refund: done"
     `)
   })
 
-  it("has the time of a state that works come while no process is up", async () => {
+  it("the search includes the case in which a state's timer expires while no process is running", async () => {
     class Rental extends Workflow.define("Rental")
       .state("Charge", Schema.Void, ["Rented", "Late"])
       .exit("Rented")

@@ -1,4 +1,7 @@
-/** `Testing.explore` and `Testing.assertSurvives` never pass what they have not looked at, and fail nothing that is right. */
+/**
+ * `Testing.explore` and `Testing.assertSurvives` must report whatever they could not check, and must not fail a correct
+ * workflow.
+ */
 import { Cause, Effect, Exit, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
@@ -24,7 +27,7 @@ const later = (millis: number) => Effect.promise(() => new Promise((resolve) => 
 const paying = (work: Effect.Effect<unknown>) =>
   Order.task("Pay", ({ to }) => Effect.as(work, to.Paid())).on({ Abort: ({ to }) => to.Declined() })
 
-/** Returns the result or the message of a test, and what it has logged. */
+/** Returns a test's result or error message, and the warnings that it logged. */
 const outcomeOf = async <A>(test: Effect.Effect<A>) => {
   const log: Array<string> = []
   const logger = Logger.layer([
@@ -34,21 +37,24 @@ const outcomeOf = async <A>(test: Effect.Effect<A>) => {
   return { log, answer: Exit.isSuccess(exit) ? exit.value : (Cause.squash(exit.cause) as Error).message }
 }
 
-describe("a search", () => {
-  it.each(["10 seconds", "30 seconds", "400 days"] as const)("tries a timeout of %s", async (limit) => {
-    const Pay = paying(Effect.andThen(charge, confirm))
-      .timeout(limit)
-      .catch(({ to }) => to.Declined())
-    const { answer } = await outcomeOf(
-      Testing.explore(Order.implement({ Pay }), undefined, {
-        world,
-        invariant: ({ run, world }) => run.state === "Paid" || world.charges.size === 0 || "charged, and declined"
-      })
-    )
-    expect(answer).toBe("charged, and declined:\n  charge: small · time passes first")
-  })
+describe("what `Testing.explore` checks, and what it reports as unchecked", () => {
+  it.each(["10 seconds", "30 seconds", "400 days"] as const)(
+    "the search includes the case in which a timeout of %s expires in the middle of a step",
+    async (limit) => {
+      const Pay = paying(Effect.andThen(charge, confirm))
+        .timeout(limit)
+        .catch(({ to }) => to.Declined())
+      const { answer } = await outcomeOf(
+        Testing.explore(Order.implement({ Pay }), undefined, {
+          world,
+          invariant: ({ run, world }) => run.state === "Paid" || world.charges.size === 0 || "charged, and declined"
+        })
+      )
+      expect(answer).toBe("charged, and declined:\n  charge: small · time passes first")
+    }
+  )
 
-  it("tells worlds apart that differ within a Map", async () => {
+  it("the search distinguishes world states that differ only inside a Map", async () => {
     const { answer } = await outcomeOf(
       Testing.explore(Order.implement({ Pay: paying(charge) }), undefined, {
         world,
@@ -72,7 +78,7 @@ describe("a search", () => {
         )
       )
     }
-  ])("follows a run that $what", async ({ wait, what }) => {
+  ])("the search finds a violation in a run that $what", async ({ wait, what }) => {
     const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
     const explore = (invariant: ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
       outcomeOf(Testing.explore(order, undefined, { world, invariant }))
@@ -82,7 +88,7 @@ describe("a search", () => {
     expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
   })
 
-  it("sees what follows a slow Promise under a timeout", async () => {
+  it("the search waits for a slow Promise instead of letting a timeout overtake it", async () => {
     const Pay = paying(Effect.andThen(later(150), charge))
       .timeout("1 hour")
       .catch(({ to }) => to.Declined())
@@ -94,7 +100,7 @@ describe("a search", () => {
     expect((await outcomeOf(search)).answer).toBe("Paid:\n  charge: small")
   })
 
-  it("says that no run has succeeded", async () => {
+  it("`leftOut` reports that no explored run succeeded", async () => {
     const order = Order.implement({ Pay: paying(Effect.die("a bug")) })
     expect((await outcomeOf(Testing.explore(order, undefined, { world, invariant: () => true }))).answer).toMatchObject(
       {
@@ -103,7 +109,7 @@ describe("a search", () => {
     )
   })
 
-  it("says that work never ends, unless a signal ends it", async () => {
+  it("the search reports a step that never ends, unless one of the given signals ends the step", async () => {
     const order = Order.implement({ Pay: paying(Effect.never) })
     const explore = (signals: ReadonlyArray<{ signal: "Abort" }>) =>
       outcomeOf(Testing.explore(order, undefined, { world, signals, invariant: () => true }))
@@ -111,7 +117,7 @@ describe("a search", () => {
     expect((await explore([{ signal: "Abort" }])).answer).toMatchObject({ leftOut: [] })
   })
 
-  it("says what its limit has left out", async () => {
+  it("when the `processes` limit is reached, `leftOut` and a warning say what was not explored", async () => {
     const order = Order.implement({ Pay: paying(Effect.all([charge, charge, charge])) })
     const leftOut = "orders with 1 surprise or more, because it has reached its limit of 3 `processes`"
     expect(
@@ -122,23 +128,23 @@ describe("a search", () => {
     })
   })
 
-  it("works within Effect.runSync", () => {
+  it("`Testing.explore` can be run with `Effect.runSync`", () => {
     const order = Order.implement({ Pay: paying(Effect.delay(charge, 100)) })
     expect(Effect.runSync(Testing.explore(order, undefined, { world, invariant: () => true })).ends).toBeGreaterThan(1)
   })
 })
 
-describe("a workflow without exits", () => {
+describe("exploring a workflow without exits", () => {
   class Plan extends Workflow.define("Plan").state("Bill", Schema.Void, ["Bill"]).start("Bill") {}
   const explore = (plan: Parameters<typeof Testing.explore<typeof Plan, never, never, typeof world.initial>>[0]) =>
     outcomeOf(Testing.explore(plan, undefined, { world, surprises: 1, invariant: () => "never holds" }))
 
-  it("has its rule checked at waits with a deadline", async () => {
+  it("the invariant is checked whenever the run waits for a delayed transition", async () => {
     const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill.after("30 days")) })
     expect((await explore(plan)).answer).toBe("never holds:\n  confirm: done")
   })
 
-  it("fails if the run never rests", async () => {
+  it("the search fails, saying that it checked nothing, if the run never waits", async () => {
     const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill()) })
     expect((await explore(plan)).answer).toBe(
       "The search has checked nothing, because no run came to an end or to a rest. It has not looked at what a run does after 20 steps"
@@ -146,8 +152,8 @@ describe("a workflow without exits", () => {
   })
 })
 
-describe("a crash test", () => {
-  it("lets no timeout overtake a Promise", async () => {
+describe("what `Testing.crashes` checks, and what it reports as unchecked", () => {
+  it("a timeout in virtual time never expires ahead of a pending Promise", async () => {
     const Pay = Order.task("Pay", ({ to }) => Effect.as(later(20), to.Paid()))
       .timeout("1 hour")
       .catch(({ to }) => to.Declined())
@@ -156,7 +162,7 @@ describe("a crash test", () => {
     expect(new Set([run, ...crashes.map(({ run }) => run)].map(({ state }) => state))).toEqual(new Set(["Paid"]))
   })
 
-  it("names the states that a run without exits has not come to", async () => {
+  it("a warning names the states that a run of a workflow without exits never reached", async () => {
     class Plan extends Workflow.define("Plan")
       .state("Try", Schema.Void, ["Bill"])
       .state("Bill", Schema.Void, ["Try"])
@@ -170,7 +176,7 @@ describe("a crash test", () => {
     ])
   })
 
-  it("fails if the run does not end", async () => {
+  it("`assertSurvives` fails if the run does not end even without a crash", async () => {
     const order = Order.implement({
       Pay: Order.wait("Pay", { Abort: ({ attempt, to }) => (attempt > 1 ? to.Paid() : to.Declined()) })
     })

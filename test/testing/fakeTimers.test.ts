@@ -14,30 +14,30 @@ const hour = 3_600_000
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-it("`Testing.run` has its own time, and leaves no timer", async () => {
+it("under fake timers, `Testing.run` uses its own clock and leaves no timer pending", async () => {
   const now = Date.now()
   Testing.assertReport(await toPromise(Testing.run(payout, hour)), { outcome: "Paid", duration: "1 hour" })
   expect([Date.now(), vi.getTimerCount()]).toEqual([now, 0])
 })
 
-it.effect("also under a TestClock", () =>
+it.effect("`Testing.run` completes when both fake timers and a `TestClock` are active", () =>
   Effect.map(Testing.run(payout, hour), (report) => Testing.assertReport(report, { outcome: "Paid" }))
 )
 
-it("a handler that waits for a fake timer is stuck", async () => {
+it("`Testing.run` reports a handler that waits for a fake `setTimeout` as stuck", async () => {
   const sleeping = makePayout(() => new Promise((resolve) => setTimeout(resolve, 1)))
   const { stuck } = await Effect.runPromise(Testing.run(sleeping, 0, { patience: 5 }))
   expect(stuck).toMatchObject({ state: "Pay", reason: "hangs" })
 })
 
-it("`Testing.crashes` finds a double payment", async () => {
+it("`Testing.crashes` still detects a double payment under fake timers", async () => {
   const ledger: Array<string> = []
   const careless = makePayout((key) => ledger.push(key))
   const report = await Effect.runPromise(Testing.crashes(careless, hour, { effects: () => ledger.splice(0) }))
   expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
 })
 
-it("open runs end without the timers, and their waits follow the timers", async () => {
+it("with `open`, a run without delays finishes under fake timers, and a delayed run finishes when the timers advance", async () => {
   await using runs = await open(payout, { journal })
   const late = await runs.start(hour)
   expect((await runs.wait(await runs.start(0)))._tag).toBe("Paid")
@@ -46,7 +46,7 @@ it("open runs end without the timers, and their waits follow the timers", async 
   expect((await runs.wait(late))._tag).toBe("Paid")
 })
 
-it.live("so do runs in a file", () =>
+it.live("a run without delays in a SQLite journal finishes without advancing the fake timers", () =>
   Effect.flatMap(newFolder, (folder) =>
     Effect.promise(async () => {
       await using runs = await open(payout, { journal: SqliteJournal.layer({ filename: `${folder}/runs.db` }) })
@@ -55,14 +55,14 @@ it.live("so do runs in a file", () =>
   )
 )
 
-it("`work` does what is due", async () => {
+it("`work` executes the runs that are due without advancing the fake timers", async () => {
   await using runs = await open.client(Payout, { journal })
   const id = await runs.start(0)
   await work(payout, { journal })
   expect((await runs.get(id)).status).toBe("done")
 })
 
-it("if they were on before the import, the timers are those of Node, or else an error says why", async () => {
+it("if fake timers were enabled before Sluice was imported, Sluice uses Node's real timers or throws an explanatory error", async () => {
   const file = new URL("../../src/core/base/realTimers.ts?late", import.meta.url).href
   const { realTimers } = await import(file)
   await new Promise((resolve) => realTimers().setTimeout(resolve))

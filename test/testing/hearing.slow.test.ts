@@ -1,12 +1,12 @@
-/** The test kit and states that hear signals and times while they work. */
+/** Tests `sluice/testing` with states that handle signals (`.on`) and timers (`.after`) while their work is running. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Effect, Exit, Layer, Schema } from "effect"
 import * as fc from "fast-check"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Diagram from "sluice/diagram"
-import * as Timeline from "sluice/timeline"
 import * as Testing from "sluice/testing"
 import { scenarios } from "sluice/testing/fast-check"
+import * as Timeline from "sluice/timeline"
 import { defectsOf } from "../support/runs.ts"
 
 class Order extends Workflow.define("Order")
@@ -39,8 +39,8 @@ const order = Order.implement(
 const cancel = (at: "1 hour" | "4 days") => ({ at, signal: "Cancel" }) as const
 const move = { at: "1 hour", signal: "Move", payload: "Rome" } as const
 
-describe("a run under test", () => {
-  it.effect("is sent signals while its states work", () =>
+describe("`Testing.run` with signal and timer handlers", () => {
+  it.effect("a scheduled signal is delivered while a step is still running", () =>
     Effect.gen(function* () {
       const packing = yield* Testing.run(order, "book", { signals: [move, cancel("1 hour")] })
       Testing.assertReport(packing, { path: ["Pack", "Cancelled"], duration: "1 hour" })
@@ -49,7 +49,7 @@ describe("a run under test", () => {
     })
   )
 
-  it.effect("hears them around stubs for the work of its states, and their times", () =>
+  it.effect("a stubbed state keeps its signal handlers and timers", () =>
     Effect.gen(function* () {
       const stubs = { Pack: Testing.stub(Pack, Effect.never) }
       const cancelled = yield* Testing.run(order, "book", { stubs, signals: [cancel("1 hour")] })
@@ -61,7 +61,7 @@ describe("a run under test", () => {
     })
   )
 
-  it.effect("has the payloads checked that it hears", () =>
+  it.effect("with `check: true`, an invalid signal payload causes an `InvalidPayload` defect", () =>
     Effect.gen(function* () {
       const wrong = { ...move, payload: 1 as never }
       const { exit } = yield* Testing.run(order, "book", { signals: [wrong] })
@@ -69,7 +69,7 @@ describe("a run under test", () => {
     })
   )
 
-  it.effect("is drawn with what has ended its work, and what has not", () =>
+  it.effect("timelines and diagrams distinguish a signal that ended a step from one that did not", () =>
     Effect.gen(function* () {
       const { events } = yield* Testing.run(order, "book", { signals: [move, cancel("4 days")] })
       expect(Timeline.text(events, { width: 120 })).toMatchInlineSnapshot(`
@@ -115,8 +115,8 @@ describe("a run under test", () => {
   )
 })
 
-describe("the coverage of functions for signals and times", () => {
-  it.effect("names those that no test has called, and the edge of each", () =>
+describe("coverage of signal handlers and timer handlers", () => {
+  it.effect("`assertCovered` lists the signal and timer handlers that no test has called", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(order)
       const cover = () => Testing.assertCovered(coverage)
@@ -138,7 +138,7 @@ describe("the coverage of functions for signals and times", () => {
     })
   )
 
-  it.effect("tells apart times that only a run knows", () =>
+  it.effect("coverage distinguishes two timers on one state whose delays are computed at run time", () =>
     Effect.gen(function* () {
       const timed = Timed.implement({
         Work: Timed.task("Work", () => Effect.never)
@@ -160,7 +160,7 @@ describe("the coverage of functions for signals and times", () => {
 
 class Timed extends Workflow.define("Timed").state("Work", Schema.Void, ["Late"]).exit("Late").start("Work") {}
 
-/** A bank that charges once for each key, and gives back by that. */
+/** A bank that charges once per idempotency key, and refunds by that key. */
 class Bank extends Context.Service<Bank, Map<string, number>>()("Bank") {}
 
 class Sale extends Workflow.define("Sale")
@@ -204,8 +204,8 @@ const sale = Sale.implement(
 const world = Layer.sync(Bank, () => new Map<string, number>())
 const effects = Bank.useSync((bank) => [...bank.values()])
 
-describe("a process that dies", () => {
-  it.effect("leaves each request with one reply, with which the store agrees", () =>
+describe("`Testing.crashes` with requests to a running step", () => {
+  it.effect("each request gets the same reply, consistent with the store, wherever the process crashes", () =>
     Effect.gen(function* () {
       const signals = ["10 minutes", "10 minutes", "50 minutes", "90 minutes"].map(
         (at, n) => ({ at: at as "1 hour", signal: "Add", payload: 10 ** n }) as const
@@ -220,7 +220,7 @@ describe("a process that dies", () => {
     })
   )
 
-  it.effect("leaves no charge for an order that was cancelled", () =>
+  it.effect("an order that is cancelled by a request ends up with no charge, wherever the process crashes", () =>
     Effect.gen(function* () {
       const signals = [
         { at: "10 minutes", signal: "Add", payload: 7 },
@@ -239,7 +239,7 @@ describe("a process that dies", () => {
   )
 })
 
-it("scenarios send signals to states that work", async () => {
+it("generated scenarios trigger the signal handlers and timers of running steps", async () => {
   const seen = new Set<string>()
   const property = fc.asyncProperty(scenarios(order), async ({ input, options }) => {
     const report = await Effect.runPromise(Testing.run(order, input, options))

@@ -1,4 +1,4 @@
-/** A workflow with a chosen outcome, as those who call it see it. */
+/** `Testing.layer` replaces a whole workflow with a stub, whose outcome the test chooses. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Context, Effect, Exit, Fiber, Layer, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
@@ -19,8 +19,8 @@ class Payment extends Workflow.define("Payment")
   .exit("Broken", Schema.String)
   .start("Ask", "Pay") {}
 
-describe("a stub for a workflow", () => {
-  it.effect("goes to any of its exits, by its input", () =>
+describe("stubbing a whole workflow with `Testing.layer`", () => {
+  it.effect("the stub can choose any of the workflow's exits, based on the input", () =>
     Effect.gen(function* () {
       const stub = Testing.layer(Payment, ({ input, run, to }) =>
         input > 9 ? to.Rejected() : to.Paid({ receipt: `${run.id} ${input}` })
@@ -38,7 +38,7 @@ describe("a stub for a workflow", () => {
     })
   )
 
-  it.effect("fails with what the definition declares, dies, or hangs until it is interrupted", () =>
+  it.effect("the stub can fail with a declared error, die, or hang until it is interrupted", () =>
     Effect.gen(function* () {
       const failing = Testing.layer(Payment, function* ({ input }) {
         yield* Effect.sleep(input)
@@ -57,7 +57,7 @@ describe("a stub for a workflow", () => {
     })
   )
 
-  it.effect("may use services, which its Layer needs then", () =>
+  it.effect("the stub can use services that are provided to its Layer", () =>
     Effect.gen(function* () {
       class Purse extends Context.Service<Purse, { readonly cents: number }>()("testing/Purse") {}
       const stub = Testing.layer(Payment, ({ input, to }) =>
@@ -73,7 +73,7 @@ describe("a stub for a workflow", () => {
     })
   )
 
-  it.effect("is called by a state as the workflow itself is", () =>
+  it.effect("a parent handles a stubbed child's outcomes and failures as it would those of the real child", () =>
     Effect.gen(function* () {
       const shop = openShop()
       const withDelivery = (delivery: Layer.Layer<Delivery>) =>
@@ -99,7 +99,7 @@ describe("a stub for a workflow", () => {
     })
   )
 
-  it.effect("takes the place of the real one where it is provided nearer", () =>
+  it.effect("the stub overrides the real workflow if its Layer is provided closer to the run", () =>
     Effect.gen(function* () {
       const { layer } = openShop()
       const report = yield* Testing.run(checkout, order, {
@@ -112,7 +112,7 @@ describe("a stub for a workflow", () => {
     })
   )
 
-  it.effect("replaces a workflow behind its Layer, too", () =>
+  it.effect("calling `run` on the workflow's definition returns the stub's outcome", () =>
     Effect.gen(function* () {
       const outcome = yield* Checkout.run(order).pipe(
         Effect.provide(Testing.layer(Checkout, ({ to }) => to.Declined({ reason: "closed" })))
@@ -121,7 +121,7 @@ describe("a stub for a workflow", () => {
     })
   )
 
-  it.effect("that goes elsewhere dies with that", () =>
+  it.effect("a stub that returns a state instead of an exit dies with `InvalidTransition`", () =>
     Effect.gen(function* () {
       const stub = Testing.layer(Payment, (() => ({ _tag: "Pay", payload: "" })) as never)
       const exit = yield* Effect.exit(Payment.run(1).pipe(Effect.provide(stub as Layer.Layer<Payment>)))
@@ -129,14 +129,16 @@ describe("a stub for a workflow", () => {
     })
   )
 
-  it.effect("leaves the services that nobody may use out", () =>
-    Effect.gen(function* () {
-      const exit = yield* Effect.exit(
-        Testing.run(checkout, order).pipe(
-          Effect.provide(Layer.merge(Layer.mock(Shop)({}), Testing.layer(Delivery, Effect.never)))
+  it.effect(
+    "a run that calls an unimplemented mock service fails in that state, and `Testing.run` still returns a report",
+    () =>
+      Effect.gen(function* () {
+        const exit = yield* Effect.exit(
+          Testing.run(checkout, order).pipe(
+            Effect.provide(Layer.merge(Layer.mock(Shop)({}), Testing.layer(Delivery, Effect.never)))
+          )
         )
-      )
-      expect(exit).toMatchObject({ value: { path: ["Check"], exit: { _tag: "Failure" } } })
-    })
+        expect(exit).toMatchObject({ value: { path: ["Check"], exit: { _tag: "Failure" } } })
+      })
   )
 })

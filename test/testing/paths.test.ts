@@ -1,4 +1,4 @@
-/** The ways through a workflow: all of them, none twice, in an order that does not change. */
+/** `Testing.paths` lists every path through a workflow exactly once, in a stable order. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
@@ -18,19 +18,19 @@ class Errand extends Workflow.define("Errand")
 
 const written = (paths: Iterable<ReadonlyArray<string>>) => [...paths].map((path) => path.join(" "))
 
-describe("the paths", () => {
-  it("go from the start to the exits, in the order of the declarations", () => {
+describe("`Testing.paths`", () => {
+  it("paths lead from the start to an exit, and are listed in declaration order", () => {
     expect(written(Testing.paths(Errand))).toEqual(["Go Try Home", "Go Home"])
   })
 
-  it("are those of the workflow and of its definition, and can be listed again", () => {
+  it("a workflow and its definition have the same paths, and the result can be iterated more than once", () => {
     const all = Testing.paths(checkout)
     expect(written(all)).toEqual(written(Testing.paths(Checkout)))
     expect(written(all)).toEqual(written(all))
     expect(written(all)).toContain("Check Price Limit Charge Approve Deliver Sent")
   })
 
-  it("begin at the entries that are given", () => {
+  it("paths begin at the states given in `entries`", () => {
     expect(written(Testing.paths(Errand, { entries: ["Try", "Go"] }))).toEqual([
       "Try Go Home",
       "Try Home",
@@ -39,7 +39,7 @@ describe("the paths", () => {
     ])
   })
 
-  it("visit a state as often as they may", () => {
+  it("the `visits` option sets how often a path may enter the same state", () => {
     expect(written(Testing.paths(Errand, { visits: 2 }))).toEqual([
       "Go Try Try Go Home",
       "Go Try Try Home",
@@ -50,7 +50,7 @@ describe("the paths", () => {
     ])
   })
 
-  it("leave states by the fallback when they are to, but not those of the fallback", () => {
+  it("with `fallback: true`, every state except the fallback state itself can also go to the fallback", () => {
     expect(written(Testing.paths(Errand, { fallback: true }))).toEqual([
       "Go Try Home",
       "Go Try Rescue Lost",
@@ -59,20 +59,20 @@ describe("the paths", () => {
     ])
   })
 
-  it("come one by one, however many there are", () => {
+  it("paths are generated lazily, so the first is available even if there are too many to list", () => {
     const names = Array.from({ length: 40 }, (_, index) => `S${index}`)
     const all = Testing.paths(machine(Object.fromEntries(names.map((name) => [name, [...names, "Done"]]))))
     const [first] = all
     expect(first).toEqual([...names, "Done"])
   })
 
-  it("are not looked for where no exit is left to be reached", () => {
+  it("the search skips dead ends from which no exit can be reached any more", () => {
     const names = Array.from({ length: 40 }, (_, index) => `S${index}`)
     const targets = Object.fromEntries(names.map((name) => [name, names]))
     expect(written(Testing.paths(machine({ ...targets, S0: [...names, "Done"] })))).toEqual(["S0 Done"])
   })
 
-  it("may be very long", () => {
+  it("a path through 5,000 states is listed without overflowing the stack", () => {
     const names = Array.from({ length: 5_000 }, (_, index) => `S${index}`)
     const targets = names.map((name, index) => [name, [names[index + 1] ?? "Done"]] as const)
     const [path, ...others] = Testing.paths(machine(Object.fromEntries(targets)))
@@ -80,7 +80,7 @@ describe("the paths", () => {
     expect(others).toEqual([])
   })
 
-  it("are those that can be followed", () => {
+  it("for random graphs, the paths match those of a brute-force search, without duplicates", () => {
     fc.assert(
       fc.property(graphs, fc.integer({ min: 1, max: 2 }), fc.boolean(), (graph, visits, fallback) => {
         const all = written(Testing.paths(graph, { entries: graph.graph.entries as never, visits, fallback }))
@@ -90,7 +90,7 @@ describe("the paths", () => {
     )
   })
 
-  it("are refused options that make no sense, all at once", () => {
+  it("all invalid options are reported together in one `WorkflowDefinitionError`", () => {
     const options = { entries: ["Home", "Go"], visits: 0.5 } as never
     expect(() => Testing.paths(Errand, options)).toThrow(
       expect.objectContaining({
@@ -125,14 +125,14 @@ describe("the paths", () => {
     { policy: (step) => step.timeout("1 second").catch(({ to }) => to.Rescue()) }
   )
 
-  it.effect.each([...Testing.paths(errand, { visits: 2 })])("can be followed by a run: %s", (path) =>
+  it.effect.each([...Testing.paths(errand, { visits: 2 })])("a run with stubs can follow the listed path %s", (path) =>
     Effect.map(Testing.run(errand, undefined, { stubs: along(path) }), (report) =>
       Testing.assertReport(report, { path })
     )
   )
 })
 
-/** A definition made of a record of targets; every name that has none is an exit. */
+/** Builds a definition from a record of each state's targets. Any name without an entry in the record is an exit. */
 const machine = (
   targets: Readonly<Record<string, ReadonlyArray<string>>>,
   fallback: ReadonlyArray<string> = [],
@@ -155,7 +155,7 @@ const machine = (
 
 const names = ["A", "B", "C", "D"]
 
-/** Some of them are no sound definitions: states that lead to no exit, and states that cannot be reached. */
+/** Some of these graphs are invalid definitions, with unreachable states or states that lead to no exit. */
 const graphs = fc
   .record({
     targets: fc.array(fc.subarray([...names, "X", "Y"], { minLength: 1 }), { minLength: 1, maxLength: names.length }),
@@ -174,7 +174,7 @@ const graphs = fc
     )
   })
 
-/** The same by trying everything, without looking ahead. */
+/** Lists the paths by trying every transition, without pruning. */
 const bruteForce = ({ entries, fallback, places }: Graph, visits: number, withFallback: boolean) => {
   const hasExits = places.some(({ kind }) => kind === "exit")
   const from = (path: ReadonlyArray<string>): ReadonlyArray<string> => {

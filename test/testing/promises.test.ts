@@ -1,4 +1,4 @@
-/** The test kit with async functions, from plain vitest. */
+/** Tests `sluice/testing` with async handlers, from plain vitest. */
 import { setTimeout as after } from "node:timers/promises"
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
@@ -20,7 +20,10 @@ class Order extends Workflow.define("Order")
 
 type Work = (what: string, key: string, signal: AbortSignal) => Promise<unknown>
 
-/** Real work, which a timeout in virtual time would overtake. No test depends on its length. */
+/**
+ * Takes real time, so a virtual timeout would expire first if virtual time advanced. No test depends on the exact
+ * delay.
+ */
 const real: Work = () => after(8)
 
 const patience = "1 minute"
@@ -49,7 +52,7 @@ const make = (work: Work = real) => {
 
 const aborted = (signal: AbortSignal) => new Promise((_, reject) => signal.addEventListener("abort", reject))
 
-it("gives no virtual time to handlers, branches and compensations", async () => {
+it("virtual time does not advance while async handlers, branches and compensations are running", async () => {
   const { order } = make()
   const shipped = await toPromise(Testing.run(order, undefined, { patience }))
   Testing.assertReport(shipped, { outcome: { _tag: "Shipped", payload: 1 }, duration: 0 })
@@ -64,7 +67,7 @@ it("gives no virtual time to handlers, branches and compensations", async () => 
   expect(done).toContain("refund")
 })
 
-it("gives no virtual time to a callee", async () => {
+it("virtual time does not advance while a child workflow's async handlers are running", async () => {
   class Shop extends Workflow.define("Shop")
     .state("Sell", Schema.Void, ["Sold"])
     .exit("Sold", Schema.Boolean)
@@ -83,7 +86,7 @@ it("gives no virtual time to a callee", async () => {
   Testing.assertReport(report, { outcome: { _tag: "Sold", payload: true }, duration: 0 })
 })
 
-it("lets time pass after `patience`, aborts a function, and leaves behind one that ignores that", async () => {
+it("after `patience` runs out, virtual time advances and a timeout aborts pending async functions, even if one ignores the abort", async () => {
   const signals: Array<AbortSignal> = []
   const { order } = make((what, _, signal) => {
     if (what === "charge" || what === "refund") return Promise.resolve()
@@ -95,7 +98,7 @@ it("lets time pass after `patience`, aborts a function, and leaves behind one th
   expect(signals.map(({ aborted }) => aborted)).toEqual([true, true])
 })
 
-it("takes async stubs, also for a handler that catches `Rejected`", async () => {
+it("stubs may be async functions, and a stub's rejection reaches the state's `catch`", async () => {
   const { Charge, Ship, order } = make(() => Promise.reject(new Error("Not in a test")))
   const stubs = { Ship: Testing.branches(Ship, { pack: () => after(8), label: async () => 1 }) }
   const direct = await toPromise(
@@ -107,7 +110,7 @@ it("takes async stubs, also for a handler that catches `Rejected`", async () => 
   Testing.assertReport(caught, { path: ["Charge", "Declined"] })
 })
 
-it("lets the Promise of a dead process act on the world, but not on the run", async () => {
+it("in a crash test, a Promise left by the crashed process still has its side effects, but cannot change the run's store", async () => {
   let keys: Array<string> = []
   const { Charge } = make(async (_, key) => {
     await after(1)
@@ -130,7 +133,7 @@ it("lets the Promise of a dead process act on the world, but not on the run", as
   expect(new Set(charges)).toEqual(new Set([1, 2]))
 })
 
-it("plays scenarios with async compensations, and counts their coverage", async () => {
+it("generated scenarios work with async compensations, and count towards coverage", async () => {
   const { order } = make(() => after(1))
   const coverage = Testing.coverage(Order)
   const property = fc.asyncProperty(scenarios(order), async ({ input, options }) => {
@@ -143,7 +146,7 @@ it("plays scenarios with async compensations, and counts their coverage", async 
   Testing.assertCovered(coverage)
 })
 
-it("refuses to explore Promises", async () => {
+it("`Testing.explore` rejects a workflow with async handlers, and suggests `Testing.crashes`", async () => {
   const search = Testing.explore(make().order, undefined, { world: Testing.world({}), invariant: () => true })
   await expect(toPromise(search)).rejects.toThrow(
     "`Testing.explore` cannot order Promises: use `Testing.crashes`, or Effects"

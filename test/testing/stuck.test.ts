@@ -1,4 +1,7 @@
-/** Runs that do not end: each is a report that says where it was and what it waited for, and soon. */
+/**
+ * When a run does not end, `Testing.run` promptly returns a report that says where the run is and what it is waiting
+ * for.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Duration, Effect, Layer, Schedule, Schema, Semaphore } from "effect"
 import { Join, Workflow } from "sluice"
@@ -6,7 +9,7 @@ import * as Testing from "sluice/testing"
 import { steppedClock } from "../support/steppedClock.ts"
 import { checkout, Delivery, openShop, order } from "./checkout.ts"
 
-/** Nothing in it has a limit of time. */
+/** A workflow with no timeouts at all. */
 class Patient extends Workflow.define("Patient")
   .signal("Go", Schema.Void)
   .signal("Stop", Schema.Void)
@@ -36,7 +39,7 @@ const Call = Patient.task(
 )
 
 const handlers = { Split, Each, Wait, Call }
-/** The workflow with other handlers, whatever their types. */
+/** Implements the workflow with some handlers replaced, whatever their types. */
 const patientWith = (others: { readonly [State in keyof typeof handlers]?: unknown }) =>
   Patient.implement({ ...handlers, ...others } as typeof handlers)
 const patient = patientWith({})
@@ -45,34 +48,44 @@ const delivered = Testing.layer(Delivery, ({ to }) => to.NoBox())
 
 type Stubs = Testing.Stubs<typeof Patient>
 
-describe("a run that hangs says that it waits", () => {
+describe("the report of a run that hangs", () => {
   it.effect.each<[string, Stubs, string, string]>([
-    ["for a stub", { Split: Effect.never }, "Split", "in state 'Split', its stub has not ended"],
     [
-      "for a branch",
+      "`stuck` names the state whose stub never ends",
+      { Split: Effect.never },
+      "Split",
+      "in state 'Split', its stub has not ended"
+    ],
+    [
+      "`stuck` names the branch that never ends",
       { Split: Testing.branches(Split, { two: Effect.never }) },
       "Split",
       "in state 'Split', its branch 'two' has not ended"
     ],
     [
-      "for branches",
+      "`stuck` names all branches that never end",
       { Split: Testing.branches(Split, { three: Effect.never, two: Effect.never }) },
       "Split",
       "in state 'Split', its branches 'two', 'three' have not ended"
     ],
     [
-      "for items",
+      "`stuck` lists all `forEach` items that never end",
       { Each: Testing.items(Each, Effect.never) },
       "Each",
       "in state 'Each', its items 0, 1 have not ended"
     ],
     [
-      "for one item",
+      "`stuck` names the one `forEach` item that never ends",
       { Each: Testing.items(Each, ({ index, item }) => (index > 0 ? Effect.never : item)) },
       "Each",
       "in state 'Each', its item 1 has not ended"
     ],
-    ["for signals", {}, "Wait", "in state 'Wait', it waits for one of the signals 'Go', 'Stop'"]
+    [
+      "`stuck` lists the signals that the run is waiting for",
+      {},
+      "Wait",
+      "in state 'Wait', it waits for one of the signals 'Go', 'Stop'"
+    ]
   ])("%s", ([, stubs, state, detail]) =>
     Effect.gen(function* () {
       const { exit, outcome, path, stuck } = yield* Testing.run(patient, undefined, { stubs })
@@ -82,7 +95,7 @@ describe("a run that hangs says that it waits", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("for a workflow that it calls, and where that is", () =>
+  it.effect("`stuck` names a hanging child workflow, and the state in which the child hangs", () =>
     Effect.gen(function* () {
       const hanging = Workflow.layer(
         Delivery.implement({
@@ -99,7 +112,7 @@ describe("a run that hangs says that it waits", () => {
     })
   )
 
-  it.effect("for a compensation", () =>
+  it.effect("`stuck` names the state whose compensation never ends", () =>
     Effect.gen(function* () {
       const { compensations, exit, stuck } = yield* Testing.run(checkout, order, {
         interruptAt: "1 hour",
@@ -111,7 +124,7 @@ describe("a run that hangs says that it waits", () => {
     })
   )
 
-  it.effect("for the function of its deadline, and no longer for signals", () =>
+  it.effect("when a wait's timer handler hangs, `stuck` reports unfinished work rather than a wait for signals", () =>
     Effect.gen(function* () {
       const late = Wait.after("1 hour", () => Effect.never)
       const { stuck } = yield* Testing.run(patientWith({ Wait: late }), undefined, { patience: "10 millis" })
@@ -124,15 +137,23 @@ describe("a run that hangs says that it waits", () => {
 
   it.effect.each([
     [
-      "for a join",
+      "`stuck` reports a join handler that never ends",
       Patient.split("Split", { one: () => 1 }).join(Join.all, () => Effect.never),
       "its join has not ended"
     ],
-    ["for its work", Patient.task("Split", () => Effect.never), "its work has not ended"],
-    ["for a guard", leaving.guard(Semaphore.makeUnsafe(0).withPermits(1)), "its work has not ended"],
-    ["for what handles a failure", failing.catch(() => Effect.never), "the handling of its failure has not ended"],
+    ["`stuck` reports a task that never ends", Patient.task("Split", () => Effect.never), "its work has not ended"],
     [
-      "in a later attempt",
+      "`stuck` reports a task that is waiting for its guard as unfinished work",
+      leaving.guard(Semaphore.makeUnsafe(0).withPermits(1)),
+      "its work has not ended"
+    ],
+    [
+      "`stuck` reports a `catch` handler that never ends",
+      failing.catch(() => Effect.never),
+      "the handling of its failure has not ended"
+    ],
+    [
+      "`stuck` reports a task that hangs in its third attempt",
       Patient.task("Split", ({ attempt }) => (attempt < 3 ? Effect.fail("no") : Effect.never)).retry({ times: 3 }),
       "its work has not ended"
     ]
@@ -146,8 +167,8 @@ describe("a run that hangs says that it waits", () => {
   )
 })
 
-describe("a run that may go on", () => {
-  /** A clock for the real one, what runs under it, and a workflow that takes so long by it. */
+describe("how long `Testing.run` waits in real time", () => {
+  /** Returns a stand-in for the real clock, a function that provides that clock, and a workflow that sleeps on it. */
   const inRealTime = () => {
     const { clock, now } = steppedClock()
     const real = Effect.provideService(Clock.Clock, clock)
@@ -158,7 +179,7 @@ describe("a run that may go on", () => {
     return { now, real, slow }
   }
 
-  it.effect("is waited for in real time where it does something real", () =>
+  it.effect("a step that takes just under a second of real time is not reported as stuck", () =>
     Effect.gen(function* () {
       const { now, real, slow } = inRealTime()
       const signals = [{ at: "1 hour", signal: "Stop" }] as const
@@ -170,7 +191,7 @@ describe("a run that may go on", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("is waited for as long as it is to be", () =>
+  it.effect("`patience` sets how much real time may pass before a run is reported as stuck", () =>
     Effect.gen(function* () {
       const { now, real, slow } = inRealTime()
       const { stuck } = yield* real(Testing.run(slow(3_600_000), undefined, { patience: "20 millis" }))
@@ -182,7 +203,7 @@ describe("a run that may go on", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("is hardly waited for where only stubs and signals can wake it", () =>
+  it.effect("a run that is waiting only for stubs or signals is reported as stuck almost immediately", () =>
     Effect.gen(function* () {
       const { now, real } = inRealTime()
       const hangs = [
@@ -202,7 +223,7 @@ describe("a run that may go on", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("is given its Promises", () =>
+  it.effect("a stub that awaits a Promise is not reported as stuck", () =>
     Effect.gen(function* () {
       const stub = ({ to }: Workflow.Context<typeof Patient, "Split">) => Effect.promise(async () => to.Each())
       const { path } = yield* Testing.run(patient, undefined, { stubs: { Split: stub } })
@@ -211,7 +232,7 @@ describe("a run that may go on", () => {
   )
 })
 
-describe("a run that takes for ever", () => {
+describe("a run that never ends", () => {
   const asking = patientWith({
     Split: Patient.poll(
       "Split",
@@ -222,7 +243,7 @@ describe("a run that takes for ever", () => {
     ).catch(({ to }) => to.Each())
   })
 
-  it.effect("is stopped at the limit of virtual time, of 30 days", () =>
+  it.effect("by default, a run is stopped after 30 days of virtual time", () =>
     Effect.gen(function* () {
       const { duration, events, stuck } = yield* Testing.run(asking, undefined)
       expect(stuck).toEqual({
@@ -235,7 +256,7 @@ describe("a run that takes for ever", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("is stopped at a limit of its own, at which it may just end", () =>
+  it.effect("a run is stopped at a custom `limit`, but may still finish exactly at that limit", () =>
     Effect.gen(function* () {
       const signals = [{ at: "2 hours", signal: "Stop" }] as const
       const stopped = yield* Testing.run(patient, undefined, { signals, limit: "119 minutes" })
@@ -246,7 +267,7 @@ describe("a run that takes for ever", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("is stopped when it never waits", () =>
+  it.effect("a run is stopped as a loop after 10,000 transitions without waiting", () =>
     Effect.gen(function* () {
       const { duration, events, exit, stuck } = yield* Testing.run(patient, undefined, {
         stubs: { Split: ({ to }) => to.Split() }
@@ -261,7 +282,7 @@ describe("a run that takes for ever", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("is no loop when it waits now and then", () =>
+  it.effect("a run with more than 10,000 transitions is not reported as a loop if it waits in between", () =>
     Effect.gen(function* () {
       let visits = 0
       const { stuck } = yield* Testing.run(patient, undefined, {
@@ -274,8 +295,8 @@ describe("a run that takes for ever", () => {
   )
 })
 
-describe("a run that has not ended", () => {
-  it.effect("is interrupted once it is reported, and what it holds released", () =>
+describe("cleaning up a stuck run", () => {
+  it.effect("a stuck run is interrupted and rolled back after its report is taken", () =>
     Effect.gen(function* () {
       const { done, layer, note } = openShop({
         refund: (receipt) => Effect.delay(note(`late refund ${receipt}`), "1 day")
@@ -291,7 +312,7 @@ describe("a run that has not ended", () => {
     })
   )
 
-  it.effect("is left alone when it cannot be interrupted", () =>
+  it.effect("`Testing.run` still returns a report if the stuck run cannot be interrupted", () =>
     Effect.gen(function* () {
       const stubborn = Effect.uninterruptible(Effect.never)
       const { stuck } = yield* Testing.run(patient, undefined, { stubs: { Split: stubborn } })
@@ -300,7 +321,7 @@ describe("a run that has not ended", () => {
   )
 })
 
-it.effect("the assertion on a run that is over its limit says how to give it more time", () => {
+it.effect("when a run exceeds the virtual time limit, `assertReport` suggests raising `limit`", () => {
   class Loan extends Workflow.define("Loan").state("Out", Schema.Void, ["Overdue"]).exit("Overdue").start("Out") {}
   const loan = Loan.implement({ Out: ({ to }) => to.Overdue.after("6 weeks") })
   return Effect.map(Testing.run(loan, undefined), (report) =>

@@ -18,7 +18,7 @@ it.effect.each(
     { version, payload: 0, state: "Refused", status: "undone" }
   ])
 )(
-  "wait in version $version names the former exit $state, and reports no cancellation",
+  "in version $version, `wait` on a run that ended at the since-renamed exit $state names that exit instead of reporting a cancellation",
   ({ payload, state, status, version }) =>
     Effect.gen(function* () {
       const office = new Office()
