@@ -1,4 +1,4 @@
-/** Operations of a scheduler, and its shutdown. */
+/** The operations of a scheduler, and its shutdown. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Context, DateTime, Effect, Exit, Fiber, Layer, Option, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -16,8 +16,8 @@ class Jobs extends Scheduler.define("Jobs", {
 
 const isInterrupted = (exit: Exit.Exit<unknown, unknown>) => Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause)
 
-describe("trigger", () => {
-  it.effect("starts a run at once and gives its id and its end", () =>
+describe("triggering a job manually", () => {
+  it.effect("`trigger` starts a run immediately, and returns the run's id and a way to await its result", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("1 minute")
       const run = yield* Jobs.trigger("queue")
@@ -31,7 +31,7 @@ describe("trigger", () => {
     }).pipe(running(Jobs.layer(), working(workFor("5 seconds"))))
   )
 
-  it.effect("takes an input of its own", () =>
+  it.effect("an input passed to `trigger` replaces the job's default input", () =>
     Effect.gen(function* () {
       const run = yield* Jobs.trigger("queue", { input: "mine" })
       expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: "mine" }))
@@ -43,20 +43,22 @@ describe("trigger", () => {
     )
   )
 
-  it.effect("makes the entry's input of when it was called", () =>
-    Effect.gen(function* () {
-      yield* TestClock.adjust("1 minute")
-      const run = yield* Jobs.trigger("other")
-      expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: `${run.id} 00:01:00` }))
-    }).pipe(
-      running(
-        Jobs.layer(),
-        working(() => Effect.void)
+  it.effect(
+    "without an explicit input, the job's `input` function receives the run's id and the time of the trigger",
+    () =>
+      Effect.gen(function* () {
+        yield* TestClock.adjust("1 minute")
+        const run = yield* Jobs.trigger("other")
+        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: `${run.id} 00:01:00` }))
+      }).pipe(
+        running(
+          Jobs.layer(),
+          working(() => Effect.void)
+        )
       )
-    )
   )
 
-  it.effect("gives the failure of the workflow", () =>
+  it.effect("awaiting a triggered run that fails returns the workflow's error", () =>
     Effect.gen(function* () {
       const run = yield* Jobs.trigger("queue")
       const exit = yield* run.await
@@ -69,7 +71,7 @@ describe("trigger", () => {
     )
   )
 
-  it.effect("leaves the ticks where they are", () =>
+  it.effect("a manual trigger does not shift the job's regular schedule", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("5 minutes")
       yield* (yield* Jobs.trigger("regular")).await
@@ -87,8 +89,8 @@ describe("trigger", () => {
   )
 })
 
-describe("status", () => {
-  it.effect("says what the entry does", () =>
+describe("job status", () => {
+  it.effect("`status` reports the job's current run, last run, next tick and counters", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("11 minutes")
       const { last, running: run, next, ...rest } = yield* Jobs.status("regular")
@@ -114,7 +116,7 @@ describe("status", () => {
     }).pipe(running(Jobs.layer(), working(workFor("5 minutes"))))
   )
 
-  it.effect("knows the next tick from the beginning", () =>
+  it.effect("`status` reports the next tick before the job has ever run, and no next tick for a manual job", () =>
     Effect.gen(function* () {
       expect(Option.map((yield* Jobs.status("regular")).next, brief)).toEqual(Option.some("00:10:00"))
       expect((yield* Jobs.status("other")).next).toEqual(Option.none())
@@ -126,7 +128,7 @@ describe("status", () => {
     )
   )
 
-  it.effect("of all entries is a list, in the order they were declared in", () =>
+  it.effect("`list` returns the status of every job, in the order of declaration", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("11 minutes")
       const list = yield* Jobs.list()
@@ -138,7 +140,7 @@ describe("status", () => {
     }).pipe(running(Jobs.layer(), working(workFor("5 minutes"))))
   )
 
-  it.effect("dies for an id that is no entry, which only a cast can ask for", () =>
+  it.effect("`status` dies with a clear message if it is given an unknown job id", () =>
     Effect.gen(function* () {
       const exit = yield* Effect.exit(Jobs.status("nowhere" as "regular"))
       expect(Exit.isFailure(exit) && Cause.pretty(exit.cause)).toContain("the scheduler has no job 'nowhere'")
@@ -151,11 +153,11 @@ describe("status", () => {
   )
 })
 
-describe("history", () => {
+describe("job history", () => {
   const triggered = (times: number) =>
     Effect.forEach(Array.from({ length: times }), () => Effect.flatMap(Jobs.trigger("queue"), (run) => run.await))
 
-  it.effect("keeps the last 100 runs, the newest last", () =>
+  it.effect("`history` keeps the last 100 runs by default, with the newest at the end", () =>
     Effect.gen(function* () {
       yield* triggered(100)
       const before = yield* Jobs.history("queue")
@@ -174,7 +176,7 @@ describe("history", () => {
     )
   )
 
-  it.effect("keeps as many as the Layer says", () =>
+  it.effect("the Layer's `history` option limits how many runs are kept", () =>
     Effect.gen(function* () {
       yield* triggered(3)
       expect(yield* Jobs.history("queue")).toHaveLength(1)
@@ -187,8 +189,8 @@ describe("history", () => {
   )
 })
 
-describe("cancel", () => {
-  it.effect("interrupts the run in progress, drops those that wait, and waits for the finalizers", () => {
+describe("cancelling a job's runs", () => {
+  it.effect("`cancel` interrupts the current run, drops the queued runs, and waits for finalizers", () => {
     const time = new Timeline()
     return Effect.gen(function* () {
       const first = yield* Jobs.trigger("queue", { input: "first" })
@@ -212,7 +214,7 @@ describe("cancel", () => {
     )
   })
 
-  it.effect("leaves the entry ready for its next run", () =>
+  it.effect("a job whose run was cancelled runs again at its next tick", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("11 minutes")
       yield* Jobs.cancel("regular")
@@ -224,7 +226,7 @@ describe("cancel", () => {
     }).pipe(running(Jobs.layer(), working(workFor("5 minutes"))))
   )
 
-  it.effect("does nothing when nothing runs", () =>
+  it.effect("`cancel` does nothing if the job has no run in progress", () =>
     Effect.gen(function* () {
       yield* Jobs.cancel("regular")
       yield* TestClock.adjust("10 minutes")
@@ -237,7 +239,7 @@ describe("cancel", () => {
     )
   )
 
-  it.effect("does not touch other entries", () =>
+  it.effect("cancelling one job does not affect the runs of other jobs", () =>
     Effect.gen(function* () {
       const run = yield* Jobs.trigger("other")
       yield* Jobs.cancel("queue")
@@ -247,7 +249,7 @@ describe("cancel", () => {
   )
 })
 
-/** Stops the scheduler and gives when that was done. */
+/** Stops the scheduler in a new fiber, which returns the time at which the shutdown finished. */
 const stopping = (within?: number) =>
   Effect.forkChild(
     Effect.andThen(
@@ -256,8 +258,8 @@ const stopping = (within?: number) =>
     )
   )
 
-describe("stop", () => {
-  it.effect("ends at once when nothing runs, and for good", () =>
+describe("stopping a scheduler", () => {
+  it.effect("an idle scheduler stops immediately, and afterwards neither ticks nor accepts triggers", () =>
     Effect.gen(function* () {
       yield* Jobs.stop()
       yield* TestClock.adjust("1 day")
@@ -274,7 +276,7 @@ describe("stop", () => {
     )
   )
 
-  it.effect("lets runs in progress end within the deadline, and starts none that wait", () => {
+  it.effect("`stop` lets current runs finish within `shutdownTimeout`, and starts no queued runs", () => {
     const time = new Timeline()
     return Effect.gen(function* () {
       yield* Jobs.trigger("queue", { input: "first" })
@@ -295,29 +297,32 @@ describe("stop", () => {
     )
   })
 
-  it.effect("interrupts at the deadline, and waits for finalizers however long they take", () => {
-    const time = new Timeline()
-    return Effect.gen(function* () {
-      yield* Jobs.trigger("queue", { input: "slow" })
-      yield* Jobs.trigger("other", { input: "quick" })
-      const stopped = yield* stopping(30_000)
-      yield* TestClock.adjust("2 minutes")
-      expect(stopped.pollUnsafe()).toBeUndefined()
-      yield* TestClock.adjust("2 minutes")
-      expect(ended(stopped)).toEqual(Exit.succeed("00:03:30"))
-      expect(time.entries).toEqual(["0 slow starts", "0 quick starts", "20000 quick done", "210000 slow interrupted"])
-      expect(briefly(yield* Jobs.history("queue"))).toEqual(["00:00:00: 00:00:00 to 00:03:30, interrupted"])
-    }).pipe(
-      running(
-        Jobs.layer(),
-        working((input) =>
-          input === "slow" ? time.track(input, Effect.never, 180_000) : time.track(input, Effect.sleep("20 seconds"))
+  it.effect(
+    "`stop` interrupts runs at `shutdownTimeout`, and then waits for their finalizers however long they take",
+    () => {
+      const time = new Timeline()
+      return Effect.gen(function* () {
+        yield* Jobs.trigger("queue", { input: "slow" })
+        yield* Jobs.trigger("other", { input: "quick" })
+        const stopped = yield* stopping(30_000)
+        yield* TestClock.adjust("2 minutes")
+        expect(stopped.pollUnsafe()).toBeUndefined()
+        yield* TestClock.adjust("2 minutes")
+        expect(ended(stopped)).toEqual(Exit.succeed("00:03:30"))
+        expect(time.entries).toEqual(["0 slow starts", "0 quick starts", "20000 quick done", "210000 slow interrupted"])
+        expect(briefly(yield* Jobs.history("queue"))).toEqual(["00:00:00: 00:00:00 to 00:03:30, interrupted"])
+      }).pipe(
+        running(
+          Jobs.layer(),
+          working((input) =>
+            input === "slow" ? time.track(input, Effect.never, 180_000) : time.track(input, Effect.sleep("20 seconds"))
+          )
         )
       )
-    )
-  })
+    }
+  )
 
-  it.effect("lets the rollback of a run finish that the deadline interrupts", () => {
+  it.effect("a run that is interrupted at `shutdownTimeout` is allowed to finish its rollback", () => {
     const time = new Timeline()
     class Booking extends Workflow.define("Booking")
       .failure(CompensationFailed)
@@ -349,7 +354,7 @@ describe("stop", () => {
     })
   })
 
-  it.effect("waits no longer than the Layer says unless told otherwise", () =>
+  it.effect("`stop` uses the Layer's `shutdownTimeout` by default", () =>
     Effect.gen(function* () {
       yield* Jobs.trigger("queue")
       const stopped = yield* stopping()
@@ -363,7 +368,7 @@ describe("stop", () => {
     )
   )
 
-  it.effect("may be hurried by a second stop", () =>
+  it.effect("a second `stop` with a shorter timeout also ends the first one early", () =>
     Effect.gen(function* () {
       yield* Jobs.trigger("queue")
       const patient = yield* stopping(3_600_000)
@@ -380,7 +385,7 @@ describe("stop", () => {
     )
   )
 
-  it.effect("drops a tick that waits for the end of a backoff", () => {
+  it.effect("`stop` drops a tick that is waiting for a backoff to end", () => {
     class Failing extends Scheduler.define("Failing", {
       job: Scheduler.job(Work, { every: "10 minutes", input: dueAt, backoff: Schedule.spaced("15 minutes") })
     }) {}
@@ -400,8 +405,8 @@ describe("stop", () => {
   })
 })
 
-describe("the Layer", () => {
-  it.effect("stops the scheduler within its deadline when its scope closes", () => {
+describe("the scheduler's Layer", () => {
+  it.effect("closing the Layer's scope stops the scheduler, and interrupts runs that exceed `shutdownTimeout`", () => {
     const time = new Timeline()
     return Effect.gen(function* () {
       const scope = yield* Scope.make()
@@ -429,23 +434,26 @@ describe("the Layer", () => {
     })
   })
 
-  it.effect("stops so too when the program it was provided to is interrupted", () => {
-    const time = new Timeline()
-    const work = working((input) => time.track(input, Effect.sleep("20 seconds")))
-    return Effect.gen(function* () {
-      const program = Effect.andThen(Jobs.trigger("queue"), Effect.never)
-      const fiber = yield* Effect.forkChild(Effect.provide(program, Jobs.layer().pipe(Layer.provide(work))))
-      yield* TestClock.adjust("1 second")
-      const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
-      yield* TestClock.adjust("10 seconds")
-      expect(interrupting.pollUnsafe()).toBeUndefined()
-      yield* TestClock.adjust("1 minute")
-      expect(Exit.isSuccess(ended(interrupting))).toBe(true)
-      expect(time.entries.map((entry) => entry.replace(/^\d+ /, ""))).toEqual(["default starts", "default done"])
-    })
-  })
+  it.effect(
+    "interrupting the program that uses the Layer stops the scheduler gracefully, letting the current run finish",
+    () => {
+      const time = new Timeline()
+      const work = working((input) => time.track(input, Effect.sleep("20 seconds")))
+      return Effect.gen(function* () {
+        const program = Effect.andThen(Jobs.trigger("queue"), Effect.never)
+        const fiber = yield* Effect.forkChild(Effect.provide(program, Jobs.layer().pipe(Layer.provide(work))))
+        yield* TestClock.adjust("1 second")
+        const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
+        yield* TestClock.adjust("10 seconds")
+        expect(interrupting.pollUnsafe()).toBeUndefined()
+        yield* TestClock.adjust("1 minute")
+        expect(Exit.isSuccess(ended(interrupting))).toBe(true)
+        expect(time.entries.map((entry) => entry.replace(/^\d+ /, ""))).toEqual(["default starts", "default done"])
+      })
+    }
+  )
 
-  it.effect("needs the workflows, and their services are those of their Layers", () =>
+  it.effect("the Layer requires only its jobs' workflows, which get their services from their own Layers", () =>
     Effect.gen(function* () {
       class Rate extends Context.Service<Rate, number>()("test/Rate") {}
       class Price extends Workflow.define("Price")
@@ -474,7 +482,7 @@ describe("the Layer", () => {
     })
   )
 
-  it.effect("makes a scheduler of its own each time it is built", () =>
+  it.effect("each build of the Layer creates an independent scheduler", () =>
     Effect.gen(function* () {
       const layer = Layer.provide(
         Jobs.layer(),

@@ -1,10 +1,12 @@
-/** A scheduler over durable workflows: what of it outlives its process. */
+/**
+ * A scheduler for durable workflows: which of its state survives a restart, and how several processes share that state.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Array, DateTime, Effect, Exit, Layer, Option, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
-import * as Scheduler from "sluice/scheduler"
 import * as Durable from "sluice/durable"
+import * as Scheduler from "sluice/scheduler"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Report extends Workflow.define("Report")
@@ -13,7 +15,7 @@ class Report extends Workflow.define("Report")
   .exit("Sent", Schema.String)
   .start("Write") {}
 
-/** Takes a while, and fails on days that are given. */
+/** Returns a workflow that takes the given time, and fails on the days listed in `bad`. */
 const report = (takes: "1 minute" | "3 hours", ...bad: ReadonlyArray<string>) =>
   Report.implement({
     Write: Report.pause("Write", takes, ({ payload, to }) =>
@@ -23,15 +25,15 @@ const report = (takes: "1 minute" | "3 hours", ...bad: ReadonlyArray<string>) =>
 
 const day = ({ time }: Scheduler.Tick) => DateTime.formatIsoDate(time)
 
-/** A process has begun, and with it what was due. */
+/** Gives a new process time to start whatever is due. */
 const begun = TestClock.adjust("1 second")
 
 const midnight = Scheduler.cron("0 0 * * *")
 
-/** The journal of a machine on which one process comes after another. */
+/** Opens the journal that successive processes share. */
 const journalOf = (memory: MemoryDatabase) => Layer.sync(Durable.Journal, () => make(memory))
 
-/** The runs that there are: on which day each was due, and how it stands. */
+/** Lists all runs, each as the day it was due and its status. */
 const runs = Effect.map(Durable.list(Report), (runs) =>
   runs.map(({ id, status }) => `${id.slice(12, 22)} ${status}`).toReversed()
 )
@@ -46,7 +48,7 @@ describe("a scheduler over durable workflows", () => {
       Jobs.layer().pipe(Layer.provideMerge(Durable.layer(workflow)), Layer.provide(journalOf(memory)), Layer.fresh)
     )
 
-  it.effect("does not wait for a run that stays blocked", () =>
+  it.effect("a run that stays blocked is recorded as failed, and does not prevent the job's later runs", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* Effect.gen(function* () {
@@ -65,7 +67,7 @@ describe("a scheduler over durable workflows", () => {
     })
   )
 
-  it.effect("goes on with the run in progress, and does not begin it twice", () =>
+  it.effect("after a restart, the scheduler keeps tracking the run in progress instead of starting it again", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* TestClock.adjust("25 hours").pipe(process(memory, report("3 hours")))
@@ -81,7 +83,7 @@ describe("a scheduler over durable workflows", () => {
     })
   )
 
-  it.effect("takes the last of the ticks that came while there was no process", () =>
+  it.effect("after downtime, only the most recent missed tick runs by default", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* TestClock.adjust("25 hours").pipe(process(memory, report("1 minute")))
@@ -91,28 +93,30 @@ describe("a scheduler over durable workflows", () => {
     })
   )
 
-  it.effect("has missed nothing of a timetable that it did not have", () =>
-    Effect.gen(function* () {
-      class Jobs extends Scheduler.define("Jobs", {
-        report: Scheduler.job(Report, { cron: "0 12 * * *", input: day })
-      }) {}
-      const memory = new MemoryDatabase()
-      yield* TestClock.adjust("37 hours").pipe(process(memory, report("1 minute")))
-      const later = Jobs.layer().pipe(
-        Layer.provideMerge(Durable.layer(report("1 minute"))),
-        Layer.provide(journalOf(memory)),
-        Layer.fresh
-      )
-      yield* Effect.gen(function* () {
-        yield* Effect.andThen(begun, TestClock.adjust("1 hour"))
-        expect(yield* runs).toEqual(["1970-01-02 done"])
-        yield* TestClock.adjust("1 day")
-        expect(yield* runs).toEqual(["1970-01-02 done", "1970-01-03 done"])
-      }).pipe(Effect.provide(later))
-    })
+  it.effect(
+    "a deploy that changes the cron expression does not run ticks of the new schedule that lie in the past",
+    () =>
+      Effect.gen(function* () {
+        class Jobs extends Scheduler.define("Jobs", {
+          report: Scheduler.job(Report, { cron: "0 12 * * *", input: day })
+        }) {}
+        const memory = new MemoryDatabase()
+        yield* TestClock.adjust("37 hours").pipe(process(memory, report("1 minute")))
+        const later = Jobs.layer().pipe(
+          Layer.provideMerge(Durable.layer(report("1 minute"))),
+          Layer.provide(journalOf(memory)),
+          Layer.fresh
+        )
+        yield* Effect.gen(function* () {
+          yield* Effect.andThen(begun, TestClock.adjust("1 hour"))
+          expect(yield* runs).toEqual(["1970-01-02 done"])
+          yield* TestClock.adjust("1 day")
+          expect(yield* runs).toEqual(["1970-01-02 done", "1970-01-03 done"])
+        }).pipe(Effect.provide(later))
+      })
   )
 
-  it.effect("is paused, has tripped and holds back as before", () =>
+  it.effect("a job's failure count, backoff, tripped state and paused state all survive a restart", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const bad = report("1 minute", "1970-01-02", "1970-01-03")
@@ -133,7 +137,7 @@ describe("a scheduler over durable workflows", () => {
     })
   )
 
-  it.effect("cancels a run for good when it is told to, and leaves it when it stops", () =>
+  it.effect("`cancel` cancels a durable run permanently, whereas a shutdown leaves the run to the next process", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* Effect.gen(function* () {
@@ -151,7 +155,7 @@ describe("a scheduler over durable workflows", () => {
 })
 
 describe("a scheduler in two processes", () => {
-  /** Two processes with the same journal and the same scheduler, which begin seven minutes apart. */
+  /** Starts two processes, seven minutes apart, with the same journal and the same scheduler. */
   const twice = <S>(jobs: Layer.Layer<S, never, Report>, workflow: ReturnType<typeof report>) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -167,7 +171,7 @@ describe("a scheduler in two processes", () => {
       }
     })
 
-  it.effect("begins one run a tick, at the same times in both", () =>
+  it.effect("each tick starts only one run, which both processes show in their history", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
         report: Scheduler.job(Report, { every: "1 hour", input: ({ time }) => DateTime.formatIso(time) })
@@ -190,7 +194,7 @@ describe("a scheduler in two processes", () => {
     report: Scheduler.entry(Report, midnight, { input: day, trip: 2, backoff: Schedule.exponential("1 hour") })
   }) {}
 
-  it.effect("lets no run begin beside one that was triggered in the other process", () =>
+  it.effect("a run triggered in one process prevents overlapping triggers and ticks in the other", () =>
     Effect.gen(function* () {
       const { inFirst, inSecond } = yield* twice(Jobs.layer(), report("3 hours"))
       yield* TestClock.adjust("22 hours")
@@ -212,28 +216,30 @@ describe("a scheduler in two processes", () => {
     skip: Scheduler.job(Report, { input: "skip" })
   }) {}
 
-  it.effect("begins one of two runs that are triggered in both at once, and queues or refuses the other", () =>
-    Effect.gen(function* () {
-      const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
-      const both = (id: "queue" | "skip") =>
-        Effect.all([inFirst(Effect.result(Queue.trigger(id))), inSecond(Effect.result(Queue.trigger(id)))], {
-          concurrency: 2
-        })
-      const queued = Array.getSuccesses(yield* both("queue"))
-      expect(queued).toHaveLength(2)
-      const [refused, ...others] = Array.getFailures(yield* both("skip"))
-      expect(others).toEqual([])
-      expect(refused).toMatchObject({ _tag: "EntryBusy", running: { _tag: "Some" } })
-      yield* TestClock.adjust("3 minutes")
-      expect(yield* Effect.forEach(queued, (run) => run.await)).toMatchObject([
-        { _tag: "Success" },
-        { _tag: "Success" }
-      ])
-      expect(yield* inFirst(Durable.counts(Report))).toEqual({ done: 3 })
-    })
+  it.effect(
+    "when both processes trigger a job simultaneously, one run starts and the other is queued or rejected",
+    () =>
+      Effect.gen(function* () {
+        const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
+        const both = (id: "queue" | "skip") =>
+          Effect.all([inFirst(Effect.result(Queue.trigger(id))), inSecond(Effect.result(Queue.trigger(id)))], {
+            concurrency: 2
+          })
+        const queued = Array.getSuccesses(yield* both("queue"))
+        expect(queued).toHaveLength(2)
+        const [refused, ...others] = Array.getFailures(yield* both("skip"))
+        expect(others).toEqual([])
+        expect(refused).toMatchObject({ _tag: "EntryBusy", running: { _tag: "Some" } })
+        yield* TestClock.adjust("3 minutes")
+        expect(yield* Effect.forEach(queued, (run) => run.await)).toMatchObject([
+          { _tag: "Success" },
+          { _tag: "Success" }
+        ])
+        expect(yield* inFirst(Durable.counts(Report))).toEqual({ done: 3 })
+      })
   )
 
-  it.effect("takes two runs in one process as soon as the last has ended in the other", () =>
+  it.effect("as soon as a run has ended in one process, the other process can start one run and queue another", () =>
     Effect.gen(function* () {
       const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
       const { await: ended } = yield* inFirst(Queue.trigger("queue"))
@@ -245,7 +251,7 @@ describe("a scheduler in two processes", () => {
     })
   )
 
-  it.effect("is paused in both, and goes on in both", () =>
+  it.effect("pausing or resuming a job in one process takes effect in both", () =>
     Effect.gen(function* () {
       const { inFirst, inSecond } = yield* twice(Jobs.layer(), report("1 minute"))
       yield* inFirst(Jobs.pause("report"))
@@ -258,20 +264,20 @@ describe("a scheduler in two processes", () => {
     })
   )
 
-  it.effect("counts each failure once, holds back and trips in both", () =>
+  it.effect("each failure is counted once, and both processes share the job's backoff and tripped state", () =>
     Effect.gen(function* () {
       const { inFirst, inSecond } = yield* twice(Jobs.layer(), report("1 minute", "1970-01-02", "1970-01-03"))
       yield* TestClock.adjust("24 hours")
-      const standing = Effect.map(Jobs.status("report"), ({ backoffUntil, failures, tripped }) => [
+      const failureStatus = Effect.map(Jobs.status("report"), ({ backoffUntil, failures, tripped }) => [
         failures,
         Option.map(backoffUntil, DateTime.formatIso),
         tripped
       ])
       const once = [1, Option.some("1970-01-02T01:01:00.000Z"), false]
-      expect([yield* inFirst(standing), yield* inSecond(standing)]).toEqual([once, once])
+      expect([yield* inFirst(failureStatus), yield* inSecond(failureStatus)]).toEqual([once, once])
       yield* TestClock.adjust("24 hours")
       const tripped = [2, Option.some("1970-01-03T02:01:00.000Z"), true]
-      expect([yield* inFirst(standing), yield* inSecond(standing)]).toEqual([tripped, tripped])
+      expect([yield* inFirst(failureStatus), yield* inSecond(failureStatus)]).toEqual([tripped, tripped])
       yield* inSecond(Jobs.reset("report"))
       yield* TestClock.adjust("24 hours")
       expect(yield* inFirst(runs)).toEqual(["1970-01-02 failed", "1970-01-03 failed", "1970-01-04 done"])
@@ -279,12 +285,12 @@ describe("a scheduler in two processes", () => {
   )
 })
 
-describe("missed", () => {
+describe("the `missed` option", () => {
   it.effect.each([
     { missed: "last", expected: ["1970-01-05"] },
     { missed: "none", expected: [] },
     { missed: "all", expected: ["1970-01-03", "1970-01-04", "1970-01-05"] }
-  ] as const)("$missed", ({ expected, missed }) =>
+  ] as const)("after three days of downtime, a daily job runs $missed of its missed ticks", ({ expected, missed }) =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
         report: Scheduler.entry(Report, midnight, { input: day, missed, overlap: "queue" })
@@ -305,8 +311,8 @@ describe("missed", () => {
   )
 })
 
-describe("the input of a trigger", () => {
-  // JSON has one word for both `null` and `undefined`.
+describe("the input passed to `trigger`", () => {
+  // JSON cannot tell `null` from `undefined`, so each gets its own workflow.
   const Maybe = Schema.UndefinedOr(Schema.Union([Schema.Finite, Schema.String]))
   class Any extends Workflow.define("Any").state("Echo", Maybe, ["Done"]).exit("Done", Maybe).start("Echo") {}
   const any = Any.implement({ Echo: ({ payload, to }) => to.Done(payload) })
@@ -332,32 +338,34 @@ describe("the input of a trigger", () => {
     )
   }
 
-  describe.each(Object.entries(lives))("of a workflow %s", (_, live) => {
+  describe.each(Object.entries(lives))("workflow kind: %s", (_, live) => {
     const provided = Effect.provide(Jobs.layer().pipe(Layer.provide(live)))
 
-    it.effect.each([undefined, 0, ""])("is %j where that is given", (input) =>
+    it.effect.each([undefined, 0, ""])("an explicit input of %j is used instead of the job's default input", (input) =>
       Effect.gen(function* () {
         const run = yield* Jobs.trigger("any", { input })
         expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: input }))
       }).pipe(provided)
     )
 
-    it.effect("is null where that is given", () =>
+    it.effect("an explicit input of `null` is used instead of the job's default input", () =>
       Effect.gen(function* () {
         const run = yield* Jobs.trigger("null", { input: null })
         expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: null }))
       }).pipe(provided)
     )
 
-    it.effect("is that of the entry where the workflow does not take `undefined`", () =>
-      Effect.gen(function* () {
-        // As programs say it whose compiler has no `exactOptionalPropertyTypes`.
-        const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
-        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
-      }).pipe(provided)
+    it.effect(
+      "an input of `undefined` falls back to the job's default if the workflow does not accept `undefined`",
+      () =>
+        Effect.gen(function* () {
+          // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
+          const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
+          expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
+        }).pipe(provided)
     )
 
-    it.effect("fails the run, and not the trigger, where it cannot be made", () =>
+    it.effect("if the job's `input` function throws, `trigger` succeeds and the run fails", () =>
       Effect.gen(function* () {
         const run = yield* Jobs.trigger("broken")
         expect(Exit.isFailure(yield* run.await)).toBe(true)

@@ -1,4 +1,4 @@
-/** Each tick starts one run, still waits, or is counted and logged as skipped. */
+/** No tick is lost: each one either starts exactly one run, is still queued, or is counted and logged as skipped. */
 import { describe, expect, it } from "@effect/vitest"
 import { Array, Clock, DateTime, Duration, Effect, Exit, Layer, Logger, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,8 +24,10 @@ const minute = 60_000
 type Options = Pick<JobOptions<typeof Bill, number, number>, "overlap" | "missed" | "backoff" | "trip"> &
   TimeOptions<string>
 
-/** A journal, and processes with a job that ticks every ten minutes. The input of a run is the minute of its tick. */
-const business = (takes: Duration.Input, fails: (tick: number) => boolean = () => false) => {
+/**
+ * Sets up a journal, and a way to deploy a job that ticks every ten minutes. A run's input is the minute of its tick.
+ */
+const setUp = (takes: Duration.Input, fails: (tick: number) => boolean = () => false) => {
   const memory = new MemoryDatabase()
   const charges = new Map<string, number>()
   const warnings: Array<string> = []
@@ -57,7 +59,7 @@ const business = (takes: Duration.Input, fails: (tick: number) => boolean = () =
       Jobs,
       on,
       inMemory: Layer.provide(Jobs.layer(), [Workflow.layer(bill), logger]),
-      /** Keeps a process up until a minute, and returns the status of the job at that time. */
+      /** Runs a process until minute `end`, and returns the job's status at that time. */
       upUntil: (end: number) =>
         Effect.provide(Effect.andThen(TestClock.setTime(end * minute), Jobs.status("bill")), Layer.merge(live, logger)),
       up: Effect.provide(Layer.merge(live, logger)),
@@ -73,36 +75,40 @@ const ticksUpTo = (last: number) => Array.makeBy(Math.floor(last / 10) + 1, (n) 
 
 const overlaps = ["skip", "cancel", "queue", { queue: 1 }] as const
 
-it.effect.each(["a process", "calls of `work`"])("starts no deleted run again in %s", (where) =>
-  Effect.gen(function* () {
-    const { billed, deploy, memory } = business("2 minutes")
-    const { upUntil, work } = deploy({})
-    const until = (end: number) =>
-      where === "a process" ? Effect.asVoid(upUntil(end)) : Effect.asVoid(Effect.andThen(downUntil(end), work))
-    yield* Effect.forEach([0, 11], until)
-    // Another process ends the run, and its retention passes, while no scheduler is up.
-    expect(deleteRuns(memory, [...memory.runs.values()])).toBe(1)
-    yield* Effect.forEach([15, 21], until)
-    expect(billed()).toEqual([10, 20])
-  })
+it.effect.each(["a process", "calls of `work`"])(
+  "a tick whose run has been deleted does not run again (scheduler driven by %s)",
+  (where) =>
+    Effect.gen(function* () {
+      const { billed, deploy, memory } = setUp("2 minutes")
+      const { upUntil, work } = deploy({})
+      const until = (end: number) =>
+        where === "a process" ? Effect.asVoid(upUntil(end)) : Effect.asVoid(Effect.andThen(downUntil(end), work))
+      yield* Effect.forEach([0, 11], until)
+      // Simulates another process ending the run, and retention deleting it, while no scheduler is running.
+      expect(deleteRuns(memory, [...memory.runs.values()])).toBe(1)
+      yield* Effect.forEach([15, 21], until)
+      expect(billed()).toEqual([10, 20])
+    })
 )
 
 describe('`missed: "all"`', () => {
-  it.effect.each(overlaps)("makes up for more ticks than any queue holds, with the overlap policy %j", (overlap) =>
-    Effect.gen(function* () {
-      const { billed, deploy, warnings } = business("1 minute")
-      const { upUntil } = deploy({ missed: "all", overlap })
-      yield* upUntil(15)
-      yield* downUntil(305)
-      expect(yield* upUntil(310.5)).toMatchObject({ waiting: 24, missed: 0 })
-      expect(yield* upUntil(355)).toMatchObject({ waiting: 0, missed: 0 })
-      expect([billed(), warnings]).toEqual([ticksUpTo(355), []])
-    })
+  it.effect.each(overlaps)(
+    "every missed tick runs, even if there are more than a queue can hold (overlap policy: %j)",
+    (overlap) =>
+      Effect.gen(function* () {
+        const { billed, deploy, warnings } = setUp("1 minute")
+        const { upUntil } = deploy({ missed: "all", overlap })
+        yield* upUntil(15)
+        yield* downUntil(305)
+        expect(yield* upUntil(310.5)).toMatchObject({ waiting: 24, missed: 0 })
+        expect(yield* upUntil(355)).toMatchObject({ waiting: 0, missed: 0 })
+        expect([billed(), warnings]).toEqual([ticksUpTo(355), []])
+      })
   )
 
-  it.effect.each(overlaps)("does so in calls of `work`, with the overlap policy %j", (overlap) =>
+  it.effect.each(overlaps)("repeated calls to `Durable.work` run every missed tick (overlap policy: %j)", (overlap) =>
     Effect.gen(function* () {
-      const { billed, deploy } = business("1 minute")
+      const { billed, deploy } = setUp("1 minute")
       const { work } = deploy({ missed: "all", overlap })
       yield* work
       const calls: Array<number> = []
@@ -116,41 +122,45 @@ describe('`missed: "all"`', () => {
     })
   )
 
-  it.effect.each(["a process", "calls of `work`"])("catches up in %s if runs end only by being replaced", (where) =>
-    Effect.gen(function* () {
-      const { billed, deploy } = business("1 day")
-      const { upUntil, work } = deploy({ missed: "all", overlap: "cancel" })
-      const from = (start: number, end: number) =>
-        Effect.andThen(
-          downUntil(start),
-          where === "a process"
-            ? Effect.asVoid(upUntil(end))
-            : Effect.forEach(Array.range(start, end), (at) => Effect.andThen(downUntil(at), work), { discard: true })
-        )
-      yield* from(0, 15)
-      yield* from(55, 95)
-      expect(billed()).toEqual([10, 20, 70, 80, 90])
-      expect(yield* upUntil(96)).toMatchObject({ waiting: 0, missed: 4 })
-    })
+  it.effect.each(["a process", "calls of `work`"])(
+    "a job whose runs end only when the next tick cancels them still catches up (scheduler driven by %s)",
+    (where) =>
+      Effect.gen(function* () {
+        const { billed, deploy } = setUp("1 day")
+        const { upUntil, work } = deploy({ missed: "all", overlap: "cancel" })
+        const from = (start: number, end: number) =>
+          Effect.andThen(
+            downUntil(start),
+            where === "a process"
+              ? Effect.asVoid(upUntil(end))
+              : Effect.forEach(Array.range(start, end), (at) => Effect.andThen(downUntil(at), work), { discard: true })
+          )
+        yield* from(0, 15)
+        yield* from(55, 95)
+        expect(billed()).toEqual([10, 20, 70, 80, 90])
+        expect(yield* upUntil(96)).toMatchObject({ waiting: 0, missed: 4 })
+      })
   )
 
-  it.effect("keeps missed ticks through a backoff and a trigger, and then skips overlaps again", () =>
-    Effect.gen(function* () {
-      const { billed, deploy } = business("1 minute", (tick) => tick === 10 || tick === 70)
-      const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
-      yield* upUntil(5)
-      yield* downUntil(35)
-      yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
-      expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
-      expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
-    })
+  it.effect(
+    "missed ticks still run after a backoff and a manual trigger, and overlapping ticks are skipped again afterwards",
+    () =>
+      Effect.gen(function* () {
+        const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
+        const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
+        yield* upUntil(5)
+        yield* downUntil(35)
+        yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
+        expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
+        expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
+      })
   )
 })
 
-describe("a deploy", () => {
-  it.effect("keeps the queued ticks of a durable job, for a process that stays and for `work`", () =>
+describe("ticks across a deploy", () => {
+  it.effect("a durable job's queued ticks survive, whether a long-lived process or `Durable.work` takes over", () =>
     Effect.gen(function* () {
-      const { billed, deploy } = business("25 minutes")
+      const { billed, deploy } = setUp("25 minutes")
       const { upUntil, work } = deploy({ overlap: "queue" })
       expect(yield* upUntil(41)).toMatchObject({ waiting: 2 })
       yield* Effect.andThen(downUntil(61), work)
@@ -162,19 +172,21 @@ describe("a deploy", () => {
   it.effect.each([
     { missed: "all", every: "10 minutes", expected: [10, 20, 30, 60] },
     { missed: "last", every: Duration.minutes(10), expected: [10, 30, 60] }
-  ] as const)("that changes the timetable makes up for '$missed' of the old ticks", ({ every, expected, missed }) =>
-    Effect.gen(function* () {
-      const { billed, deploy } = business("1 minute")
-      yield* deploy({ missed, every }).upUntil(15)
-      yield* downUntil(35)
-      yield* deploy({ missed, every: "1 hour" }).upUntil(65)
-      expect(billed()).toEqual(expected)
-    })
+  ] as const)(
+    "a deploy that changes the interval still runs '$missed' of the old schedule's missed ticks",
+    ({ every, expected, missed }) =>
+      Effect.gen(function* () {
+        const { billed, deploy } = setUp("1 minute")
+        yield* deploy({ missed, every }).upUntil(15)
+        yield* downUntil(35)
+        yield* deploy({ missed, every: "1 hour" }).upUntil(65)
+        expect(billed()).toEqual(expected)
+      })
   )
 
-  it.effect("does not skip a tick for a run that only was late, too", () =>
+  it.effect("a late tick is not skipped just because the previous run was also delayed by the downtime", () =>
     Effect.gen(function* () {
-      const { billed, deploy } = business("3 minutes")
+      const { billed, deploy } = setUp("3 minutes")
       const { up, upUntil } = deploy({})
       yield* upUntil(11)
       yield* downUntil(22)
@@ -184,7 +196,7 @@ describe("a deploy", () => {
   )
 })
 
-describe("a skipped tick", () => {
+describe("logging skipped ticks", () => {
   const skips = (what: string) => expect.stringContaining(`Job 'bill' of scheduler 'Jobs' skips ${what}`)
   const tick = (at: number) => `the tick of ${new Date(at * minute).toISOString()}`
 
@@ -195,9 +207,9 @@ describe("a skipped tick", () => {
       options: { overlap: "queue", trip: 1 },
       line: "each of 2 ticks from 1970-01-01T00:20:00.000Z to 1970-01-01T00:30:00.000Z: the job has stopped"
     }
-  ] as const)("is logged with its reason: $line", ({ line, options }) =>
+  ] as const)("the warning says which ticks were skipped and why: $line", ({ line, options }) =>
     Effect.gen(function* () {
-      const { deploy, warnings } = business("25 minutes", () => true)
+      const { deploy, warnings } = setUp("25 minutes", () => true)
       yield* deploy(options).upUntil(36)
       expect(warnings[0]).toEqual(skips(line))
     })
@@ -206,19 +218,21 @@ describe("a skipped tick", () => {
   it.effect.each([
     { missed: "last", line: `${tick(10)}: a later tick was due` },
     { missed: "none", line: "each of 2 ticks" }
-  ] as const)("is logged by `work` for '$missed', and counted for other processes", ({ line, missed }) =>
-    Effect.gen(function* () {
-      const { billed, deploy, warnings } = business("1 minute")
-      const { upUntil, work } = deploy({ missed })
-      yield* Effect.all([work, downUntil(25), work])
-      expect(warnings).toEqual([skips(line)])
-      expect((yield* upUntil(26)).missed + billed().length).toBe(2)
-    })
+  ] as const)(
+    "`Durable.work` logs the ticks skipped under `missed` '$missed', and other processes see them in the count",
+    ({ line, missed }) =>
+      Effect.gen(function* () {
+        const { billed, deploy, warnings } = setUp("1 minute")
+        const { upUntil, work } = deploy({ missed })
+        yield* Effect.all([work, downUntil(25), work])
+        expect(warnings).toEqual([skips(line)])
+        expect((yield* upUntil(26)).missed + billed().length).toBe(2)
+      })
   )
 
-  it.effect.each(["pause", "cancel"] as const)("is logged if `%s` drops missed ticks", (operation) =>
+  it.effect.each(["pause", "cancel"] as const)("missed ticks that `%s` drops are counted and logged", (operation) =>
     Effect.gen(function* () {
-      const { billed, deploy, warnings } = business("1 minute")
+      const { billed, deploy, warnings } = setUp("1 minute")
       const { Jobs, up, upUntil } = deploy({ missed: "all" })
       yield* upUntil(5)
       yield* downUntil(55)
@@ -228,9 +242,9 @@ describe("a skipped tick", () => {
     })
   )
 
-  it.effect("is logged if a scheduler in memory stops, and so is a triggered run", () =>
+  it.effect("an in-memory scheduler that stops logs the queued tick and the triggered run that it drops", () =>
     Effect.gen(function* () {
-      const { deploy, warnings } = business("25 minutes")
+      const { deploy, warnings } = setUp("25 minutes")
       const { inMemory, Jobs } = deploy({ overlap: "queue" })
       const { id } = yield* Effect.provide(
         Effect.andThen(downUntil(21), Jobs.trigger("bill")).pipe(Effect.tap(Jobs.stop({ shutdownTimeout: 0 }))),
@@ -244,37 +258,41 @@ describe("a skipped tick", () => {
   )
 })
 
-describe("a triggered run", () => {
-  it.effect.each(["kept", "deleted"])("holds nothing up after its end, if its script has left, and it is %s", (fate) =>
-    Effect.gen(function* () {
-      const { billed, deploy, memory, warnings } = business("1 minute")
-      const { Jobs, up } = deploy({})
-      const script = Effect.fnUntraced(function* (input: number) {
-        yield* Effect.forkChild(Effect.provide(Jobs.trigger("bill", { input }), Layer.fresh(Jobs.layer())))
-        for (let step = 0; step < 36; step++) yield* TestClock.adjust("5 seconds")
-        if (fate === "deleted") deleteRuns(memory, [...memory.runs.values()])
+describe("manually triggered runs", () => {
+  it.effect.each(["kept", "deleted"])(
+    "a run triggered by a script that has since exited does not block later runs once it ends (the run is %s)",
+    (retention) =>
+      Effect.gen(function* () {
+        const { billed, deploy, memory, warnings } = setUp("1 minute")
+        const { Jobs, up } = deploy({})
+        const script = Effect.fnUntraced(function* (input: number) {
+          yield* Effect.forkChild(Effect.provide(Jobs.trigger("bill", { input }), Layer.fresh(Jobs.layer())))
+          for (let step = 0; step < 36; step++) yield* TestClock.adjust("5 seconds")
+          if (retention === "deleted") deleteRuns(memory, [...memory.runs.values()])
+        })
+        yield* up(Effect.all([script(-1), script(-2), TestClock.adjust("6 minutes")]))
+        expect([billed(), warnings]).toEqual([[-1, -2, 10], []])
       })
-      yield* up(Effect.all([script(-1), script(-2), TestClock.adjust("6 minutes")]))
-      expect([billed(), warnings]).toEqual([[-1, -2, 10], []])
-    })
   )
 
-  it.effect.each(["trip", "cancel", "crash", "nothing"])("that waits begins, or is logged once, after: %s", (event) =>
-    Effect.gen(function* () {
-      const { billed, deploy, memory, warnings } = business("2 minutes", () => event === "trip")
-      const { Jobs, on, upUntil } = deploy({ overlap: "queue", trip: 1 })
-      const process = new SimulatedProcess(make(memory), yield* Effect.context(), { diesAt: () => false })
-      const context = yield* (yield* process.run(Layer.buildWithScope(on(process.journal), yield* Scope.make())))!
-      const trigger = (input: number) => Effect.provide(Jobs.trigger("bill", { input }), context)
-      const { id } = yield* Effect.andThen(trigger(-1), trigger(-2))
-      yield* TestClock.adjust("1 second")
-      if (event === "cancel") yield* Effect.provide(Jobs.cancel("bill"), context)
-      if (event === "crash") process.die()
-      yield* Effect.forEach([6, 9], upUntil)
-      process.die()
-      const logged = warnings.filter((text) => text.includes(`triggered run '${id}'`))
-      expect([billed(), logged.length]).toEqual(event === "nothing" ? [[-1, -2], 0] : [[-1], 1])
-    })
+  it.effect.each(["trip", "cancel", "crash", "nothing"])(
+    "a queued triggered run either starts or is logged once as dropped (event while it waits: %s)",
+    (event) =>
+      Effect.gen(function* () {
+        const { billed, deploy, memory, warnings } = setUp("2 minutes", () => event === "trip")
+        const { Jobs, on, upUntil } = deploy({ overlap: "queue", trip: 1 })
+        const process = new SimulatedProcess(make(memory), yield* Effect.context(), { diesAt: () => false })
+        const context = yield* (yield* process.run(Layer.buildWithScope(on(process.journal), yield* Scope.make())))!
+        const trigger = (input: number) => Effect.provide(Jobs.trigger("bill", { input }), context)
+        const { id } = yield* Effect.andThen(trigger(-1), trigger(-2))
+        yield* TestClock.adjust("1 second")
+        if (event === "cancel") yield* Effect.provide(Jobs.cancel("bill"), context)
+        if (event === "crash") process.die()
+        yield* Effect.forEach([6, 9], upUntil)
+        process.die()
+        const logged = warnings.filter((text) => text.includes(`triggered run '${id}'`))
+        expect([billed(), logged.length]).toEqual(event === "nothing" ? [[-1, -2], 0] : [[-1], 1])
+      })
   )
 })
 
@@ -287,7 +305,7 @@ const life = fc.record({
     fc.record({
       process: fc.nat(1),
       does: fc.constantFrom("begin", "begin", "stop", "crash", "work"),
-      /** Number of boundaries of writes that a process survives. */
+      /** How many journal write boundaries the process passes before it crashes. */
       writes: fc.nat(30),
       minutes: fc.constantFrom(0, 3, 10, 32)
     }),
@@ -295,18 +313,18 @@ const life = fc.record({
   )
 })
 
-it("gives each tick one fate, whichever processes begin, stop, crash or only work", async () => {
+it("every tick is either run, queued or counted as missed, for random sequences of starts, stops, crashes and `work` calls", async () => {
   const seen = { billed: 0, missed: 0 }
   const play = ({ failing, missed, overlap, steps, takes }: typeof life extends fc.Arbitrary<infer A> ? A : never) =>
     Effect.gen(function* () {
-      const { billed, deploy, memory } = business(takes * minute, (tick) => failing.includes(tick))
+      const { billed, deploy, memory } = setUp(takes * minute, (tick) => failing.includes(tick))
       const { Jobs, on, up, work } = deploy({ missed, overlap, backoff: Schedule.spaced("12 minutes") })
       const processes = new Map<number, readonly [SimulatedProcess, Scope.Closeable]>()
       yield* work
       for (const { does, minutes, process, writes } of steps) {
         const [one, scope] = processes.get(process) ?? []
         if (does === "work") {
-          // In this journal, a call waits while another process executes the runs.
+          // With this journal, a `work` call would wait for as long as another process executes the runs.
           for (const [other] of processes.values()) other.die()
           yield* work
         } else if (does === "stop" && one !== undefined) yield* one.run(Scope.close(scope!, Exit.void))

@@ -1,4 +1,4 @@
-/** The guards of an entry: backoff after failures, trip and reset, pause. */
+/** How a job responds to failures and to operators: backoff, tripping, reset, pause and timeout. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Duration, Effect, Exit, Logger, Option, References, Schedule } from "effect"
 import { TestClock } from "effect/testing"
@@ -10,10 +10,10 @@ import { Broken, brief, briefly, dueAt, fail, inTurn, running, Work, workFor, wo
 const every10 = { every: "10 minutes" } as const
 const fails = working(() => fail)
 
-/** When the runs of an entry began. */
+/** Returns the start times of a job's runs. */
 const starts = (runs: ReadonlyArray<CompletedRun<typeof Work>>) => runs.map(({ started }) => brief(started))
 
-describe("a run that fails", () => {
+describe("a scheduled run that fails", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { ...every10, input: dueAt }),
     broken: Scheduler.job(Work, {
@@ -24,7 +24,7 @@ describe("a run that fails", () => {
     })
   }) {}
 
-  it.effect("does not end the scheduler, and is counted until one succeeds", () =>
+  it.effect("the job keeps running, and counts consecutive failures until a run succeeds", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("20 minutes")
       expect((yield* Jobs.status("job")).failures).toBe(2)
@@ -41,8 +41,8 @@ describe("a run that fails", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, fail, Effect.void, fail))))
   )
 
-  it.effect("counts, is kept and trips the entry, also when it is interrupted before it has ended", () => {
-    // As a run that has failed ends when it is interrupted while it undoes what it has done.
+  it.effect("a run that both fails and is interrupted counts as a failure for backoff and `trip`", () => {
+    // A failed run ends with this cause if it is interrupted during its rollback.
     const both = Cause.combine(Cause.fail(new Broken({ why: "test" })), Cause.interrupt())
     class Tripping extends Scheduler.define("Tripping", {
       job: Scheduler.job(Work, { ...every10, input: dueAt, trip: 2, backoff: Schedule.spaced("1 minute") })
@@ -63,7 +63,7 @@ describe("a run that fails", () => {
     )
   })
 
-  it.effect("is kept with its failure", () =>
+  it.effect("the job's status shows the error of its last run", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("10 minutes")
       const { last } = yield* Jobs.status("job")
@@ -72,7 +72,7 @@ describe("a run that fails", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("is logged, with where it happened and whether it trips the entry", () => {
+  it.effect("the failure is logged with the scheduler, job and run id, and says whether the job has tripped", () => {
     const lines: Array<string> = []
     const logger = Logger.make(({ cause, fiber, message }) => {
       const { entry, run, scheduler } = fiber.getRef(References.CurrentLogAnnotations)
@@ -90,7 +90,7 @@ describe("a run that fails", () => {
     }).pipe(running(Logged.layer(), fails), Effect.provide(Logger.layer([logger])))
   })
 
-  it.effect("may die: a defect is a failure too", () =>
+  it.effect("a run that dies with a defect counts as a failure", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("20 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual([
@@ -106,7 +106,7 @@ describe("a run that fails", () => {
     )
   )
 
-  it.effect("may fail before it begins, when its input cannot be made", () =>
+  it.effect("a run is recorded as having died if the job's `input` function throws", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("20 minutes")
       expect(briefly(yield* Jobs.history("broken"))).toEqual([
@@ -121,7 +121,7 @@ describe("a run that fails", () => {
     )
   )
 
-  it.effect("is no failure when it was interrupted: neither counted nor the end of the count", () =>
+  it.effect("an interrupted run neither increases nor resets the job's failure count", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("30 minutes")
       expect(briefly(yield* Jobs.history("job")).map((text) => text.split(", ")[1])).toEqual([
@@ -134,7 +134,7 @@ describe("a run that fails", () => {
   )
 })
 
-describe("backoff", () => {
+describe("a job's `backoff`", () => {
   class Jobs extends Scheduler.define("Jobs", {
     skipping: Scheduler.job(Work, { ...every10, input: dueAt, backoff: Schedule.exponential("12 minutes") }),
     queueing: Scheduler.job(Work, {
@@ -167,7 +167,7 @@ describe("backoff", () => {
     })
   }) {}
 
-  it.effect("delays the next start, longer after each failure in a row", () =>
+  it.effect("an exponential backoff delays the next run for longer after each consecutive failure", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("3 hours")
       expect(briefly(yield* Jobs.history("skipping"))).toEqual([
@@ -179,12 +179,12 @@ describe("backoff", () => {
       const { backoffUntil, missed, waiting } = yield* Jobs.status("skipping")
       expect(Option.map(backoffUntil, brief)).toEqual(Option.some("03:10:00"))
       expect(waiting).toBe(1)
-      // 0:40, 1:00 to 1:30, and from 1:50 to 3:00: the tick of 1:40 waits.
+      // Skipped ticks: 0:40, 1:00 to 1:30, and 1:50 to 3:00. The tick of 1:40 is still waiting.
       expect(missed).toBe(1 + 4 + 8)
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("begins anew after a success", () =>
+  it.effect("the backoff starts again from its first delay after a successful run", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("90 minutes")
       expect(starts(yield* Jobs.history("skipping"))).toEqual([
@@ -198,7 +198,7 @@ describe("backoff", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, fail, Effect.void, fail, fail))))
   )
 
-  it.effect("changes nothing when it is over before the next tick", () =>
+  it.effect("a backoff that ends before the next tick has no effect", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("30 minutes")
       expect(starts(yield* Jobs.history("short"))).toEqual(["00:10:00", "00:20:00", "00:30:00"])
@@ -206,7 +206,7 @@ describe("backoff", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("keeps its last delay when the schedule has ended", () =>
+  it.effect("the last delay is reused once the backoff's `Schedule` has ended", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("2 hours")
       expect(starts(yield* Jobs.history("ending"))).toEqual([
@@ -220,7 +220,7 @@ describe("backoff", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("holds back what is queued too", () =>
+  it.effect("the backoff also delays ticks that are already queued", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("45 minutes")
       expect(briefly(yield* Jobs.history("queueing"))).toEqual([
@@ -231,7 +231,7 @@ describe("backoff", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("ends with the newest tick when the policy is cancel", () =>
+  it.effect('with `overlap: "cancel"`, only the newest tick runs when the backoff ends', () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("36 minutes")
       expect(briefly(yield* Jobs.history("newest"))).toEqual([
@@ -242,7 +242,7 @@ describe("backoff", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("does not hold back a trigger, which takes the place of a tick that waits", () =>
+  it.effect("a manual trigger ignores the backoff, and replaces the tick that was waiting", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("21 minutes")
       const run = yield* Jobs.trigger("skipping", { input: "now" })
@@ -254,53 +254,57 @@ describe("backoff", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.void))))
   )
 
-  it.effect("does not hold back a trigger that has waited for the run that failed, but the ticks behind it", () =>
-    Effect.gen(function* () {
-      yield* TestClock.adjust("24 minutes")
-      const run = yield* Jobs.trigger("queueing", { input: "now" })
-      yield* TestClock.adjust("16 minutes")
-      expect(Exit.findErrorOption(yield* run.await)).toEqual(Option.some(new Broken({ why: "test" })))
-      expect(briefly(yield* Jobs.history("queueing"))).toEqual([
-        "00:10:00: 00:10:00 to 00:29:00, failed",
-        "00:24:00: 00:29:00 to 00:29:00, failed"
-      ])
-      yield* TestClock.adjust("5 minutes")
-      expect(briefly(yield* Jobs.history("queueing")).slice(2)).toEqual(["00:20:00: 00:44:00 to 00:44:00, failed"])
-    }).pipe(running(Jobs.layer(), working(inTurn(Effect.andThen(Effect.sleep("19 minutes"), fail), fail))))
+  it.effect(
+    "a trigger queued behind a run that fails starts immediately, while queued ticks wait for the backoff",
+    () =>
+      Effect.gen(function* () {
+        yield* TestClock.adjust("24 minutes")
+        const run = yield* Jobs.trigger("queueing", { input: "now" })
+        yield* TestClock.adjust("16 minutes")
+        expect(Exit.findErrorOption(yield* run.await)).toEqual(Option.some(new Broken({ why: "test" })))
+        expect(briefly(yield* Jobs.history("queueing"))).toEqual([
+          "00:10:00: 00:10:00 to 00:29:00, failed",
+          "00:24:00: 00:29:00 to 00:29:00, failed"
+        ])
+        yield* TestClock.adjust("5 minutes")
+        expect(briefly(yield* Jobs.history("queueing")).slice(2)).toEqual(["00:20:00: 00:44:00 to 00:44:00, failed"])
+      }).pipe(running(Jobs.layer(), working(inTurn(Effect.andThen(Effect.sleep("19 minutes"), fail), fail))))
   )
 
-  it.effect("ends with a reset, for a tick that waits too", () =>
+  it.effect("`reset` ends the backoff, so a waiting tick runs immediately", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("21 minutes")
       yield* Jobs.reset("skipping")
       yield* Effect.yieldNow
       yield* TestClock.adjust(0)
       expect(starts(yield* Jobs.history("skipping"))).toEqual(["00:10:00", "00:21:00"])
-      // The failure after the reset is the first in a row again.
+      // The failure after the reset counts as the first one again.
       expect(Option.map((yield* Jobs.status("skipping")).backoffUntil, brief)).toEqual(Option.some("00:33:00"))
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("is told the failure, and stays as it was when the schedule is broken", () =>
-    Effect.gen(function* () {
-      yield* TestClock.adjust("45 minutes")
-      expect(briefly(yield* Jobs.history("telling"))).toEqual([
-        "00:10:00: 00:10:00 to 00:10:00, failed",
-        "00:20:00: 00:24:00 to 00:24:00, died",
-        "00:30:00: 00:38:00 to 00:38:00, done",
-        "00:40:00: 00:40:00 to 00:40:00, done"
-      ])
-    }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.die("a bug"), Effect.void))))
+  it.effect(
+    "the backoff's `Schedule` receives the failure's cause, and the previous delay is reused if the `Schedule` throws",
+    () =>
+      Effect.gen(function* () {
+        yield* TestClock.adjust("45 minutes")
+        expect(briefly(yield* Jobs.history("telling"))).toEqual([
+          "00:10:00: 00:10:00 to 00:10:00, failed",
+          "00:20:00: 00:24:00 to 00:24:00, died",
+          "00:30:00: 00:38:00 to 00:38:00, done",
+          "00:40:00: 00:40:00 to 00:40:00, done"
+        ])
+      }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.die("a bug"), Effect.void))))
   )
 })
 
-describe("trip", () => {
+describe("a job's `trip` limit", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { ...every10, input: dueAt, trip: 3 }),
     queue: Scheduler.job(Work, { input: "x", overlap: "queue", trip: 1 })
   }) {}
 
-  it.effect("stops the entry after so many failures in a row, and nothing else", () =>
+  it.effect("a job stops after `trip` consecutive failures, without affecting other jobs", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("20 minutes")
       expect((yield* Jobs.status("job")).tripped).toBe(false)
@@ -317,7 +321,7 @@ describe("trip", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("counts failures in a row only", () =>
+  it.effect("only consecutive failures count toward `trip`", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("60 minutes")
       expect((yield* Jobs.status("job")).tripped).toBe(false)
@@ -326,7 +330,7 @@ describe("trip", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, fail, Effect.void, Effect.void, fail, fail, fail))))
   )
 
-  it.effect("refuses a trigger", () =>
+  it.effect("triggering a tripped job fails with `EntryTripped`", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("30 minutes")
       const refused = yield* Effect.flip(Jobs.trigger("job"))
@@ -337,7 +341,7 @@ describe("trip", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("drops what waits, whose trigger learns of it", () =>
+  it.effect("a job that trips drops its queued runs, and callers that await those runs see an interruption", () =>
     Effect.gen(function* () {
       const first = yield* Jobs.trigger("queue")
       const second = yield* Jobs.trigger("queue")
@@ -354,7 +358,7 @@ describe("trip", () => {
     )
   )
 
-  it.effect("ends with a reset: the next tick runs, and counting begins anew", () =>
+  it.effect("after `reset`, a tripped job runs at its next tick and counts failures from zero", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("45 minutes")
       yield* Jobs.reset("job")
@@ -368,13 +372,13 @@ describe("trip", () => {
   )
 })
 
-describe("pause", () => {
+describe("pausing a job", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { ...every10, input: dueAt, overlap: "queue", backoff: Schedule.spaced("15 minutes") }),
     other: Scheduler.job(Work, { ...every10, input: dueAt })
   }) {}
 
-  it.effect("ignores ticks until it is resumed, and makes up for none", () =>
+  it.effect("a paused job ignores its ticks, and does not catch up on them when it is resumed", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("10 minutes")
       yield* Jobs.pause("job")
@@ -395,7 +399,7 @@ describe("pause", () => {
     )
   )
 
-  it.effect("lets a run in progress go on", () =>
+  it.effect("pausing a job lets its current run finish", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("11 minutes")
       yield* Jobs.pause("job")
@@ -404,7 +408,7 @@ describe("pause", () => {
     }).pipe(running(Jobs.layer(), working(workFor("5 minutes"))))
   )
 
-  it.effect("drops a tick that waits, and still takes triggers", () =>
+  it.effect("pausing a job drops its queued tick, but manual triggers still work", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("21 minutes")
       expect((yield* Jobs.status("job")).waiting).toBe(1)
@@ -418,12 +422,12 @@ describe("pause", () => {
   )
 })
 
-describe("the time limit of an entry", () => {
+describe("a job's `timeout`", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { ...every10, input: dueAt, timeout: "2 minutes", trip: 2 })
   }) {}
 
-  it.effect("ends a run that takes longer, which is a failure", () =>
+  it.effect("a run that exceeds the timeout fails with `RunTimeout`, which counts toward `trip`", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("1 hour")
       const runs = yield* Jobs.history("job")
@@ -438,7 +442,7 @@ describe("the time limit of an entry", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 day"))))
   )
 
-  it.effect("does nothing to one that ends in time", () =>
+  it.effect("a run that ends within the timeout completes normally", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("11 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:11:00, done"])

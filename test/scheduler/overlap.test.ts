@@ -1,4 +1,4 @@
-/** Ticks of a job while another run of it is in progress. */
+/** What happens to a job's ticks and triggers while another run of the same job is in progress. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Option, Schedule } from "effect"
 import { TestClock } from "effect/testing"
@@ -9,10 +9,10 @@ import { briefly, dueAt, fail, running, Work, workFor, working } from "./work.ts
 
 const every10 = { every: "10 minutes" } as const
 
-describe("skip", () => {
+describe('the overlap policy "skip"', () => {
   class Jobs extends Scheduler.define("Jobs", { job: Scheduler.job(Work, { ...every10, input: dueAt }) }) {}
 
-  it.effect("lets ticks go while a run is in progress, and counts them", () =>
+  it.effect("ticks that occur during a run are skipped and counted as missed", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("75 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual([
@@ -26,7 +26,7 @@ describe("skip", () => {
     }).pipe(running(Jobs.layer(), working(workFor("25 minutes"))))
   )
 
-  it.effect("takes the next tick when a run has ended a second before", () =>
+  it.effect("a tick is not skipped if the previous run ended one second earlier", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("29 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:19:59, done"])
@@ -34,7 +34,7 @@ describe("skip", () => {
     }).pipe(running(Jobs.layer(), working(workFor("599 seconds"))))
   )
 
-  it.effect("refuses a trigger while a run is in progress, and says which", () =>
+  it.effect("a trigger during a run fails with `EntryBusy`, which names the run in progress", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("15 minutes")
       const refused = yield* Effect.flip(Jobs.trigger("job"))
@@ -53,7 +53,7 @@ describe("skip", () => {
   )
 })
 
-describe("queue", () => {
+describe('the overlap policy "queue"', () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { ...every10, input: dueAt, overlap: { queue: 2 } }),
     more: Scheduler.job(Work, { input: "x", overlap: "queue" })
@@ -63,7 +63,7 @@ describe("queue", () => {
     job: Scheduler.job(Work, { ...every10, input: dueAt, overlap: "queue", timeout: "26 minutes" })
   }) {}
 
-  it.effect("does not count toward the timeout of a run", () =>
+  it.effect("time spent in the queue does not count toward a run's timeout", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("61 minutes")
       expect(briefly(yield* Limited.history("job"))).toEqual([
@@ -73,7 +73,7 @@ describe("queue", () => {
     }).pipe(running(Limited.layer(), working(workFor("25 minutes"))))
   )
 
-  it.effect("keeps what is due for later, in order, each with the time it was due", () =>
+  it.effect("queued ticks run in order, and each keeps its original scheduled time", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("44 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual([
@@ -86,7 +86,7 @@ describe("queue", () => {
     }).pipe(running(Jobs.layer(), working(workFor("12 minutes"))))
   )
 
-  it.effect("holds so many and no more: further ticks are counted, further triggers refused", () =>
+  it.effect("when the queue is full, further ticks are counted as missed and further triggers are rejected", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("55 minutes")
       const { missed, waiting } = yield* Jobs.status("job")
@@ -95,12 +95,12 @@ describe("queue", () => {
       expect((yield* Effect.flip(Jobs.trigger("job")))._tag).toBe("EntryBusy")
       yield* TestClock.adjust("55 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 01:50:00, done"])
-      // The first of those that waited has begun, which made room for the tick of that moment.
+      // The first queued tick has started, which made room for the tick that was due at that moment.
       expect((yield* Jobs.status("job")).waiting).toBe(2)
     }).pipe(running(Jobs.layer(), working(workFor("100 minutes"))))
   )
 
-  it.effect("holds 16 unless told otherwise", () =>
+  it.effect("the queue holds 16 runs by default", () =>
     Effect.gen(function* () {
       yield* Jobs.trigger("more")
       yield* TestClock.adjust("1 second")
@@ -110,7 +110,7 @@ describe("queue", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("gives each trigger the end of its own run", () => {
+  it.effect("each queued trigger receives the result of its own run", () => {
     const layer = working((input) => Effect.sleep(input === "slow" ? "2 minutes" : "1 minute"))
     return Effect.gen(function* () {
       const first = yield* Jobs.trigger("more", { input: "slow" })
@@ -123,12 +123,12 @@ describe("queue", () => {
   })
 })
 
-describe("cancel", () => {
+describe('the overlap policy "cancel"', () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { ...every10, input: dueAt, overlap: "cancel" })
   }) {}
 
-  it.effect("interrupts the run in progress and starts when its finalizers have run", () => {
+  it.effect("a new tick interrupts the current run, and starts once that run's finalizers have finished", () => {
     const time = new Timeline()
     const work = working((input) => time.track(input, Effect.sleep("15 minutes"), 60_000))
     return Effect.gen(function* () {
@@ -143,18 +143,21 @@ describe("cancel", () => {
     }).pipe(running(Jobs.layer(), work))
   })
 
-  it.effect("starts the newest only, when more are due than the finalizers let begin", () => {
-    const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
-    return Effect.gen(function* () {
-      yield* TestClock.adjust("46 minutes")
-      expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
-      const { missed, running: run } = yield* Jobs.status("job")
-      expect(missed).toBe(2)
-      expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
-    }).pipe(running(Jobs.layer(), work))
-  })
+  it.effect(
+    "only the newest tick runs if several become due while the interrupted run's finalizers are running",
+    () => {
+      const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
+      return Effect.gen(function* () {
+        yield* TestClock.adjust("46 minutes")
+        expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
+        const { missed, running: run } = yield* Jobs.status("job")
+        expect(missed).toBe(2)
+        expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
+      }).pipe(running(Jobs.layer(), work))
+    }
+  )
 
-  it.effect("leaves a run alone that ends in time", () =>
+  it.effect("a run that ends before the next tick is not interrupted", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("29 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual([
@@ -164,7 +167,7 @@ describe("cancel", () => {
     }).pipe(running(Jobs.layer(), working(workFor("9 minutes"))))
   )
 
-  it.effect("makes way for a trigger too, whose own end the trigger gives", () =>
+  it.effect("a manual trigger interrupts the current run, and receives the result of the new run", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("11 minutes")
       const run = yield* Jobs.trigger("job", { input: "now" })
@@ -178,7 +181,7 @@ describe("cancel", () => {
   )
 })
 
-describe("two triggers at once", () => {
+describe("simultaneous triggers", () => {
   class Jobs extends Scheduler.define("Jobs", {
     queue: Scheduler.job(Work, { ...every10, input: dueAt, overlap: { queue: 1 } }),
     skip: Scheduler.job(Work, { input: "x" }),
@@ -190,11 +193,11 @@ describe("two triggers at once", () => {
       concurrency: "unbounded"
     })
 
-  it.effect("begin and queue, and a third is refused", () =>
+  it.effect("with a queue of one, the first trigger starts, the second is queued and the third is rejected", () =>
     Effect.gen(function* () {
       const trigger = Jobs.trigger("queue")
       expect(yield* answers(trigger, trigger, trigger)).toEqual(["accepted", "accepted", "EntryBusy"])
-      // The first run ends: the second begins, and leaves its place in the queue.
+      // When the first run ends, the second starts and frees its place in the queue.
       yield* TestClock.adjust("1 minute")
       expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
       yield* TestClock.adjust("2 minutes")
@@ -202,27 +205,27 @@ describe("two triggers at once", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("are one too many where nothing may queue", () =>
+  it.effect('with `overlap: "skip"`, the second of two triggers is rejected', () =>
     Effect.gen(function* () {
       const trigger = Jobs.trigger("skip")
       expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("may meet a tick, which queues or begins", () =>
+  it.effect("when two triggers coincide with a tick, one runs, one is queued, and one is rejected or missed", () =>
     Effect.gen(function* () {
       const trigger = Jobs.trigger("queue")
       const meeting = yield* Effect.forkChild(Effect.delay(answers(trigger, trigger), "10 minutes"))
       yield* TestClock.adjust("10 minutes")
       const { missed, running: run, waiting } = yield* Jobs.status("queue")
       expect([Option.isSome(run), waiting]).toEqual([true, 1])
-      // Of three, one had no room.
+      // One of the three found no room.
       const refused = Option.getOrThrow(Exit.getSuccess(ended(meeting))).filter((told) => told === "EntryBusy")
       expect(refused.length + missed).toBe(1)
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("begin and queue beside a tick that is held back", () =>
+  it.effect("only one of two triggers is accepted while a tick that is delayed by a backoff fills the queue", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("25 minutes")
       expect(yield* Jobs.status("held")).toMatchObject({ failures: 1, waiting: 1 })

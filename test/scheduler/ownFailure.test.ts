@@ -1,4 +1,7 @@
-/** A run that starts or signals other runs can itself fail with `JournalUnavailable`. That is its result, and no outage to wait out. */
+/**
+ * A run that starts or signals other runs can itself fail with `JournalUnavailable`. That error is the run's result,
+ * and must not be mistaken for an outage to wait out.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -27,14 +30,14 @@ const fans = Durable.layer(Fan.implement({ Start: ({ to }) => Effect.as(failing,
   Layer.provideMerge([MemoryJournal.layer, Logger.layer([])])
 )
 
-it.effect("its job counts the failure, and continues", () =>
+it.effect("a job counts a run that fails with `JournalUnavailable` as an ordinary failure, and keeps running", () =>
   Effect.gen(function* () {
     yield* TestClock.adjust("35 minutes")
     expect(yield* Jobs.status("fan")).toMatchObject({ failures: 3, missed: 0 })
   }).pipe(Effect.provide(Layer.provide(Jobs.layer(), fans)))
 )
 
-it.effect("its parent ends", () => {
+it.effect("a parent fails, instead of waiting for the journal, when its child fails with `JournalUnavailable`", () => {
   const parent = Parent.implement({ Call: Workflow.call(Fan, () => undefined, { Done: ({ to }) => to.Done() }) })
   return Effect.gen(function* () {
     const id = yield* Durable.start(Parent, undefined)

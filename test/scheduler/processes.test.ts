@@ -1,11 +1,14 @@
-/** A scheduler over durable workflows in several processes that come and go: whatever is asked of them, its runs never overlap. */
+/**
+ * A scheduler for durable workflows in several processes that start and stop at random. Whatever operations they
+ * perform, a job's runs never overlap.
+ */
 import { expect, it } from "@effect/vitest"
 import { type Context, Effect, Exit, Layer, Logger, Option, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
 import fc from "fast-check"
 import { Workflow } from "sluice"
-import * as Scheduler from "sluice/scheduler"
 import * as Durable from "sluice/durable"
+import * as Scheduler from "sluice/scheduler"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { patientClock } from "../support/processes.ts"
 import { ended } from "../support/runs.ts"
@@ -18,17 +21,17 @@ class Job extends Workflow.define("Job")
 
 const processes = 3
 
-/** Something that happens in one of the processes, or to it. */
+/** An operation in one of the processes, or the start or end of that process. */
 const step = fc.record({
   process: fc.nat(processes - 1),
   does: fc.constantFrom("trigger", "trigger", "cancel", "pause", "resume", "reset", "end", "begin", "begin"),
-  /** How many seconds pass after it. */
+  /** How many seconds pass before the next step. */
   passing: fc.constantFrom(0, 0, 1, 7, 40, 300)
 })
 
 const scenario = fc.record({
   overlap: fc.constantFrom("skip" as const, "cancel" as const, "queue" as const),
-  /** How long each run takes in turn, in seconds, and whether it fails. */
+  /** For each successive run, its duration in seconds and whether it fails. */
   runs: fc.array(fc.record({ takes: fc.nat(90), fails: fc.boolean() }), { minLength: 1 }),
   steps: fc.array(step, { maxLength: 30 })
 })
@@ -38,11 +41,11 @@ type Scenario = typeof scenario extends fc.Arbitrary<infer A> ? A : never
 const check = ({ overlap, runs, steps }: Scenario) =>
   Effect.gen(function* () {
     let active = 0
-    let mostActive = 0
+    let maxActive = 0
     let begun = 0
     const work = Effect.suspend(() => {
       const { fails, takes } = runs[begun++ % runs.length]!
-      mostActive = Math.max(mostActive, ++active)
+      maxActive = Math.max(maxActive, ++active)
       const body = Effect.andThen(Effect.sleep(`${takes} seconds`), fails ? Effect.fail("bad") : Effect.void)
       return Effect.ensuring(
         body,
@@ -77,14 +80,14 @@ const check = ({ overlap, runs, steps }: Scenario) =>
         yield* Effect.forkDetach(Effect.provide(Jobs[does as "cancel"]("job"), one.context))
       yield* TestClock.adjust(`${passing} seconds`)
     }
-    // One process is enough for all that was begun to end, and to go on.
+    // A single process is enough to finish everything that was started, and to keep the job working.
     if (!up.has(0)) yield* begin(0)
     const { context } = up.get(0)!
     yield* Effect.provide(Effect.forkChild(Jobs.pause("job")), context)
     yield* TestClock.adjust("1 hour")
     yield* Effect.provide(Effect.forkChild(Jobs.reset("job")), context)
     yield* TestClock.adjust("1 hour")
-    expect(mostActive).toBeLessThanOrEqual(1)
+    expect(maxActive).toBeLessThanOrEqual(1)
     expect(active).toBe(0)
     const status = yield* Effect.provide(Jobs.status("job"), context)
     expect([status.paused, status.running, status.waiting]).toEqual([true, Option.none(), 0])
@@ -101,7 +104,7 @@ const check = ({ overlap, runs, steps }: Scenario) =>
     return begun
   }).pipe(Effect.provide([patientClock, Logger.layer([])]))
 
-it("keeps its runs apart, and goes on, whichever processes are up", async () => {
+it("a job's runs never overlap, and the job keeps working, as several processes start, stop and control it at random", async () => {
   let begun = 0
   await fc.assert(
     fc.asyncProperty(scenario, async (scenario) => {

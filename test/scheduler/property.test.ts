@@ -1,4 +1,4 @@
-/** Whatever is asked of an entry, and whenever: its runs never overlap, and none of them is forgotten. */
+/** Whatever operations are applied to a job, and in whatever order, its runs never overlap and none is lost. */
 import { expect, it } from "@effect/vitest"
 import { DateTime, Effect, Exit, Layer, Logger, Schedule, Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -17,7 +17,7 @@ const scenario = fc.record({
   overlap: fc.constantFrom("skip" as const, "cancel" as const, { queue: 2 } as const),
   backoff: fc.option(fc.integer({ min: 0, max: 100 }), { nil: undefined }),
   trip: fc.option(fc.integer({ min: 1, max: 3 }), { nil: undefined }),
-  /** How long each run takes in turn, in seconds, how long its finalizer, and whether it fails. */
+  /** For each successive run, its duration and its finalizer's duration in seconds, and whether it fails. */
   runs: fc.array(fc.record({ takes: fc.nat(40), finalizing: fc.nat(20), fails: fc.boolean() }), { minLength: 1 }),
   asked: fc.array(asked, { maxLength: 40 }),
   within: fc.nat(60)
@@ -68,10 +68,10 @@ const play = ({ asked, backoff, overlap, runs, trip, within }: Scenario) =>
     return { active, begun, history, mostActive, status, triggers }
   })
 
-/** Of how many runs and triggers that was checked. */
+/** Counts the runs and triggers that were checked, to show that the scenarios were not trivial. */
 const checked = { runs: 0, triggers: 0 }
 
-/** Checks what must hold of every scenario. */
+/** Checks the invariants that must hold in every scenario. */
 const check = (scenario: Scenario) =>
   Effect.gen(function* () {
     const { active, begun, history, mostActive, status, triggers } = yield* play(scenario)
@@ -80,17 +80,17 @@ const check = (scenario: Scenario) =>
     expect(mostActive).toBeLessThanOrEqual(1)
     expect(active).toBe(0)
     expect(status.waiting).toBe(0)
-    // A run that is interrupted at once is in the history, and has not begun its work.
+    // A run that is interrupted immediately appears in the history without having started its work.
     expect(history.length).toBeGreaterThanOrEqual(begun)
     expect(new Set(history.map(({ id }) => id)).size).toBe(history.length)
     const times = history.flatMap((run) => [run.started, run.ended]).map(DateTime.toEpochMillis)
     expect(times).toEqual(times.toSorted((a, b) => a - b))
     for (const { scheduled, started } of history) expect(DateTime.isLessThanOrEqualTo(scheduled, started)).toBe(true)
-    // Every trigger has been answered: by a refusal, or by the end of its run.
+    // Every trigger has been answered, either by a rejection or by the end of its run.
     for (const trigger of triggers) expect(trigger.pollUnsafe()).toBeDefined()
   }).pipe(Effect.scoped, Effect.provide([patientClock, Logger.layer([])]))
 
-it("keeps its runs apart and forgets none, whatever is asked of it", async () => {
+it("a job's runs never overlap, and every trigger gets an answer, for random sequences of operations", async () => {
   await fc.assert(
     fc.asyncProperty(scenario, (scenario) => Effect.runPromise(check(scenario))),
     { numRuns: 250 }

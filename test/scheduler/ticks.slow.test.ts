@@ -1,4 +1,4 @@
-/** Ticks of jobs: cron texts in time zones, intervals, and ticks that come late. */
+/** When jobs tick: cron expressions in time zones, intervals, late ticks, and clocks that jump. */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, DateTime, Duration, Effect, Exit, Layer, Option, Schedule } from "effect"
 import { TestClock } from "effect/testing"
@@ -7,7 +7,10 @@ import type { Trigger } from "sluice/types"
 import { sleepyClock } from "../support/clock.ts"
 import { brief, briefly, dueAt, fail, Work, workFor, working } from "./work.ts"
 
-/** The times that a cron text ticks at on so many days in Berlin, from New Year unless given another midnight. */
+/**
+ * Runs a job for `days` days, starting at `midnight` (by default, New Year 2026 in Berlin), and returns its ticks and
+ * runs.
+ */
 const daysInBerlin = (trigger: Trigger, days: number, midnight = "2025-12-31T23:00:00Z") =>
   Effect.gen(function* () {
     const ticks: Array<DateTime.DateTime> = []
@@ -32,49 +35,53 @@ const localDates = (ticks: ReadonlyArray<DateTime.DateTime>) => new Set(ticks.ma
 const onDays = (ticks: ReadonlyArray<DateTime.DateTime>, ...days: ReadonlyArray<string>) =>
   ticks.map(DateTime.formatIso).filter((time) => days.includes(time.slice(0, 10)))
 
-describe("a cron text in Berlin, on the night the clocks go forward", () => {
+describe("a cron schedule in Berlin, on the night the clocks go forward", () => {
   it.effect.each([
     ["30 2 * * *", "01:10", ["01:30"]],
     ["30 2 * * *", "01:40", []],
     ["0,20,40 2 * * *", "00:00", ["01:00", "01:20", "01:40"]],
     ["0,30 2,3 * * *", "00:00", ["01:00", "01:30"]],
     ["0 3 * * *", "00:00", ["01:00"]]
-  ] as const)("%s has each moved tick once, from %s UTC", ([text, from, times]) =>
-    Effect.map(daysInBerlin(Scheduler.cron(text, "Europe/Berlin"), 1, `2026-03-29T${from}:00Z`), ({ ticks }) =>
-      expect(onDays(ticks, "2026-03-29").map((time) => time.slice(11, 16))).toEqual(times)
-    )
+  ] as const)(
+    "'%s' fires each remaining tick exactly once around the skipped hour, if the scheduler starts at %s UTC",
+    ([text, from, times]) =>
+      Effect.map(daysInBerlin(Scheduler.cron(text, "Europe/Berlin"), 1, `2026-03-29T${from}:00Z`), ({ ticks }) =>
+        expect(onDays(ticks, "2026-03-29").map((time) => time.slice(11, 16))).toEqual(times)
+      )
   )
 })
 
-describe("a cron text in Berlin, on the night the clocks go back", () => {
+describe("a cron schedule in Berlin, on the night the clocks go back", () => {
   it.effect.each([
     { onDstOverlap: undefined, ticks: ["23:30", "00:00", "00:30", "02:00", "02:30"] },
     { onDstOverlap: "earlier", ticks: ["23:30", "00:00", "00:30", "02:00", "02:30"] },
     { onDstOverlap: "later", ticks: ["23:30", "01:00", "01:30", "02:00", "02:30"] },
     { onDstOverlap: "both", ticks: ["23:30", "00:00", "00:30", "01:00", "01:30", "02:00", "02:30"] }
-  ] as const)("ticks every half hour as onDstOverlap $onDstOverlap says", ({ onDstOverlap, ticks }) =>
-    Effect.gen(function* () {
-      const options = onDstOverlap === undefined ? {} : { onDstOverlap }
-      class Jobs extends Scheduler.define("Jobs", {
-        job: Scheduler.job(Work, { cron: "*/30 * * * *", zone: "Europe/Berlin", ...options, input: dueAt })
-      }) {}
-      yield* TestClock.setTime(Date.parse("2026-10-24T23:10:00Z"))
-      const context = yield* Layer.build(Jobs.layer().pipe(Layer.provide(working(() => Effect.void))))
-      yield* TestClock.adjust("210 minutes")
-      const runs = yield* Effect.provide(Jobs.history("job"), context)
-      expect(runs.map(({ scheduled }) => DateTime.formatIso(scheduled).slice(11, 16))).toEqual(ticks)
-    })
+  ] as const)(
+    "a half-hourly job ticks in the repeated hour according to `onDstOverlap` ($onDstOverlap)",
+    ({ onDstOverlap, ticks }) =>
+      Effect.gen(function* () {
+        const options = onDstOverlap === undefined ? {} : { onDstOverlap }
+        class Jobs extends Scheduler.define("Jobs", {
+          job: Scheduler.job(Work, { cron: "*/30 * * * *", zone: "Europe/Berlin", ...options, input: dueAt })
+        }) {}
+        yield* TestClock.setTime(Date.parse("2026-10-24T23:10:00Z"))
+        const context = yield* Layer.build(Jobs.layer().pipe(Layer.provide(working(() => Effect.void))))
+        yield* TestClock.adjust("210 minutes")
+        const runs = yield* Effect.provide(Jobs.history("job"), context)
+        expect(runs.map(({ scheduled }) => DateTime.formatIso(scheduled).slice(11, 16))).toEqual(ticks)
+      })
   )
 })
 
-describe("a cron text in Berlin, over a year", () => {
-  it.effect("runs a daily job once on each day, also when the clocks change", () =>
+describe("a cron schedule in Berlin, across daylight saving changes", () => {
+  it.effect("a daily job runs exactly once on each day of a year, including the days when the clocks change", () =>
     Effect.gen(function* () {
       const { missed, runs, ticks } = yield* daysInBerlin(Scheduler.cron("0 2 * * *", "Europe/Berlin"), 365)
       expect(ticks).toHaveLength(365)
       expect(localDates(ticks).size).toBe(365)
       expect(missed).toBe(0)
-      // Two o'clock does not exist on the last Sunday in March, and exists twice on that in October.
+      // 2:00 does not exist on the last Sunday in March, and occurs twice on the last Sunday in October.
       expect(onDays(ticks, "2026-03-28", "2026-03-29", "2026-03-30")).toEqual([
         "2026-03-28T01:00:00.000Z",
         "2026-03-29T01:00:00.000Z",
@@ -95,7 +102,7 @@ describe("a cron text in Berlin, over a year", () => {
     ["30 2 * * *", "2026-03-29T01:30:00.000Z", "2026-10-25T00:30:00.000Z"],
     ["0 3 * * *", "2026-03-29T01:00:00.000Z", "2026-10-25T02:00:00.000Z"],
     ["0 0 * * *", "2026-03-28T23:00:00.000Z", "2026-10-24T22:00:00.000Z"]
-  ] as const)("neither loses nor doubles %s", ([text, spring, autumn]) =>
+  ] as const)("the daily schedule '%s' neither loses nor repeats a tick over a year", ([text, spring, autumn]) =>
     Effect.gen(function* () {
       const { ticks } = yield* daysInBerlin(Scheduler.cron(text, "Europe/Berlin"), 365)
       expect(ticks).toHaveLength(365)
@@ -107,7 +114,7 @@ describe("a cron text in Berlin, over a year", () => {
   )
 
   it.effect.each(["2026-03-14T23:00:00Z", "2026-10-14T22:00:00Z"])(
-    "runs an hourly job every hour when it counts both of a doubled hour, from %s",
+    'with `onDstOverlap: "both"`, an hourly job ticks exactly once an hour for 30 days from %s',
     (midnight) =>
       Effect.gen(function* () {
         const both = Scheduler.cron("0 * * * *", "Europe/Berlin", { onDstOverlap: "both" })
@@ -119,7 +126,7 @@ describe("a cron text in Berlin, over a year", () => {
       })
   )
 
-  it.effect("leaves out the second of a doubled hour unless told otherwise", () =>
+  it.effect("by default, a job does not tick in the second occurrence of a repeated hour", () =>
     Effect.gen(function* () {
       const { ticks } = yield* daysInBerlin(Scheduler.cron("0 1-3 * * *", "Europe/Berlin"), 365)
       expect(onDays(ticks, "2026-10-25")).toEqual(["2026-10-25T00:00:00.000Z", "2026-10-25T02:00:00.000Z"])
@@ -127,8 +134,8 @@ describe("a cron text in Berlin, over a year", () => {
   )
 })
 
-describe("a cron text", () => {
-  it.effect.each(["0 2 L * *", "0 0 2 l * *"] as const)("ticks on the last day of each month: %s", (text) =>
+describe("cron expressions", () => {
+  it.effect.each(["0 2 L * *", "0 0 2 l * *"] as const)("'%s' ticks on the last day of each month", (text) =>
     Effect.gen(function* () {
       const { ticks } = yield* daysInBerlin(Scheduler.cron(text, "Europe/Berlin"), 366 + 365, "2027-12-31T23:00:00Z")
       expect(ticks).toHaveLength(24)
@@ -140,7 +147,7 @@ describe("a cron text", () => {
     })
   )
 
-  it.effect("is read as UTC unless given a time zone", () =>
+  it.effect("a cron expression is interpreted in UTC unless a time zone is given", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
         job: Scheduler.job(Work, { cron: "0 2 * * *", input: dueAt })
@@ -152,7 +159,7 @@ describe("a cron text", () => {
     })
   )
 
-  it.effect("gives the local time, so that a date made of it is that of the place", () =>
+  it.effect("a tick's time is in the job's time zone, so formatting it gives the local date", () =>
     Effect.gen(function* () {
       const days: Array<string> = []
       class Jobs extends Scheduler.define("Jobs", {
@@ -169,7 +176,7 @@ describe("a cron text", () => {
     })
   )
 
-  it.effect("has seconds when it has six fields", () =>
+  it.effect("a cron expression with six fields starts with seconds", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
         job: Scheduler.job(Work, { cron: "*/20 * * * * *", input: dueAt })
@@ -185,12 +192,12 @@ describe("a cron text", () => {
   )
 })
 
-describe("an interval", () => {
+describe("interval schedules", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { every: "5 minutes", input: dueAt })
   }) {}
 
-  it.effect("ticks first after one interval, and then at whole ones however long the runs take", () =>
+  it.effect("a job first ticks after one interval, and then at a fixed rate however long its runs take", () =>
     Effect.gen(function* () {
       const context = yield* Layer.build(Jobs.layer().pipe(Layer.provide(working(workFor("90 seconds")))))
       yield* TestClock.adjust("17 minutes")
@@ -202,7 +209,7 @@ describe("an interval", () => {
     })
   )
 
-  it.effect("of a day and more is no matter of how long a timer can be", () =>
+  it.effect("an interval of 100 days works, although it exceeds the longest possible JavaScript timer", () =>
     Effect.gen(function* () {
       class Rare extends Scheduler.define("Rare", {
         job: Scheduler.job(Work, { every: "100 days", input: ({ time }) => DateTime.formatIso(time) })
@@ -214,7 +221,7 @@ describe("an interval", () => {
     })
   )
 
-  it.effect("never ticks when the first one would be after the end of time", () =>
+  it.effect("a job never ticks if its first tick would be beyond the largest possible date", () =>
     Effect.gen(function* () {
       class Never extends Scheduler.define("Never", {
         job: Scheduler.job(Work, { every: "200000000 days", input: dueAt })
@@ -225,8 +232,8 @@ describe("an interval", () => {
   )
 })
 
-describe("a manual entry", () => {
-  it.effect("has no tick", () =>
+describe("a manual job", () => {
+  it.effect("a job without a schedule never runs by itself", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
         job: Scheduler.job(Work, { input: "x" })
@@ -239,7 +246,7 @@ describe("a manual entry", () => {
   )
 })
 
-describe("on a machine that sleeps", () => {
+describe("a scheduler on a machine that is suspended", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { cron: "*/10 * * * *", input: dueAt, overlap: "queue" })
   }) {}
@@ -253,29 +260,33 @@ describe("on a machine that sleeps", () => {
     return { history, missed, sleep }
   })
 
-  it.effect("a late tick reports when it was due, and begins within a minute", () =>
-    Effect.gen(function* () {
-      const { history, missed, sleep } = yield* started
-      yield* TestClock.adjust("5 minutes")
-      yield* sleep(8)
-      yield* TestClock.adjust("2 minutes")
-      expect(yield* history).toEqual(["00:10:00: 00:14:00 to 00:15:00, done"])
-      expect(yield* missed).toBe(0)
-    })
+  it.effect(
+    "a tick that was due during the suspension starts within a minute of waking, and keeps its scheduled time",
+    () =>
+      Effect.gen(function* () {
+        const { history, missed, sleep } = yield* started
+        yield* TestClock.adjust("5 minutes")
+        yield* sleep(8)
+        yield* TestClock.adjust("2 minutes")
+        expect(yield* history).toEqual(["00:10:00: 00:14:00 to 00:15:00, done"])
+        expect(yield* missed).toBe(0)
+      })
   )
 
-  it.effect("of many ticks that were due, the last one runs and the others are counted", () =>
-    Effect.gen(function* () {
-      const { history, missed, sleep } = yield* started
-      yield* TestClock.adjust("5 minutes")
-      yield* sleep(60)
-      yield* TestClock.adjust("8 minutes")
-      expect(yield* history).toEqual(["01:00:00: 01:06:00 to 01:07:00, done", "01:10:00: 01:10:00 to 01:11:00, done"])
-      expect(yield* missed).toBe(5)
-    })
+  it.effect(
+    "if several ticks were due during the suspension, only the last one runs and the others count as missed",
+    () =>
+      Effect.gen(function* () {
+        const { history, missed, sleep } = yield* started
+        yield* TestClock.adjust("5 minutes")
+        yield* sleep(60)
+        yield* TestClock.adjust("8 minutes")
+        expect(yield* history).toEqual(["01:00:00: 01:06:00 to 01:07:00, done", "01:10:00: 01:10:00 to 01:11:00, done"])
+        expect(yield* missed).toBe(5)
+      })
   )
 
-  it.effect("a tick is not taken twice when the clock is set back", () =>
+  it.effect("a tick does not run twice when the clock is set back", () =>
     Effect.gen(function* () {
       const { history, missed, sleep } = yield* started
       yield* TestClock.adjust("12 minutes")
@@ -289,8 +300,10 @@ describe("on a machine that sleeps", () => {
   )
 })
 
-describe("when the clock is set back", () => {
-  /** The times of the ticks of a trigger, and the clock they are taken by. */
+describe("setting the system clock back", () => {
+  /**
+   * Starts a job with the given trigger. Returns a function that sets the clock back, and the times of the job's ticks.
+   */
   const ticking = (trigger: Trigger) =>
     Effect.gen(function* () {
       const { clock, sleep } = yield* sleepyClock
@@ -307,9 +320,9 @@ describe("when the clock is set back", () => {
   const tenMinutes = Scheduler.cron("*/10 * * * *")
 
   it.effect.each([
-    { name: "a cron text", trigger: tenMinutes },
+    { name: "a cron schedule", trigger: tenMinutes },
     { name: "an interval", trigger: Scheduler.interval("10 minutes") }
-  ])("by a day, $name ticks on in the new time, and no time comes twice", ({ trigger }) =>
+  ])("after the clock goes back a day, $name continues from the new time without repeating a tick", ({ trigger }) =>
     Effect.gen(function* () {
       yield* TestClock.setTime(Date.parse("2026-06-15T12:00:00Z"))
       const { back, times } = yield* ticking(trigger)
@@ -320,12 +333,12 @@ describe("when the clock is set back", () => {
       yield* TestClock.adjust("1 day")
       const all = yield* times
       expect(new Set(all).size).toBe(all.length)
-      // Those of the day but the two that had been taken already.
+      // A full day of ticks, minus the two that had already run before the clock was set back.
       expect(all).toHaveLength(4 + 24 * 6 - 2)
     })
   )
 
-  it.effect("by less than an hour, ticks that were taken do not come again", () =>
+  it.effect("ticks that have already run are not repeated if the clock goes back less than an hour", () =>
     Effect.gen(function* () {
       const { back, times } = yield* ticking(tenMinutes)
       yield* TestClock.adjust("65 minutes")
@@ -339,7 +352,7 @@ describe("when the clock is set back", () => {
     })
   )
 
-  it.effect("by more, they do, so that something runs", () =>
+  it.effect("ticks are repeated if the clock goes back more than an hour, so that the job does not stand still", () =>
     Effect.gen(function* () {
       const { back, times } = yield* ticking(tenMinutes)
       yield* TestClock.adjust("125 minutes")
@@ -350,7 +363,7 @@ describe("when the clock is set back", () => {
     })
   )
 
-  it.effect("however far within a day, a daily job runs once", () =>
+  it.effect("a daily job still runs only once that day if the clock goes back 19 hours", () =>
     Effect.gen(function* () {
       yield* TestClock.setTime(Date.parse("2026-06-15T00:00:00Z"))
       const { back, times } = yield* ticking(Scheduler.cron("0 2 * * *"))
@@ -363,7 +376,7 @@ describe("when the clock is set back", () => {
     })
   )
 
-  it.effect("again and again, no time comes twice", () =>
+  it.effect("no tick is repeated or skipped if the clock goes back several times", () =>
     Effect.gen(function* () {
       yield* TestClock.setTime(Date.parse("2026-06-15T12:00:00Z"))
       const { back, times } = yield* ticking(Scheduler.cron("* * * * *"))
@@ -376,12 +389,12 @@ describe("when the clock is set back", () => {
       expect(new Set(all).size).toBe(all.length)
       const sorted = all.toSorted()
       const [first, last] = [sorted[0], sorted.at(-1)].map((time) => Date.parse(`2026-${time}Z`) / 60_000)
-      // And none between the first and the last is left out.
+      // No minute between the first tick and the last is missing.
       expect(all).toHaveLength(last! - first! + 1)
     })
   )
 
-  it.effect("a backoff takes no longer", () =>
+  it.effect("a backoff does not last longer if the clock goes back a day", () =>
     Effect.gen(function* () {
       const { clock, sleep } = yield* sleepyClock
       class Jobs extends Scheduler.define("Jobs", {
@@ -401,8 +414,8 @@ describe("when the clock is set back", () => {
   )
 })
 
-describe("under the clock of a test", () => {
-  it.effect("a year without a tick takes one timer, not one a minute", () =>
+describe("a scheduler under `TestClock`", () => {
+  it.effect("waiting a year for the next tick uses a single timer, instead of one per minute", () =>
     Effect.gen(function* () {
       const test = yield* Clock.Clock
       let timers = 0
@@ -422,23 +435,25 @@ describe("under the clock of a test", () => {
   )
 })
 
-describe("the id of a run", () => {
-  it.effect("names scheduler, entry and tick, and is the same wherever the scheduler runs", () =>
-    Effect.gen(function* () {
-      const ids: Array<string> = []
-      class Jobs extends Scheduler.define("Jobs", {
-        report: Scheduler.job(Work, { cron: "0 2 * * *", zone: "Europe/Berlin", input: ({ id }) => id })
-      }) {}
-      const layer = Jobs.layer().pipe(
-        Layer.provide(working((input, id) => Effect.sync(() => void ids.push(input, id))))
-      )
-      yield* TestClock.setTime(Date.parse("2026-07-01T00:00:00Z"))
-      const context = yield* Layer.build(layer)
-      yield* Layer.build(layer)
-      yield* TestClock.adjust("1 day")
-      const id = "Jobs/report/2026-07-02T00:00:00.000Z"
-      expect(ids).toEqual([id, id, id, id])
-      expect((yield* Effect.provide(Jobs.history("report"), context)).map((run) => run.id)).toEqual([id])
-    })
+describe("the id of a scheduled run", () => {
+  it.effect(
+    "the id consists of the scheduler, job and tick time, and is the same in every instance of the scheduler",
+    () =>
+      Effect.gen(function* () {
+        const ids: Array<string> = []
+        class Jobs extends Scheduler.define("Jobs", {
+          report: Scheduler.job(Work, { cron: "0 2 * * *", zone: "Europe/Berlin", input: ({ id }) => id })
+        }) {}
+        const layer = Jobs.layer().pipe(
+          Layer.provide(working((input, id) => Effect.sync(() => void ids.push(input, id))))
+        )
+        yield* TestClock.setTime(Date.parse("2026-07-01T00:00:00Z"))
+        const context = yield* Layer.build(layer)
+        yield* Layer.build(layer)
+        yield* TestClock.adjust("1 day")
+        const id = "Jobs/report/2026-07-02T00:00:00.000Z"
+        expect(ids).toEqual([id, id, id, id])
+        expect((yield* Effect.provide(Jobs.history("report"), context)).map((run) => run.id)).toEqual([id])
+      })
   )
 })

@@ -1,4 +1,4 @@
-/** A workflow that does what a test says, and how to read what a scheduler did with it. */
+/** A workflow whose behaviour each test supplies, and helpers that summarize a scheduler's runs of it. */
 import { Cause, DateTime, Effect, Exit, Layer, Schema, Scope } from "effect"
 import { type RunTimeout, Workflow } from "sluice"
 import type * as Scheduler from "sluice/scheduler"
@@ -7,14 +7,14 @@ import type { CompletedRun } from "sluice/types"
 /** The failure that a run may end with. */
 export class Broken extends Schema.TaggedError<Broken>()("Broken", { why: Schema.String }) {}
 
-/** A workflow of one state, which gives what it is told to. */
+/** A workflow with one state, which returns its input. */
 export class Work extends Workflow.define("Work")
   .failure(Broken)
   .state("Do", Schema.String, ["Done"])
   .exit("Done", Schema.String)
   .start("Do") {}
 
-/** Provides `Work`: what it does, as a function of its input. */
+/** Returns a Layer that implements `Work` with the given function of the run's input and id. */
 export const working = (work: (input: string, id: string) => Effect.Effect<unknown, Broken>) =>
   Workflow.layer(
     Work.implement({
@@ -25,33 +25,34 @@ export const working = (work: (input: string, id: string) => Effect.Effect<unkno
     })
   )
 
-/** The input of a run: when it was due. */
+/** An `input` function that returns the time at which the tick was due. */
 export const dueAt = ({ time }: Scheduler.Tick): string => brief(time)
 
-/** A time without date and milliseconds, as far as it is not zero. */
+/** Formats a time as `HH:MM:SS` in UTC. */
 export const brief = (time: DateTime.DateTime): string => DateTime.formatIso(time).slice(11, 19)
 
-/** How a run ended. */
+/** Describes in one word how a run ended. */
 export const ending = (exit: Exit.Exit<{ readonly payload: string }, Broken | RunTimeout>): string => {
   if (Exit.isSuccess(exit)) return "done"
   if (Cause.hasInterruptsOnly(exit.cause)) return "interrupted"
   return Cause.hasDies(exit.cause) ? "died" : "failed"
 }
 
-/** The runs of an entry: when each was due, began and ended, and how. */
+/** Formats each run as "due: started to ended, outcome". */
 export const briefly = (runs: ReadonlyArray<CompletedRun<typeof Work>>): ReadonlyArray<string> =>
   runs.map(
     ({ ended, exit, scheduled, started }) =>
       `${brief(scheduled)}: ${brief(started)} to ${brief(ended)}, ${ending(exit)}`
   )
 
-/** Works for so long. */
+/** Returns work that sleeps for the given duration. */
 export const workFor = (duration: Parameters<typeof Effect.sleep>[0]) => () => Effect.sleep(duration)
 
-/** A failure. */
 export const fail = Effect.fail(new Broken({ why: "test" }))
 
-/** Does one after the other, run by run of an entry; the last one stays. */
+/**
+ * Returns work that performs the next of the given Effects on each run of a job, and then keeps repeating the last one.
+ */
 export const inTurn = (first: Effect.Effect<unknown, Broken>, ...others: ReadonlyArray<typeof first>) => {
   const works = [first, ...others]
   const runs = new Map<string, number>()
@@ -64,7 +65,9 @@ export const inTurn = (first: Effect.Effect<unknown, Broken>, ...others: Readonl
     })
 }
 
-/** Provides a scheduler that goes on when the test ends, so that no test waits for runs it has left in progress. */
+/**
+ * Provides a scheduler that is never shut down, so that a test does not wait for the runs that it leaves in progress.
+ */
 export const running =
   <S>(layer: Layer.Layer<S, never, Work>, workflows: Layer.Layer<Work>) =>
   <A, E, R>(program: Effect.Effect<A, E, R>): Effect.Effect<A, E, Exclude<R, S>> =>

@@ -1,4 +1,7 @@
-/** Whatever a run does: it ends as if no process had died, and repeats only what was not written. */
+/**
+ * Whatever kind of state a run is in when its process crashes, the run ends as if there had been no crash. Only work
+ * that the journal had not yet recorded is repeated.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -41,7 +44,7 @@ const hotel = {
   })
 }
 
-/** Ends as the input says: `ok`, `no` or `off`. */
+/** The run's input decides how this state ends: `ok` succeeds, `no` fails and `off` rolls back. */
 const Pay = Trip.task("Pay", ({ input, payload, store, to }) =>
   Effect.gen(function* () {
     yield* note(`pay ${payload}`)
@@ -59,55 +62,55 @@ const Plan = Trip.task("Plan", ({ payload, store, to }) =>
 
 const fails = Effect.andThen(note("try"), Effect.fail("busy"))
 
-/** Each ends in the state `Pay`. */
+/** One handler of each kind for the state `Work`. All of them go on to the state `Pay`. */
 const kinds = {
-  "does a task": Trip.task("Work", ({ payload, run, to }) =>
+  "executes a task": Trip.task("Work", ({ payload, run, to }) =>
     Effect.as(note(short(run.idempotencyKey)), to.Pay(payload))
   ).compensate(undo),
-  "takes a while": Trip.task("Work", ({ payload, to }) =>
+  "executes a slow task": Trip.task("Work", ({ payload, to }) =>
     Effect.delay(Effect.as(note("work"), to.Pay(payload)), "1 minute")
   ).compensate(undo),
-  "chooses a way": Trip.route("Work", ({ payload, to }) => to.Pay(payload)),
-  "goes on a day later": Trip.task("Work", ({ payload, to }) =>
+  "passes through a `route`": Trip.route("Work", ({ payload, to }) => to.Pay(payload)),
+  "delays a transition by a day": Trip.task("Work", ({ payload, to }) =>
     Effect.as(note("work"), to.Pay.after("1 day", payload))
   ).compensate(undo),
   "waits for a signal": Trip.wait("Work", {
     Go: ({ signal, to }) => Effect.as(note(signal), to.Pay(signal))
   }).compensate(undo),
-  "waits in vain": Trip.wait("Work", { Go: ({ signal, to }) => to.Pay(signal) })
+  "waits until a timer fires": Trip.wait("Work", { Go: ({ signal, to }) => to.Pay(signal) })
     .after("10 minutes", ({ to }) => Effect.as(note("late"), to.Pay("late")))
     .compensate(undo),
   pauses: Trip.pause("Work", "2 days", ({ payload, to }) => to.Pay(payload)).compensate(undo),
-  "asks until there is an answer": Trip.poll(
+  "polls until there is an answer": Trip.poll(
     "Work",
     ({ payload, pending, to }) => Effect.map(note("ask"), () => (deeds.count("ask") === 3 ? to.Pay(payload) : pending)),
     { schedule: Schedule.spaced("1 hour") }
   )
     .catchTag("PollExhausted", ({ to }) => to.Pay("no answer"))
     .compensate(undo),
-  "tries again at once": Trip.task("Work", ({ attempt, payload, to }) => (attempt < 3 ? fails : to.Pay(payload)))
+  "retries immediately": Trip.task("Work", ({ attempt, payload, to }) => (attempt < 3 ? fails : to.Pay(payload)))
     .retry({ times: 3 })
     .compensate(undo),
-  "tries again after hours": Trip.task("Work", ({ attempt, payload, to }) => (attempt < 3 ? fails : to.Pay(payload)))
+  "retries after hours": Trip.task("Work", ({ attempt, payload, to }) => (attempt < 3 ? fails : to.Pay(payload)))
     .retry({ times: 3, schedule: Schedule.exponential("1 hour") })
     .compensate(undo),
-  "tries in vain": Trip.task("Work", ({ attempt, payload, to }) => (attempt < 10 ? fails : to.Pay(payload)))
+  "exhausts its retries": Trip.task("Work", ({ attempt, payload, to }) => (attempt < 10 ? fails : to.Pay(payload)))
     .retry({ times: 3, schedule: Schedule.spaced("1 hour") })
     .catch(({ attempt, to }) => Effect.as(note("caught"), to.Pay(`after ${attempt}`)))
     .compensate(undo),
-  "waits for too long": Trip.wait("Work", { Go: ({ signal, to }) => to.Pay(signal) })
+  "times out in a wait": Trip.wait("Work", { Go: ({ signal, to }) => to.Pay(signal) })
     .timeout("10 minutes")
     .catch(({ error, to }) => Effect.as(note("caught"), to.Pay(error._tag)))
     .compensate(undo),
-  "does several things at once": Trip.split("Work", {
-    // What it writes into the store is forgotten when it is done again, although the car is not.
+  "executes parallel branches": Trip.split("Work", {
+    // This branch is not journaled, unlike `car`, so its store change is discarded when it runs again.
     map: ({ store }) => Effect.as(Effect.andThen(step(store), Effect.delay(note("map"), "1 minute")), 2),
     car: () => Effect.as(note("car"), 1)
   })
     .journal({ car: Schema.Number })
     .compensate({ car: () => note("return the car") })
     .join(Join.all, ({ results: { car, map }, to }) => to.Pay(`${car + map}`)),
-  "does something for each item": Trip.forEach(
+  "executes a `forEach`": Trip.forEach(
     "Work",
     ({ payload }) => [...payload],
     ({ item }) => Effect.as(note(item), item)
@@ -119,14 +122,14 @@ const kinds = {
       Full: ({ to }) => to.Pay("full")
     })
   ),
-  "calls one that is full": Trip.task(
+  "calls a child that rolls back": Trip.task(
     "Work",
     Workflow.call(Hotel, () => "", {
       Booked: ({ result, to }) => to.Pay(result),
       Full: ({ to }) => to.Pay("full")
     })
   ),
-  "calls one for too long": Trip.task(
+  "times out while calling a child": Trip.task(
     "Work",
     Workflow.call(Hotel, ({ payload }) => payload, {
       Booked: ({ result, to }) => to.Pay(result),
@@ -135,7 +138,7 @@ const kinds = {
   )
     .timeout("10 minutes")
     .catch(({ to }) => Effect.as(note("caught"), to.Pay("late"))),
-  "calls one that fails, again and again": Trip.task(
+  "retries a child that always fails": Trip.task(
     "Work",
     Workflow.call(Hotel, () => "closed", {
       Booked: ({ result, to }) => to.Pay(result),
@@ -149,7 +152,7 @@ const kinds = {
     .compensate(undo)
 }
 
-/** What comes of a run that is sent a signal after half an hour. */
+/** Returns the result of a run, and sends the run a signal after half an hour. */
 const outcomeOf = <R>(run: Effect.Effect<unknown, unknown, R>) =>
   Effect.gen(function* () {
     const signal = Effect.ignore(Trip.signal("t", "Go", "go"))
@@ -157,48 +160,55 @@ const outcomeOf = <R>(run: Effect.Effect<unknown, unknown, R>) =>
     return yield* Effect.result(run)
   })
 
-describe.each(["ok", "no", "off"])("a run whose processes die at every boundary, and that ends with '%s'", (input) => {
-  it.effect.each(Object.entries(kinds))("%s", ([, Work]) =>
-    Effect.gen(function* () {
-      const trip = { Plan, Work, Pay }
-      const inMemory = Layer.provideMerge(Workflow.layer(Trip.implement(trip)), Workflow.layer(Hotel.implement(hotel)))
-      const expected = yield* passing(Effect.provide(outcomeOf(Trip.run(input, { id: "t" })), inMemory))
-      const done = deeds.takeAll()
-      const durable = Layer.provideMerge(Durable.layer(Trip.implement(trip)), Durable.layer(Hotel.implement(hotel)))
-      const memory = new MemoryDatabase()
-      const outside = Layer.provide(Durable.client(Trip), Layer.succeed(Durable.Journal, make(memory)))
-      const survived = Effect.gen(function* () {
-        yield* keepUp(memory, durable, deeds, everywhere())
-        yield* Durable.start(Trip, input, { id: "t" })
-        return yield* outcomeOf(Effect.delay(Durable.wait(Trip, "t"), "30 days"))
+describe.each(["ok", "no", "off"])("a process crash at every journal write, with the input '%s'", (input) => {
+  it.effect.each(Object.entries(kinds))(
+    "a run that %s has the same outcome and side effects as it has in memory",
+    ([, Work]) =>
+      Effect.gen(function* () {
+        const trip = { Plan, Work, Pay }
+        const inMemory = Layer.provideMerge(
+          Workflow.layer(Trip.implement(trip)),
+          Workflow.layer(Hotel.implement(hotel))
+        )
+        const expected = yield* passing(Effect.provide(outcomeOf(Trip.run(input, { id: "t" })), inMemory))
+        const done = deeds.takeAll()
+        const durable = Layer.provideMerge(Durable.layer(Trip.implement(trip)), Durable.layer(Hotel.implement(hotel)))
+        const memory = new MemoryDatabase()
+        const outside = Layer.provide(Durable.client(Trip), Layer.succeed(Durable.Journal, make(memory)))
+        const survived = Effect.gen(function* () {
+          yield* keepUp(memory, durable, deeds, everywhere())
+          yield* Durable.start(Trip, input, { id: "t" })
+          return yield* outcomeOf(Effect.delay(Durable.wait(Trip, "t"), "30 days"))
+        })
+        assert.deepStrictEqual(yield* passing(Effect.provide(survived, outside)), expected)
+        assert.deepStrictEqual(deeds.takeAll(), done)
       })
-      assert.deepStrictEqual(yield* passing(Effect.provide(survived, outside)), expected)
-      assert.deepStrictEqual(deeds.takeAll(), done)
-    })
   )
 })
 
-it.effect.each([1, 3, 1000])("none of many runs is lost when %i are worked on at once", (concurrency) =>
-  Effect.gen(function* () {
-    const live = Layer.provideMerge(
-      Durable.layer(Trip.implement({ Plan, Work: kinds["calls a workflow"], Pay }), { concurrency }),
-      Durable.layer(Hotel.implement(hotel), { concurrency })
-    )
-    const memory = new MemoryDatabase()
-    const outside = Layer.provide(Durable.client(Trip), Layer.succeed(Durable.Journal, make(memory)))
-    const runs = yield* Effect.gen(function* () {
-      yield* keepUp(memory, live, deeds, everywhere([true, false, false]))
-      for (let n = 0; n < 40; n++) {
-        yield* Durable.start(Trip, ["ok", "no", "off"][n % 3]!, { id: `${n}` })
-        yield* Effect.sleep(`${(n * 7) % 30} minutes`)
-      }
-      yield* Effect.sleep("1 day")
-      return yield* Durable.list(Trip)
-    }).pipe(Effect.provide(outside), passing)
-    const ended = { ok: "done", no: "failed", off: "undone" }
-    assert.deepStrictEqual(
-      runs?.map(({ status }) => status).reverse(),
-      Array.from({ length: 40 }, (_, n) => Object.values(ended)[n % 3]!)
-    )
-  })
+it.effect.each([1, 3, 1000])(
+  "all 40 runs reach the right status despite repeated crashes, with a `concurrency` of %i",
+  (concurrency) =>
+    Effect.gen(function* () {
+      const live = Layer.provideMerge(
+        Durable.layer(Trip.implement({ Plan, Work: kinds["calls a workflow"], Pay }), { concurrency }),
+        Durable.layer(Hotel.implement(hotel), { concurrency })
+      )
+      const memory = new MemoryDatabase()
+      const outside = Layer.provide(Durable.client(Trip), Layer.succeed(Durable.Journal, make(memory)))
+      const runs = yield* Effect.gen(function* () {
+        yield* keepUp(memory, live, deeds, everywhere([true, false, false]))
+        for (let n = 0; n < 40; n++) {
+          yield* Durable.start(Trip, ["ok", "no", "off"][n % 3]!, { id: `${n}` })
+          yield* Effect.sleep(`${(n * 7) % 30} minutes`)
+        }
+        yield* Effect.sleep("1 day")
+        return yield* Durable.list(Trip)
+      }).pipe(Effect.provide(outside), passing)
+      const ended = { ok: "done", no: "failed", off: "undone" }
+      assert.deepStrictEqual(
+        runs?.map(({ status }) => status).reverse(),
+        Array.from({ length: 40 }, (_, n) => Object.values(ended)[n % 3]!)
+      )
+    })
 )

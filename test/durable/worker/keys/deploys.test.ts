@@ -1,4 +1,4 @@
-/** A deploy lets no work inherit the key of other work, and gives none a second key. */
+/** A deploy must never let new work inherit the idempotency key of other work, or give the same work a second key. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -61,59 +61,67 @@ const second = (office: Office) =>
 const start = Durable.start(V1, undefined, { id: "o" })
 const later = Effect.andThen(minute, Durable.get(V2, "o"))
 
-describe("a run that a migration moves to another state", () => {
-  it.effect.each(ends)("is blocked if its step had begun before a %s, and continues by `from`", (end) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.hanging.add("fee")
-      yield* office.process(first(office), start, end)
-      assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
-      const again = Effect.andThen(Durable.retry(V2, "o"), later)
-      assertBlocked(yield* office.process(second(office), again), /moved it/)
-      const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
-      assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
-      office.bank.check("fee", "seller")
-    })
+describe("a migration that moves a run to another state", () => {
+  it.effect.each(ends)(
+    "a run whose step was interrupted by a %s is blocked until an operator retries it with `from`",
+    (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("fee")
+        yield* office.process(first(office), start, end)
+        assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
+        const again = Effect.andThen(Durable.retry(V2, "o"), later)
+        assertBlocked(yield* office.process(second(office), again), /moved it/)
+        const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
+        assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
+        office.bank.check("fee", "seller")
+      })
   )
 
-  it.effect("is blocked if a retry goes behind work of the earlier state, and the new state has had none", () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.failing.add("fee")
-      yield* office.process(first(office), start)
-      const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
-      assertBlocked(run, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
-      office.bank.check("fee")
-    })
+  it.effect(
+    "a retried run is blocked if the removed state had used an idempotency key and the new state has never run",
+    () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.failing.add("fee")
+        yield* office.process(first(office), start)
+        const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
+        assertBlocked(run, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
+        office.bank.check("fee")
+      })
   )
 
-  it.effect.each(["wait", "delay"] as const)("continues after a %s, also through a retry and a crash", (fee) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.failing.add("seller")
-      const go = Effect.andThen(
-        TestClock.adjust("1 second"),
-        Durable.signal(V1, "o", { signal: "Go", payload: undefined })
-      )
-      yield* office.process(first(office, fee), Effect.andThen(start, fee === "wait" ? go : Effect.void))
-      yield* office.process(second(office), Effect.void, "crash")
-      assert.isTrue(office.paid.has("seller"))
-      office.failing.clear()
-      assert.strictEqual((yield* office.process(second(office), Effect.andThen(minute, later))).status, "done")
-      office.bank.check("seller", ...(fee === "wait" ? ["fee"] : []))
-    })
+  it.effect.each(["wait", "delay"] as const)(
+    "a run that is migrated during a %s pays only once in its new state, despite a retry and a crash",
+    (fee) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.failing.add("seller")
+        const go = Effect.andThen(
+          TestClock.adjust("1 second"),
+          Durable.signal(V1, "o", { signal: "Go", payload: undefined })
+        )
+        yield* office.process(first(office, fee), Effect.andThen(start, fee === "wait" ? go : Effect.void))
+        yield* office.process(second(office), Effect.void, "crash")
+        assert.isTrue(office.paid.has("seller"))
+        office.failing.clear()
+        assert.strictEqual((yield* office.process(second(office), Effect.andThen(minute, later))).status, "done")
+        office.bank.check("seller", ...(fee === "wait" ? ["fee"] : []))
+      })
   )
 
-  it.effect("repeats the work of its new state under the key which that had, after a rollback", () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.failing.add("ship")
-      yield* office.process(first(office), start)
-      office.failing.clear()
-      const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
-      assert.strictEqual(run.status, "done")
-      office.bank.check("fee", "seller")
-    })
+  it.effect(
+    "a run that is retried after a rollback reuses the idempotency key that the new state had before the deploy",
+    () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.failing.add("ship")
+        yield* office.process(first(office), start)
+        office.failing.clear()
+        const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
+        assert.strictEqual(run.status, "done")
+        office.bank.check("fee", "seller")
+      })
   )
 })
 
@@ -142,49 +150,58 @@ const paid = Effect.andThen(minute, Durable.get(Payout, "p"))
 it.effect.each([
   ["in memory", "durable", /has begun in memory, and is durable now/],
   ["durable", "in memory", /has begun as a durable run, and is in memory now/]
-] as const)("a child that has begun %s blocks its parent until it is so again", ([before, after, why]) =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const layer = (where: Where) => payout(office, where, () => 0)
-    office.hanging.add("fee seller")
-    yield* office.process(layer(before), paying)
-    const woken = Effect.all([Durable.pause(Payout, "p"), minute, Effect.ignore(Durable.resume(Payout, "p"))])
-    assertBlocked(yield* office.process(layer(after), Effect.andThen(before === "durable" ? woken : minute, paid)), why)
-    const run = yield* office.process(layer(before), Effect.andThen(Durable.retry(Payout, "p"), paid))
-    assert.strictEqual(run.status, "done")
-    office.bank.check("fee seller", "seller")
-  })
-)
-
-describe.each(ends)("a child that is cut off by a %s", (end) => {
-  it.effect.each(["durable", "in memory"] as const)("pays once if it is %s, and its input changes", (where) =>
+] as const)(
+  "a parent whose child started as '%s' is blocked if a deploy changes the child's durability, until the deploy is reverted",
+  ([before, after, why]) =>
     Effect.gen(function* () {
       const office = new Office()
-      let reads = 0
-      const layer = () => payout(office, where, () => reads++)
-      office.hanging.add("seller")
-      yield* office.process(layer(), paying, end)
-      assert.strictEqual((yield* office.process(layer(), paid)).status, where === "durable" ? "done" : "blocked")
+      const layer = (where: Where) => payout(office, where, () => 0)
+      office.hanging.add("fee seller")
+      yield* office.process(layer(before), paying)
+      const woken = Effect.all([Durable.pause(Payout, "p"), minute, Effect.ignore(Durable.resume(Payout, "p"))])
+      assertBlocked(
+        yield* office.process(layer(after), Effect.andThen(before === "durable" ? woken : minute, paid)),
+        why
+      )
+      const run = yield* office.process(layer(before), Effect.andThen(Durable.retry(Payout, "p"), paid))
+      assert.strictEqual(run.status, "done")
       office.bank.check("fee seller", "seller")
     })
+)
+
+describe.each(ends)("a child workflow that is interrupted by a %s", (end) => {
+  it.effect.each(["durable", "in memory"] as const)(
+    "the child (%s) does not pay twice, although its input is different after the restart",
+    (where) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        let reads = 0
+        const layer = () => payout(office, where, () => reads++)
+        office.hanging.add("seller")
+        yield* office.process(layer(), paying, end)
+        assert.strictEqual((yield* office.process(layer(), paid)).status, where === "durable" ? "done" : "blocked")
+        office.bank.check("fee seller", "seller")
+      })
   )
 })
 
-it.effect.each(["durable", "in memory"] as const)("a retried item pays no second fee by a child that is %s", (where) =>
-  Effect.gen(function* () {
-    const office = new Office()
-    let reads = 0
-    office.failing.add("seller")
-    yield* office.process(
-      payout(office, where, () => reads++, true),
-      paying
-    )
-    assert.match(office.warnings.join(), /is blocked/)
-    office.bank.check("fee seller")
-  })
+it.effect.each(["durable", "in memory"] as const)(
+  "a retried item whose child (%s) gets a different input blocks instead of paying a second time",
+  (where) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      let reads = 0
+      office.failing.add("seller")
+      yield* office.process(
+        payout(office, where, () => reads++, true),
+        paying
+      )
+      assert.match(office.warnings.join(), /is blocked/)
+      office.bank.check("fee seller")
+    })
 )
 
-describe("a reminder that a deploy moves", () => {
+describe("a deploy that moves a timer to another position among a state's policies", () => {
   class Bill extends Workflow.define("Bill")
     .failure(Failure)
     .signal("Go")
@@ -205,7 +222,7 @@ describe("a reminder that a deploy moves", () => {
   const cases = [true, false].flatMap((isDeadline) => [true, false].map((isCutOff) => ({ isDeadline, isCutOff })))
 
   it.effect.each(cases)(
-    "is sent once. During its call under the key of the visit, it blocks its run: %o",
+    "the timer's reminder is sent once, and the run blocks only if the timer handler was interrupted while using the step's key: %o",
     ({ isCutOff, isDeadline }) =>
       Effect.gen(function* () {
         const office = new Office()

@@ -1,4 +1,7 @@
-/** Keys of branches and callees where a guard, a restart or a second caller meets a retry. */
+/**
+ * Idempotency keys of branches and child workflows when a retry is combined with a guard, a restart or a second level
+ * of parents.
+ */
 import { assert, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -25,7 +28,7 @@ const failingOnce = () => {
 const chargeOf = (bank: Bank) =>
   Charge.task("First", (context) => Effect.as(bank.pay(context.payload, context), context.to.Second(context.payload)))
 
-it.effect("guarded branches keep their keys when their state is retried", () => {
+it.effect("branches with a guard keep their idempotency keys when their state is retried", () => {
   const [bank, once] = [new Bank(), failingOnce()]
   const order = Order.implement({
     First: Order.split("First", {
@@ -43,7 +46,7 @@ it.effect("guarded branches keep their keys when their state is retried", () => 
   return Effect.map(Effect.provide(order.run(""), charge), () => bank.check("hold", "payout", "callee"))
 })
 
-it.effect("a guarded call in a repeated callee keeps its keys", () => {
+it.effect("a guarded call to a grandchild keeps its idempotency keys when the parent retries the child", () => {
   const [bank, once] = [new Bank(), failingOnce()]
   const charge = Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() })
   const middle = Middle.implement({
@@ -68,38 +71,41 @@ const settled = Effect.map(Effect.delay(Durable.get(Order, "o"), "1 day"), ({ st
 
 const start = Effect.asVoid(Effect.orDie(Durable.start(Order, "", { id: "o" })))
 
-it.effect("a callee that has succeeded on its second call, and was undone, gets a new key", () => {
-  const [bank, lost, down] = [new Bank(), failingOnce(), failingOnce()]
-  const charge = Charge.implement({
-    First: Charge.task("First", (context) =>
-      Effect.as(Effect.andThen(bank.pay("card", context), lost), context.to.Second(""))
-    ).compensate({ Second: bank.refund }),
-    Second: ({ to }) => to.Done()
-  })
-  const middle = Middle.implement({
-    First: Middle.split("First", { charge: Workflow.call(Charge, () => "") })
-      .join(Join.all, ({ to }) => to.Second(""))
-      .retry({ times: 1 }),
-    Second: ({ to }) => Effect.as(down, to.Done())
-  })
-  const order = Order.implement({
-    First: Order.task(
-      "First",
-      Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
-    ).retry({ times: 1 }),
-    Second: ({ to }) => to.Done()
-  })
-  const layer = Durable.layer(order).pipe(Layer.provide(Durable.layer(middle)), Layer.provide(Durable.layer(charge)))
-  return beside(Durable.client(Order), layer, (up) =>
-    Effect.gen(function* () {
-      yield* Effect.andThen(up, start)
-      assert.strictEqual(yield* settled, "done")
-      bank.check("card")
+it.effect(
+  "a child that succeeded on its second call and was then compensated gets a new idempotency key on its third call",
+  () => {
+    const [bank, lost, down] = [new Bank(), failingOnce(), failingOnce()]
+    const charge = Charge.implement({
+      First: Charge.task("First", (context) =>
+        Effect.as(Effect.andThen(bank.pay("card", context), lost), context.to.Second(""))
+      ).compensate({ Second: bank.refund }),
+      Second: ({ to }) => to.Done()
     })
-  )
-})
+    const middle = Middle.implement({
+      First: Middle.split("First", { charge: Workflow.call(Charge, () => "") })
+        .join(Join.all, ({ to }) => to.Second(""))
+        .retry({ times: 1 }),
+      Second: ({ to }) => Effect.as(down, to.Done())
+    })
+    const order = Order.implement({
+      First: Order.task(
+        "First",
+        Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
+      ).retry({ times: 1 }),
+      Second: ({ to }) => to.Done()
+    })
+    const layer = Durable.layer(order).pipe(Layer.provide(Durable.layer(middle)), Layer.provide(Durable.layer(charge)))
+    return beside(Durable.client(Order), layer, (up) =>
+      Effect.gen(function* () {
+        yield* Effect.andThen(up, start)
+        assert.strictEqual(yield* settled, "done")
+        bank.check("card")
+      })
+    )
+  }
+)
 
-it.effect("an item that fails after a restart undoes no other item", () => {
+it.effect("an item that fails after a process restart does not cause any other item to be compensated", () => {
   const [bank, once, reached] = [new Bank(), failingOnce(), Latch.makeUnsafe()]
   const hanging = Effect.suspend(() => (reached.isOpen() ? Effect.void : Effect.andThen(reached.open, Effect.never)))
   const charge = Charge.implement({
@@ -128,33 +134,36 @@ it.effect("an item that fails after a restart undoes no other item", () => {
   )
 })
 
-it.effect("a join that has paid before a restart keeps its key, although only its catch has read it since", () => {
-  const [bank, reached] = [new Bank(), Latch.makeUnsafe()]
-  let attempts = 0
-  const voucher = ({ run }: Context) =>
-    bank.pay("voucher", { run: { idempotencyKey: `${run.idempotencyKey}/voucher` } })
-  const order = Order.implement({
-    First: Order.task("First", ({ to }) => to.Second("")).compensate({ Second: () => Effect.void }),
-    Second: Order.split("Second", { rate: () => (++attempts === 2 ? Effect.fail("down") : Effect.void) })
-      .join(Join.all, (context) =>
-        bank
-          .pay("payout", context)
-          .pipe(
-            Effect.andThen(attempts === 1 ? Effect.andThen(reached.open, Effect.never) : Effect.void),
-            Effect.as(context.to.Done())
-          )
-      )
-      .catch((context) => Effect.andThen(voucher(context), Effect.fail("still down")))
-  })
-  return beside(Durable.client(Order), Durable.layer(order), (up) =>
-    Effect.gen(function* () {
-      const kill = yield* up
-      yield* Effect.andThen(start, reached.await)
-      kill()
-      assert.strictEqual(yield* settled, "failed")
-      yield* Durable.retry(Order, "o")
-      assert.strictEqual(yield* settled, "done")
-      bank.check("payout", "voucher")
+it.effect(
+  "a join handler that paid before a restart keeps its idempotency key, even if only its `catch` has read the key since",
+  () => {
+    const [bank, reached] = [new Bank(), Latch.makeUnsafe()]
+    let attempts = 0
+    const voucher = ({ run }: Context) =>
+      bank.pay("voucher", { run: { idempotencyKey: `${run.idempotencyKey}/voucher` } })
+    const order = Order.implement({
+      First: Order.task("First", ({ to }) => to.Second("")).compensate({ Second: () => Effect.void }),
+      Second: Order.split("Second", { rate: () => (++attempts === 2 ? Effect.fail("down") : Effect.void) })
+        .join(Join.all, (context) =>
+          bank
+            .pay("payout", context)
+            .pipe(
+              Effect.andThen(attempts === 1 ? Effect.andThen(reached.open, Effect.never) : Effect.void),
+              Effect.as(context.to.Done())
+            )
+        )
+        .catch((context) => Effect.andThen(voucher(context), Effect.fail("still down")))
     })
-  )
-})
+    return beside(Durable.client(Order), Durable.layer(order), (up) =>
+      Effect.gen(function* () {
+        const kill = yield* up
+        yield* Effect.andThen(start, reached.await)
+        kill()
+        assert.strictEqual(yield* settled, "failed")
+        yield* Durable.retry(Order, "o")
+        assert.strictEqual(yield* settled, "done")
+        bank.check("payout", "voucher")
+      })
+    )
+  }
+)

@@ -1,4 +1,7 @@
-/** After a hedge, a partner that honours keys has each effect once. After a rollback, it has only those without a compensation. */
+/**
+ * A hedge is a guard that races several attempts of the same work. An external service that honours idempotency keys
+ * must still apply each effect only once. After a rollback, only the effects without a compensation remain.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -23,11 +26,11 @@ class Payment extends Workflow.define("Payment")
 
 type Guard = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
 
-/** The partner answers after 5 seconds. */
+/** The external service responds after 5 seconds, so the attempts of each guard overlap. */
 const guards = {
   "a hedge": (work) => Effect.race(work, Effect.delay(work, "1 second")),
-  "three starts": (work) => Effect.raceAll([work, work, work]),
-  "a hedge that is slow to take its winner": (work) =>
+  "three simultaneous attempts": (work) => Effect.raceAll([work, work, work]),
+  "a hedge that is slow to accept its winner": (work) =>
     Effect.race(Effect.tap(work, Effect.sleep("2 seconds")), Effect.delay(work, "1 second")),
   "a hedge that gives its first start up": (work) =>
     Effect.race(Effect.orDie(Effect.timeout(work, "3 seconds")), Effect.delay(work, "1 second"))
@@ -109,7 +112,7 @@ const setUp = (guard: Guard) => {
     "a branch that calls": calling.policy({ pay: (branch) => branch.guard(guard) }).join(Join.all, ship)
   }
   const play = (place: keyof typeof handlers, kind: "memory" | "a journal", end: "Shipped" | "SoldOut") => {
-    // The handlers differ only in whether they need the callee.
+    // The cast is sound because the handlers differ only in whether they need the child workflow.
     const Pay = handlers[place] as (typeof handlers)["a call"]
     const order = Order.implement({ Pay, Ship: ({ to }) => to[end]() })
     const journal = Layer.sync(Durable.Journal, () => make())
@@ -125,7 +128,7 @@ const setUp = (guard: Guard) => {
   return play
 }
 
-/** What the partner has after each place, beside the charge. */
+/** For each position of the guard, the effects that the external service has applied in addition to the charge. */
 const places = {
   "a task": [],
   "an uninterruptible task": [],
@@ -143,12 +146,12 @@ const places = {
 
 type Place = keyof typeof places
 
-describe.each(["memory", "a journal"] as const)("in %s", (kind) => {
-  describe.each(Object.entries(guards))("%s", (name, guard: Guard) => {
-    // The branches of a state that was undone have new keys.
+describe.each(["memory", "a journal"] as const)("hedging guards, with runs kept in %s", (kind) => {
+  describe.each(Object.entries(guards))("racing with %s", (name, guard: Guard) => {
+    // When a state is compensated, its branches get new keys, so the mail would be sent twice.
     const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
     const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
-    it.effect.each(around)("around %s acts once", (place) =>
+    it.effect.each(around)("a guard around %s charges only once, and a rollback refunds the charge", (place) =>
       Effect.gen(function* () {
         assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
         assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
@@ -156,7 +159,7 @@ describe.each(["memory", "a journal"] as const)("in %s", (kind) => {
     )
   })
 
-  it.effect("a later start that wins in a branch undoes no other branch", () =>
+  it.effect("no other branch is compensated when the second hedged attempt of one branch wins", () =>
     Effect.map(
       setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
       ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
@@ -167,7 +170,7 @@ describe.each(["memory", "a journal"] as const)("in %s", (kind) => {
     ["a task with `unfinished`", ["charge", "charge"]],
     ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
     ["each branch", ["charge", "mail", "mail"]]
-  ] as const)("a hedge around %s sends a second request where that is safe", ([place, expected]) =>
+  ] as const)("a hedge around %s sends a second request only where a duplicate is safe", ([place, expected]) =>
     Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
       assert.deepStrictEqual(requests.sort(), [...expected])
     )

@@ -1,4 +1,4 @@
-/** One identity for each piece of work: what is repeated keeps its key, and what was undone never comes back under it. */
+/** Work that is repeated keeps its idempotency key, but work that was compensated always gets a new key. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -16,7 +16,7 @@ class Order extends Workflow.define("Order")
   .exit("Shipped", Schema.Int)
   .start("Charge") {}
 
-/** A journal for processes that come one after the other. */
+/** Returns a journal that several processes use, one after the other. */
 const journal = () => {
   const memory = new MemoryDatabase()
   const process = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
@@ -33,8 +33,8 @@ const start = (sum = 5) => Effect.andThen(Durable.start(Order, sum, { id: "o-1" 
 const order = Effect.suspend(() => Durable.get(Order, "o-1"))
 const day = TestClock.adjust("1 day")
 
-describe("work", () => {
-  it.effect("that was undone is done again under another key, by whichever process", () => {
+describe("idempotency keys after a compensation", () => {
+  it.effect("a compensated branch gets a new key when it is retried, even by another process", () => {
     const { during } = journal()
     let isBusy = true
     const workflow = Order.implement({
@@ -63,7 +63,7 @@ describe("work", () => {
     })
   })
 
-  it.effect("of a run that was rolled back is done again from its beginning by `retry`", () => {
+  it.effect("`Durable.retry` restarts a rolled-back run from its first step, with a new key", () => {
     const { during } = journal()
     let isBusy = true
     const workflow = Order.implement({
@@ -83,8 +83,8 @@ describe("work", () => {
   })
 })
 
-describe("a run of format 1", () => {
-  it.effect("goes on under the keys that partners have, and has new ones for what is undone", () => {
+describe("a run stored in journal format 1", () => {
+  it.effect("the run keeps its old-style idempotency keys, and only a compensated branch gets a new key", () => {
     const { during, memory } = journal()
     let tries = 0
     const workflow = Order.implement({
@@ -110,8 +110,8 @@ describe("a run of format 1", () => {
   })
 })
 
-describe("a guard", () => {
-  it.effect("sees a retry from its beginning to its end, and the run goes on with it after a deploy", () => {
+describe("a guard around a retry", () => {
+  it.effect("the guard is entered once for all attempts, and once more when the run continues after a deploy", () => {
     const { during } = journal()
     let admitted = 0
     let tries = 0

@@ -1,4 +1,7 @@
-/** The task in which a run had ended keeps its key, whatever its payload, unless its state lies in a loop. */
+/**
+ * When a failed run is retried, the task in which it failed keeps its idempotency key even if its payload has changed,
+ * unless its state is part of a loop.
+ */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -16,7 +19,7 @@ const define = (version: number) =>
 
 const Order = define(1)
 
-/** Each charge passes another receipt on. The carrier takes the parcel, and its answer is lost. */
+/** Each charge passes a new receipt number to `Ship`. The carrier accepts the parcel, but its response is lost. */
 class Shop extends Office {
   override readonly failing = new Set(["parcel"])
   receipts = 0
@@ -81,7 +84,7 @@ it.effect.each<[string, number, (shop: Shop) => object]>([
       })
   ],
   [
-    "a task with a key of its own",
+    "a task that builds its own key",
     0,
     (shop) =>
       Order.task("Ship", ({ to }) => Effect.as(shop.pay("parcel", { run: { idempotencyKey: "own" } }), to.Done()))
@@ -91,15 +94,17 @@ it.effect.each<[string, number, (shop: Shop) => object]>([
     0,
     (shop) => shop.ship().compensate({ Done: shop.bank.refund }, { unfinished: shop.bank.refund })
   ]
-])("`retry` with a new receipt ships once by %s, with %i warnings", ([, warnings, Ship]) =>
-  Effect.gen(function* () {
-    const shop = new Shop()
-    assert.strictEqual((yield* afterOutage(shop, Ship(shop))).status, "done")
-    shop.check(warnings)
-  })
+])(
+  "when `Durable.retry` reaches the failed step (%s) with a new payload, its effect happens once, with %i warnings",
+  ([, warnings, Ship]) =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      assert.strictEqual((yield* afterOutage(shop, Ship(shop))).status, "done")
+      shop.check(warnings)
+    })
 )
 
-it.effect("`retry` with the same receipt logs no warning", () =>
+it.effect("`Durable.retry` logs no warning if the failed task gets the same payload as before", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     yield* shop.process(shop.layer(), started)
@@ -110,33 +115,37 @@ it.effect("`retry` with the same receipt logs no warning", () =>
   })
 )
 
-it.effect("the key outlasts retries that fail in the task, and before it", () =>
-  Effect.gen(function* () {
-    const shop = new Shop()
-    const retry = Effect.map(shop.process(shop.layer(), retried), ({ state, status }) => `${status} in ${state}`)
-    yield* shop.process(shop.layer(), started)
-    assert.strictEqual(yield* retry, "failed in Ship")
-    shop.failing.add("charge")
-    assert.strictEqual(yield* retry, "failed in Charge")
-    shop.failing.clear()
-    assert.strictEqual(yield* retry, "done in Done")
-    shop.check(2)
-  })
+it.effect(
+  "the failed task keeps its idempotency key across several retries that fail in that task or in an earlier one",
+  () =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      const retry = Effect.map(shop.process(shop.layer(), retried), ({ state, status }) => `${status} in ${state}`)
+      yield* shop.process(shop.layer(), started)
+      assert.strictEqual(yield* retry, "failed in Ship")
+      shop.failing.add("charge")
+      assert.strictEqual(yield* retry, "failed in Charge")
+      shop.failing.clear()
+      assert.strictEqual(yield* retry, "done in Done")
+      shop.check(2)
+    })
 )
 
-it.effect.each(ends)("the key and the warning outlast a %s before the task begins", (end) =>
-  Effect.gen(function* () {
-    const shop = new Shop()
-    yield* shop.process(shop.layer(), started)
-    shop.failing.clear()
-    shop.delay = 150_000
-    assert.strictEqual((yield* shop.process(shop.layer(), retried, end)).status, "waiting")
-    assert.strictEqual((yield* shop.process(shop.layer(), settled)).status, "done")
-    shop.check(1)
-  })
+it.effect.each(ends)(
+  "a retried task keeps its idempotency key and still logs its warning after a %s before the task starts",
+  (end) =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      yield* shop.process(shop.layer(), started)
+      shop.failing.clear()
+      shop.delay = 150_000
+      assert.strictEqual((yield* shop.process(shop.layer(), retried, end)).status, "waiting")
+      assert.strictEqual((yield* shop.process(shop.layer(), settled)).status, "done")
+      shop.check(1)
+    })
 )
 
-it.effect("`retry` after the deploy of a new version keeps the key", () =>
+it.effect("the failed task keeps its idempotency key when the run is retried after a new version is deployed", () =>
   Effect.gen(function* () {
     const [shop, Next] = [new Shop(), define(2)]
     yield* shop.process(shop.layer(), started)
@@ -149,7 +158,7 @@ it.effect("`retry` after the deploy of a new version keeps the key", () =>
   })
 )
 
-it.effect("`.retry` around a durable child ships once, without an operator", () =>
+it.effect("`.retry` around a durable child reuses the key of the child's failed task, so no operator is needed", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     const Cart = Workflow.define("Cart").failure(Failure).state("Buy", Schema.Void, ["Done"]).exit("Done").start("Buy")
@@ -171,7 +180,7 @@ it.effect("`.retry` around a durable child ships once, without an operator", () 
   })
 )
 
-it.effect("`retry` blocks a split with another payload", () =>
+it.effect("`Durable.retry` blocks the run if the failed state is a split and its payload has changed", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     const Ship = Order.split("Ship", { parcel: (c) => shop.pay("parcel", c) }).join(Join.all, ({ to }) => to.Done())
@@ -180,23 +189,25 @@ it.effect("`retry` blocks a split with another payload", () =>
   })
 )
 
-it.effect("`retry` blocks a task in a loop, whose other payload may be another parcel", () =>
-  Effect.gen(function* () {
-    const shop = new Shop()
-    const Tour = Workflow.define("Tour")
-      .failure(Failure)
-      .state("Pick", Schema.Void, ["Ship", "Done"])
-      .state("Ship", Schema.Int, ["Pick"])
-      .exit("Done")
-      .start("Pick")
-    const tour = Tour.implement({
-      Pick: Tour.task("Pick", ({ to }) => (shop.receipts < 2 ? to.Ship(++shop.receipts) : to.Done())).compensate({
-        Ship: () => Effect.void
-      }),
-      Ship: (c) => Effect.as(shop.pay("parcel", c), c.to.Pick())
+it.effect(
+  "`Durable.retry` blocks the run if the failed task is in a loop, where a new payload may mean different work",
+  () =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      const Tour = Workflow.define("Tour")
+        .failure(Failure)
+        .state("Pick", Schema.Void, ["Ship", "Done"])
+        .state("Ship", Schema.Int, ["Pick"])
+        .exit("Done")
+        .start("Pick")
+      const tour = Tour.implement({
+        Pick: Tour.task("Pick", ({ to }) => (shop.receipts < 2 ? to.Ship(++shop.receipts) : to.Done())).compensate({
+          Ship: () => Effect.void
+        }),
+        Ship: (c) => Effect.as(shop.pay("parcel", c), c.to.Pick())
+      })
+      yield* shop.process(Durable.layer(tour), Durable.start(Tour, undefined, { id: "t" }))
+      yield* shop.process(Durable.layer(tour), Durable.retry(Tour, "t"))
+      assertBlocked(yield* shop.process(Durable.layer(tour), Durable.get(Tour, "t")), /another payload/)
     })
-    yield* shop.process(Durable.layer(tour), Durable.start(Tour, undefined, { id: "t" }))
-    yield* shop.process(Durable.layer(tour), Durable.retry(Tour, "t"))
-    assertBlocked(yield* shop.process(Durable.layer(tour), Durable.get(Tour, "t")), /another payload/)
-  })
 )

@@ -1,4 +1,7 @@
-/** An account pays an invoice and fails. After the retry, it reaches a final state before it has repeated the payout. */
+/**
+ * A looping workflow pays an invoice and then fails. After `Durable.retry`, it reaches a final state before it has
+ * repeated the payment.
+ */
 import { assert, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -17,11 +20,16 @@ class Account extends Workflow.define("Account")
   .start("Hold") {}
 
 it.effect.each([
-  ["an invoice that is requested again is paid once", "Idle", 50, ["Idle", "waiting"]],
-  ["another invoice blocks the run, because it may be the same", "Idle", 70, ["Pay", "blocked"]],
-  ["a payout keeps its key through a final state on the way to it", "Review", 50, ["Idle", "waiting"]],
-  ["a payout keeps its key if the run comes back to it without a signal", "Sleep", 50, ["Idle", "waiting"]]
-] as const)("after a retry, %s", ([, detour, invoice, end]) =>
+  ["an invoice that a signal requests again is paid only once", "Idle", 50, ["Idle", "waiting"]],
+  ["a different invoice amount blocks the run, because it may be the same payment", "Idle", 70, ["Pay", "blocked"]],
+  [
+    "a payment keeps its idempotency key if the run passes a final state on the way to it",
+    "Review",
+    50,
+    ["Idle", "waiting"]
+  ],
+  ["a payment keeps its idempotency key if the run loops back to it without a signal", "Sleep", 50, ["Idle", "waiting"]]
+] as const)("after a looping run has paid, failed and been retried, %s", ([, detour, invoice, end]) =>
   Effect.gen(function* () {
     const office = new Office()
     let holds = 0

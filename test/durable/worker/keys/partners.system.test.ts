@@ -1,4 +1,7 @@
-/** Partners of durable runs do each thing once, and know what is undone: in every journal, after deaths and deploys. */
+/**
+ * External services apply each effect of a durable run only once, and are told about each compensation. This holds for
+ * every kind of journal, and across crashes and deploys.
+ */
 import { PgClient } from "@effect/sql-pg"
 import { assert, describe, it } from "@effect/vitest"
 import { DateTime, Effect, Exit, Latch, Layer, Redacted, Schedule, Schema, Scope } from "effect"
@@ -44,7 +47,10 @@ class Payment extends Workflow.define("Payment")
   .exit("Paid", Schema.String)
   .start("Charge") {}
 
-/** Pays an odd sum at once; an even one has to be confirmed, and a negative one fails while `isBusy`. */
+/**
+ * An odd amount is paid immediately, while an even amount waits for confirmation. The charge fails while `isBusy`
+ * returns true.
+ */
 const payment = (bank: Bank, isBusy = () => false) =>
   Durable.layer(
     Payment.implement({
@@ -103,12 +109,12 @@ const id = "c-1"
 
 const server = serverOfTests()
 const kinds = {
-  "in memory": memoryJournal,
-  "in a file": sqliteJournal,
-  "in a server": postgresJournal(() => server().url)
+  "the memory journal": memoryJournal,
+  "the SQLite journal": sqliteJournal,
+  "the PostgreSQL journal": postgresJournal(() => server().url)
 }
 
-/** Begins a process over a journal; gives what ends it. */
+/** Starts a simulated process on a journal. Returns its services and an Effect that stops it. */
 const begin = <A, E>(open: Open, layer: Layer.Layer<A, E, Durable.Journal>) =>
   Effect.gen(function* () {
     const scope = yield* Scope.make()
@@ -116,7 +122,7 @@ const begin = <A, E>(open: Open, layer: Layer.Layer<A, E, Durable.Journal>) =>
     return { services, end: Scope.close(scope, Exit.void) }
   })
 
-/** Does something while a process works over a journal. */
+/** Runs `use` while a simulated process is working on the journal. */
 const during = <P, F, A, E, R>(open: Open, layer: Layer.Layer<P, F, Durable.Journal>, use: Effect.Effect<A, E, R>) =>
   Effect.acquireUseRelease(
     begin(open, layer),
@@ -124,11 +130,11 @@ const during = <P, F, A, E, R>(open: Open, layer: Layer.Layer<P, F, Durable.Jour
     ({ end }) => end
   )
 
-/** Opens a journal of which some methods do something else. */
+/** Opens a journal with some of its methods overridden. */
 const changed = (open: Open, change: (journal: typeof Journal.Service) => Partial<typeof Journal.Service>): Open =>
   Effect.map(open, (journal) => ({ ...journal, ...change(journal) }))
 
-/** A journal, and an Effect that waits until it has written a part of a kind. */
+/** Returns a journal, and an Effect that waits until the journal has written a part of the given kind. */
 const keeping = (open: Open, kind: Part["kind"]) => {
   const kept = Latch.makeUnsafe()
   const writing = changed(open, ({ commit }) => ({
@@ -138,33 +144,35 @@ const keeping = (open: Open, kind: Part["kind"]) => {
   return { open: writing, isKept: Effect.timeout(kept.await, "1 minute") }
 }
 
-/** Options of a process that leaves its runs as they are when it ends. */
+/** Options that simulate a crash: the process stops without waiting for its runs. */
 const dies = { stopWithin: 0 }
 
 const isWaiting = until(Durable.get(Order, id), ({ status }) => status === "waiting")
 
-describe.each(Object.entries(kinds))("%s", (_, make) => {
-  it.live("two callers of one id have a payment each, and one of them can be undone alone", () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const order = Order.implement({
-        Pay,
-        Ship: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Busy()))
-      })
-      const { end, services } = yield* begin(
-        yield* make,
-        Layer.merge(deposit, Durable.layer(order)).pipe(Layer.provideMerge(payment(bank)))
-      )
-      yield* Effect.gen(function* () {
-        yield* Deposit.run(1, { id })
-        yield* Effect.exit(Order.run(1, { id }))
-      }).pipe(Effect.provide(services))
-      yield* end
-      assert.deepStrictEqual([bank.paid, bank.refunded], [1, 1])
-    }).pipe(Effect.scoped)
+describe.each(Object.entries(kinds))("side effects with %s", (_, make) => {
+  it.live(
+    "two parent workflows with the same run id each get their own child, and rolling back one leaves the other's payment alone",
+    () =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const order = Order.implement({
+          Pay,
+          Ship: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Busy()))
+        })
+        const { end, services } = yield* begin(
+          yield* make,
+          Layer.merge(deposit, Durable.layer(order)).pipe(Layer.provideMerge(payment(bank)))
+        )
+        yield* Effect.gen(function* () {
+          yield* Deposit.run(1, { id })
+          yield* Effect.exit(Order.run(1, { id }))
+        }).pipe(Effect.provide(services))
+        yield* end
+        assert.deepStrictEqual([bank.paid, bank.refunded], [1, 1])
+      }).pipe(Effect.scoped)
   )
 
-  it.live("a payment that has failed is asked for again by `retry`", () =>
+  it.live("`Durable.retry` on a parent calls its failed child again", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       let isBusy = true
@@ -183,7 +191,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("an order that was rolled back begins again at its payment by `retry`", () =>
+  it.live("`Durable.retry` on a rolled-back run makes the refunded payment again, under a new key", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       let isBusy = true
@@ -207,7 +215,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a payment that was cancelled, as its answer was lost, is asked for under another key", () =>
+  it.live("a payment that `unfinished` refunded after a lost response is retried under a new key", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       let tries = 0
@@ -228,73 +236,77 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("an item keeps what was done for it, whoever has joined the list when the next process goes on", () =>
-    Effect.gen(function* () {
-      const { isKept, open } = keeping(yield* make, "item")
-      const paid: Array<string> = []
-      // A name that was cut within a character, behind one that PostgreSQL has not.
-      const bob = "bob\0\ud83d"
-      const people = [bob, "carl"]
-      const order = (last: (name: string) => Effect.Effect<string>) =>
-        Order.implement({
-          Pay: Order.forEach(
-            "Pay",
-            () => [...people].sort(),
-            ({ item }) => {
-              paid.push(item)
-              return item === "carl" ? last(item) : Effect.succeed(item)
-            },
-            { name: ({ item }) => item }
-          )
-            .journal(Schema.String)
-            .join(Join.all, ({ results, to }) => to.Ship(results.join())),
-          Ship
+  it.live(
+    "a completed named item is not repeated after a restart, even if a new item has been inserted before it",
+    () =>
+      Effect.gen(function* () {
+        const { isKept, open } = keeping(yield* make, "item")
+        const paid: Array<string> = []
+        // The name has a NUL, which PostgreSQL cannot store, followed by half of a surrogate pair.
+        const bob = "bob\0\ud83d"
+        const people = [bob, "carl"]
+        const order = (last: (name: string) => Effect.Effect<string>) =>
+          Order.implement({
+            Pay: Order.forEach(
+              "Pay",
+              () => [...people].sort(),
+              ({ item }) => {
+                paid.push(item)
+                return item === "carl" ? last(item) : Effect.succeed(item)
+              },
+              { name: ({ item }) => item }
+            )
+              .journal(Schema.String)
+              .join(Join.all, ({ results, to }) => to.Ship(results.join())),
+            Ship
+          })
+        const before = Durable.layer(
+          order(() => Effect.never),
+          dies
+        )
+        yield* during(open, before, Effect.andThen(Durable.start(Order, 1, { id }), isKept))
+        people.push("ada")
+        const { payload } = yield* during(open, Durable.layer(order(Effect.succeed)), Durable.wait(Order, id))
+        assert.deepStrictEqual([payload, paid], [["ada", bob, "carl"].join(), [bob, "carl", "ada", "carl"]])
+      }).pipe(Effect.scoped)
+  )
+
+  it.live(
+    "a parent keeps waiting for its existing child after a deploy renames the calling state and changes the child's input",
+    () =>
+      Effect.gen(function* () {
+        const open = yield* make
+        const bank = new Bank()
+        const before = Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 })
+        const first = yield* begin(open, Layer.provideMerge(before, payment(bank)))
+        yield* Effect.provide(Durable.start(Order, 2, { id }), first.services)
+        const paying = until(Durable.list(Payment), ([run]) => run?.state === "Confirm" && run.status === "waiting")
+        const [called] = yield* Effect.provide(paying, first.services)
+        yield* first.end
+        const renamed = Renamed.implement({
+          TakePayment: Workflow.call(Payment, ({ payload }) => payload + 50, {
+            Paid: ({ result, to }) => to.Ship(result)
+          }),
+          Ship: Renamed.task("Ship", ({ payload, to }) => to.Shipped(payload))
         })
-      const before = Durable.layer(
-        order(() => Effect.never),
-        dies
-      )
-      yield* during(open, before, Effect.andThen(Durable.start(Order, 1, { id }), isKept))
-      people.push("ada")
-      const { payload } = yield* during(open, Durable.layer(order(Effect.succeed)), Durable.wait(Order, id))
-      assert.deepStrictEqual([payload, paid], [["ada", bob, "carl"].join(), [bob, "carl", "ada", "carl"]])
-    }).pipe(Effect.scoped)
+        const migrations = [
+          Durable.migrate(Order, Renamed, { states: { Pay: ({ payload, to }) => to.TakePayment(payload) } })
+        ]
+        const { end, services } = yield* begin(
+          open,
+          Layer.provideMerge(Durable.layer(renamed, { migrations }), payment(bank))
+        )
+        yield* Effect.gen(function* () {
+          yield* Durable.signal(Payment, called!.id, { signal: "Confirmed", payload: undefined })
+          assert.strictEqual((yield* Durable.wait(Renamed, id))._tag, "Shipped")
+          assert.strictEqual((yield* Durable.list(Payment)).length, 1)
+        }).pipe(Effect.provide(services))
+        yield* end
+        assert.deepStrictEqual([bank.paid, bank.refunded], [1, 0])
+      }).pipe(Effect.scoped)
   )
 
-  it.live("an order goes on with the payment that it has called, whatever its state is called and would pay now", () =>
-    Effect.gen(function* () {
-      const open = yield* make
-      const bank = new Bank()
-      const before = Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 })
-      const first = yield* begin(open, Layer.provideMerge(before, payment(bank)))
-      yield* Effect.provide(Durable.start(Order, 2, { id }), first.services)
-      const paying = until(Durable.list(Payment), ([run]) => run?.state === "Confirm" && run.status === "waiting")
-      const [called] = yield* Effect.provide(paying, first.services)
-      yield* first.end
-      const renamed = Renamed.implement({
-        TakePayment: Workflow.call(Payment, ({ payload }) => payload + 50, {
-          Paid: ({ result, to }) => to.Ship(result)
-        }),
-        Ship: Renamed.task("Ship", ({ payload, to }) => to.Shipped(payload))
-      })
-      const migrations = [
-        Durable.migrate(Order, Renamed, { states: { Pay: ({ payload, to }) => to.TakePayment(payload) } })
-      ]
-      const { end, services } = yield* begin(
-        open,
-        Layer.provideMerge(Durable.layer(renamed, { migrations }), payment(bank))
-      )
-      yield* Effect.gen(function* () {
-        yield* Durable.signal(Payment, called!.id, { signal: "Confirmed", payload: undefined })
-        assert.strictEqual((yield* Durable.wait(Renamed, id))._tag, "Shipped")
-        assert.strictEqual((yield* Durable.list(Payment)).length, 1)
-      }).pipe(Effect.provide(services))
-      yield* end
-      assert.deepStrictEqual([bank.paid, bank.refunded], [1, 0])
-    }).pipe(Effect.scoped)
-  )
-
-  it.live("a run that waits is asked again when its handler waits for something else", () =>
+  it.live("a waiting run handles a buffered signal once a deploy makes its state wait for that signal", () =>
     Effect.gen(function* () {
       const open = yield* make
       const { Approved, Released } = {
@@ -316,7 +328,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a timeout that a deploy puts within another one has a deadline of its own", () =>
+  it.live("a timeout that a deploy nests inside an existing timeout gets its own, earlier deadline", () =>
     Effect.gen(function* () {
       const open = yield* make
       const charge = Order.task("Pay", ({ to }) => to.Ship("paid"))
@@ -335,7 +347,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
         Effect.andThen(Durable.start(Order, 1, { id }), isWaiting)
       )
       const soon = DateTime.add(yield* DateTime.now, { seconds: 50 })
-      // A run that is woken is due at once, until it waits again.
+      // A woken run is due immediately until it waits again, so the check also needs a lower bound.
       const isSooner = until(Durable.get(Order, id), (run) =>
         DateTime.between(run.wakeAt ?? wakeAt!, { minimum: soon, maximum: DateTime.subtract(wakeAt!, { minutes: 30 }) })
       )
@@ -343,7 +355,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a guard counts a call once, however long it takes", () =>
+  it.live("a guard around a child call is entered only once, and stays open while the child waits", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const seen: Array<string> = []
@@ -372,7 +384,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a shelf that was given back is held again under another key, also by the next process", () =>
+  it.live("a compensated branch runs again under a new key, and keeps that key when the next process takes over", () =>
     Effect.gen(function* () {
       const open = yield* make
       const bank = new Bank()
@@ -386,7 +398,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
           Ship
         })
       let calls = 0
-      // The shelf is held by the time that the courier refuses.
+      // The delay ensures that the `shelf` branch has completed before the `courier` branch fails.
       const refuse = Effect.delay(Effect.fail(new Busy()), 20)
       const before = order(() => (calls++ === 0 ? refuse : Effect.never))
       const isCalledAgain = until(
@@ -400,34 +412,36 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a bank that was asked by an earlier process, and that the next one does without, gives the money back", () =>
-    Effect.gen(function* () {
-      const { isKept, open } = keeping(yield* make, "branch")
-      const bank = new Bank()
-      const banks = (other: Effect.Effect<string>) =>
-        Order.split("Pay", { other: () => other, first: ({ run }) => bank.pay(run.idempotencyKey) })
-          .journal({ first: Schema.String })
-          .compensate({ first: ({ value }) => bank.refund(value) })
-      const before = banks(Effect.never).join(Join.all, ({ to }) => to.Ship("both"))
-      const after = banks(Effect.succeed("the other"))
-        .join(Join.any, ({ results, to }) => to.Ship(results.value))
-        .catchTag("AllBranchesFailed", Effect.die)
-      yield* during(
-        open,
-        Durable.layer(Order.implement({ Pay: before, Ship }), dies),
-        Effect.andThen(Durable.start(Order, 1, { id }), isKept)
-      )
-      const next = Durable.layer(Order.implement({ Pay: after, Ship }))
-      const { payload } = yield* during(open, next, Durable.wait(Order, id))
-      assert.deepStrictEqual([payload, bank.paid, bank.refunded], ["the other", 0, 1])
-    }).pipe(Effect.scoped)
+  it.live(
+    "a branch that completed before a restart is compensated if the new process's `Join.any` picks another branch",
+    () =>
+      Effect.gen(function* () {
+        const { isKept, open } = keeping(yield* make, "branch")
+        const bank = new Bank()
+        const banks = (other: Effect.Effect<string>) =>
+          Order.split("Pay", { other: () => other, first: ({ run }) => bank.pay(run.idempotencyKey) })
+            .journal({ first: Schema.String })
+            .compensate({ first: ({ value }) => bank.refund(value) })
+        const before = banks(Effect.never).join(Join.all, ({ to }) => to.Ship("both"))
+        const after = banks(Effect.succeed("the other"))
+          .join(Join.any, ({ results, to }) => to.Ship(results.value))
+          .catchTag("AllBranchesFailed", Effect.die)
+        yield* during(
+          open,
+          Durable.layer(Order.implement({ Pay: before, Ship }), dies),
+          Effect.andThen(Durable.start(Order, 1, { id }), isKept)
+        )
+        const next = Durable.layer(Order.implement({ Pay: after, Ship }))
+        const { payload } = yield* during(open, next, Durable.wait(Order, id))
+        assert.deepStrictEqual([payload, bank.paid, bank.refunded], ["the other", 0, 1])
+      }).pipe(Effect.scoped)
   )
 
-  it.live("each item is undone with what was done for it, whatever the list has become", () =>
+  it.live("a compensation receives the original item and its result, even if the list has changed since", () =>
     Effect.gen(function* () {
       const { isKept, open } = keeping(yield* make, "item")
       const log: Array<string> = []
-      // JSON does not give a date back: such an item is found in the list again.
+      // A date does not survive JSON, so the engine has to find this item in the list again.
       const person = (name: string) => ({ name, since: new Date(0) })
       const people = [person("bob"), person("carl")]
       const order = (last: Effect.Effect<string>) =>
@@ -455,27 +469,29 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a payment that the code cannot undo any more is reported", () =>
-    Effect.gen(function* () {
-      const open = yield* make
-      const bank = new Bank()
-      const charge = Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.idempotencyKey), to.Ship))
-      const rest = Order.pause("Ship", "1 hour", ({ payload, to }) => to.Shipped(payload))
-      const before = Order.implement({
-        Pay: charge.compensate({ Ship: ({ run }) => bank.refund(run.workKey) }),
-        Ship: rest
-      })
-      yield* during(open, Durable.layer(before), Effect.andThen(Durable.start(Order, 1, { id }), isWaiting))
-      const error = yield* during(
-        open,
-        Durable.layer(Order.implement({ Pay: charge, Ship: rest })),
-        Effect.andThen(Durable.cancel(Order, id), Effect.flip(Durable.wait(Order, id)))
-      )
-      assert.instanceOf(error, CompensationFailed)
-    }).pipe(Effect.scoped)
+  it.live(
+    "cancelling a run fails with `CompensationFailed` if a deploy has removed the compensation of a completed step",
+    () =>
+      Effect.gen(function* () {
+        const open = yield* make
+        const bank = new Bank()
+        const charge = Order.task("Pay", ({ run, to }) => Effect.map(bank.pay(run.idempotencyKey), to.Ship))
+        const rest = Order.pause("Ship", "1 hour", ({ payload, to }) => to.Shipped(payload))
+        const before = Order.implement({
+          Pay: charge.compensate({ Ship: ({ run }) => bank.refund(run.workKey) }),
+          Ship: rest
+        })
+        yield* during(open, Durable.layer(before), Effect.andThen(Durable.start(Order, 1, { id }), isWaiting))
+        const error = yield* during(
+          open,
+          Durable.layer(Order.implement({ Pay: charge, Ship: rest })),
+          Effect.andThen(Durable.cancel(Order, id), Effect.flip(Durable.wait(Order, id)))
+        )
+        assert.instanceOf(error, CompensationFailed)
+      }).pipe(Effect.scoped)
   )
 
-  it.live("a state that is renamed keeps its deadline and its key", () =>
+  it.live("a waiting run keeps its deadline and its idempotency key when a migration renames its state", () =>
     Effect.gen(function* () {
       const open = yield* make
       const keys: Array<string> = []
@@ -503,7 +519,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
         Durable.layer(before),
         Effect.andThen(Durable.start(Order, 1, { id }), isWaiting)
       )
-      // A run that is read before the second call may still wait in its old state.
+      // Until `hour` has been called again, the run may still be waiting in its old state.
       const waitsAgain = Effect.andThen(
         until(Effect.void, () => keys.length === 2),
         until(Durable.get(Renamed, id), ({ status }) => status === "waiting")
@@ -513,7 +529,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a retry that waits within a guard goes on waiting in the next process", () =>
+  it.live("a retry delay inside a guard continues in the next process, without an extra attempt", () =>
     Effect.gen(function* () {
       const open = yield* make
       let tries = 0
@@ -536,7 +552,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a run whose failure JSON cannot write has failed, and is undone first", () =>
+  it.live("a run whose error cannot be serialized as JSON is still rolled back and marked as failed", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const request: Record<string, unknown> = {}
@@ -574,7 +590,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a run that was told to end while it was about to is cancelled, and undone", () =>
+  it.live("a run that is cancelled just as it commits its exit ends as cancelled, and is rolled back", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const open = changed(yield* make, ({ commit, send }) => ({
@@ -601,7 +617,7 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a signal is never obeyed whose sender was told that nobody waits for it", () =>
+  it.live("a request that was rejected with `NotWaiting` is never handled later", () =>
     Effect.gen(function* () {
       const open = yield* make
       const charge = Order.task("Pay", ({ to }) => to.Ship("paid"))
@@ -632,24 +648,26 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a payment that is terminated with its order is not confirmed any more, and not undone", () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      yield* during(
-        yield* make,
-        Layer.provideMerge(Durable.layer(Order.implement({ Pay, Ship })), payment(bank)),
-        Effect.gen(function* () {
-          yield* Durable.start(Order, 2, { id })
-          yield* until(Durable.list(Payment), ([run]) => run?.status === "waiting")
-          yield* Durable.cancel(Order, id, { compensate: false })
-          yield* until(Durable.list(Payment), ([run]) => run?.status === "cancelled")
-        })
-      )
-      assert.deepStrictEqual([bank.paid, bank.refunded], [1, 0])
-    }).pipe(Effect.scoped)
+  it.live(
+    "cancelling a parent with `compensate: false` also cancels its waiting child, without compensating the child",
+    () =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        yield* during(
+          yield* make,
+          Layer.provideMerge(Durable.layer(Order.implement({ Pay, Ship })), payment(bank)),
+          Effect.gen(function* () {
+            yield* Durable.start(Order, 2, { id })
+            yield* until(Durable.list(Payment), ([run]) => run?.status === "waiting")
+            yield* Durable.cancel(Order, id, { compensate: false })
+            yield* until(Durable.list(Payment), ([run]) => run?.status === "cancelled")
+          })
+        )
+        assert.deepStrictEqual([bank.paid, bank.refunded], [1, 0])
+      }).pipe(Effect.scoped)
   )
 
-  it.live("a payment of which the journal has nothing any more is a failure to undo it", () =>
+  it.live("a rollback fails with `CompensationFailed` if a completed child is no longer in the journal", () =>
     Effect.gen(function* () {
       let isGone = false
       const open = changed(yield* make, ({ find }) => ({
@@ -671,29 +689,31 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
     }).pipe(Effect.scoped)
   )
 
-  it.live("a branch that succeeds too late is undone before the run goes on", () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const paid = Latch.makeUnsafe()
-      const order = Order.implement({
-        Pay: Order.split("Pay", {
-          slow: ({ run }) => Effect.andThen(paid.await, Effect.delay(bank.pay(run.idempotencyKey), 40)),
-          fast: ({ run }) => Effect.delay(Effect.tap(bank.pay(run.idempotencyKey), paid.open), 10)
+  it.live(
+    "an uninterruptible branch that succeeds after `Join.any` has a winner is compensated before the next state starts",
+    () =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const paid = Latch.makeUnsafe()
+        const order = Order.implement({
+          Pay: Order.split("Pay", {
+            slow: ({ run }) => Effect.andThen(paid.await, Effect.delay(bank.pay(run.idempotencyKey), 40)),
+            fast: ({ run }) => Effect.delay(Effect.tap(bank.pay(run.idempotencyKey), paid.open), 10)
+          })
+            .journal({ slow: Schema.String, fast: Schema.String })
+            .compensate(
+              { slow: ({ value }) => bank.refund(value), fast: ({ value }) => bank.refund(value) },
+              { uninterruptible: true }
+            )
+            .join(Join.any, ({ results, to }) => to.Ship(results.value))
+            .catchTag("AllBranchesFailed", Effect.die),
+          Ship: Order.task("Ship", ({ payload, to }) => to.Shipped(`${payload} ${bank.paid}`))
         })
-          .journal({ slow: Schema.String, fast: Schema.String })
-          .compensate(
-            { slow: ({ value }) => bank.refund(value), fast: ({ value }) => bank.refund(value) },
-            { uninterruptible: true }
-          )
-          .join(Join.any, ({ results, to }) => to.Ship(results.value))
-          .catchTag("AllBranchesFailed", Effect.die),
-        Ship: Order.task("Ship", ({ payload, to }) => to.Shipped(`${payload} ${bank.paid}`))
-      })
-      const { end, services } = yield* begin(yield* make, Durable.layer(order))
-      const { payload } = yield* Effect.provide(Order.run(1, { id }), services)
-      yield* end
-      assert.match(payload, /\.fast 1$/)
-    }).pipe(Effect.scoped)
+        const { end, services } = yield* begin(yield* make, Durable.layer(order))
+        const { payload } = yield* Effect.provide(Order.run(1, { id }), services)
+        yield* end
+        assert.match(payload, /\.fast 1$/)
+      }).pipe(Effect.scoped)
   )
 })
 
@@ -711,7 +731,7 @@ class Refund extends Workflow.define("Refund")
 
 const book = (cents: number) => SqlClient.SqlClient.use((sql) => sql`insert into account (cents) values (${cents})`)
 
-describe("SQL that is written once", () => {
+describe("SQL statements inside `Durable.once`", () => {
   const inFile = Effect.map(newFile, (filename) =>
     Layer.merge(SqliteJournal.layer({ filename }), SqliteJournal.sqlClient({ filename }))
   )
@@ -720,10 +740,10 @@ describe("SQL that is written once", () => {
   )
 
   it.live.each([
-    ["a file", inFile],
-    ["a server", inServer]
+    ["SQLite", inFile],
+    ["PostgreSQL", inServer]
   ] as const)(
-    "in %s is written again after it was undone, by another workflow, and by a new run of an id",
+    "in %s, the statement runs again after a compensation, in another workflow, and in a new run that reuses an id",
     ([, make]) => {
       let isDown = true
       const booking = Booking.implement({

@@ -1,4 +1,7 @@
-/** Neither a hedge nor a retry pays twice, wherever the policy is. */
+/**
+ * Neither a retry nor a hedge (a guard that races several attempts) makes a child workflow charge twice, wherever the
+ * policy is attached.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -8,7 +11,7 @@ import { everywhere, keepUp, passing } from "../../../support/processes.ts"
 
 const define = <const Name extends string>(name: Name) => Workflow.define(name).failure(Schema.Unknown)
 
-/** What a charge does after an hour: it fails before its final state or in it, or it succeeds. */
+/** How the child workflow ends: it fails before its final state (`early`), fails in that state, or succeeds. */
 type Way = "early" | "fails" | "succeeds"
 
 const places = ["state", "join", "branch", "item", "items", "shared"] as const
@@ -21,7 +24,7 @@ const guards = {
   hedge: <A, E, R>(work: Work<A, E, R>) => Effect.race(work, Effect.delay(work, "1 minute")),
   three: <A, E, R>(work: Work<A, E, R>) => Effect.raceAll([work, work, work]),
   first: <A, E, R>(work: Work<A, E, R>) => Effect.raceFirst(work, work),
-  /** The first start is cut off in the final state of its callee. */
+  /** The first attempt times out while its child is in the final state. */
   impatient: <A, E, R>(work: Work<A, E, R>) => Effect.raceAll([Effect.timeout(work, "90 minutes"), work, work])
 }
 
@@ -29,7 +32,7 @@ interface Case {
   readonly place: Place
   readonly policy: keyof typeof guards | "retry"
   readonly way: Way
-  /** Whether the order calls the charge through another workflow, which retries it. */
+  /** Whether the order calls the charge through an intermediate workflow that retries it. */
   readonly isNested?: boolean
   readonly isFinal?: boolean
   readonly isTolerant?: boolean
@@ -58,9 +61,9 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
       Workflow.call(Charge, () => undefined, { Done: ({ to }) => to.Done() })
     ).retry({ times: 1 })
   })
-  // Both callees have the same input and the same exit.
-  const Callee = (isNested ? Middle : Charge) as typeof Charge
-  // Each policy leaves the type of its work as it is, as far as these tests use it.
+  // The cast is sound because both child workflows have the same input and the same exit.
+  const Child = (isNested ? Middle : Charge) as typeof Charge
+  // The cast is sound because, as far as these tests are concerned, no policy changes the type of its work.
   const around = <S>(step: S): S => {
     const { guard, retry } = step as Record<"guard" | "retry", (given: unknown) => S>
     return policy === "retry" ? retry.call(step, { times: 1 }) : guard.call(step, guards[policy])
@@ -68,9 +71,9 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
   const rule = (isTolerant ? Join.allSettled : Join.all) as typeof Join.all
   const call = Order.task(
     "Pay",
-    Workflow.call(Callee, () => undefined, { Done: ({ to }) => to.Done("done") })
+    Workflow.call(Child, () => undefined, { Done: ({ to }) => to.Done("done") })
   )
-  const pay = Workflow.call(Callee, () => undefined)
+  const pay = Workflow.call(Child, () => undefined)
   const [split, each] = [Order.split("Pay", { pay }), Order.forEach("Pay", () => ["a.b/c"], pay)]
   const Pay = {
     state: () => around(call),
@@ -81,7 +84,7 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
     shared: () => call
   }[place]() as typeof call
   const order = Order.implement({ Pay }, { policy: (step) => (place === "shared" ? around(step) : step) })
-  // A guard keeps its run in a process, so each death is a recovery.
+  // A guarded run is never parked, so every crash counts as a recovery.
   const options = { maxRecoveries: 100 }
   const middles = Layer.provideMerge(Durable.layer(middle, options), Durable.layer(charge, options))
   const orders = Durable.layer(order, options)
@@ -95,10 +98,10 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
       return yield* Effect.exit(Durable.wait(Order, "o"))
     }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), fromOutside())))
   }
-  const callees = Layer.provideMerge(Workflow.layer(middle), Workflow.layer(charge))
+  const children = Layer.provideMerge(Workflow.layer(middle), Workflow.layer(charge))
   const clients = Layer.provide(Layer.merge(Durable.client(Middle), Durable.client(Charge)), fromOutside())
   const runs = {
-    memory: Effect.provide(Effect.exit(Order.run(undefined)), Layer.provide(Workflow.layer(order), callees)),
+    memory: Effect.provide(Effect.exit(Order.run(undefined)), Layer.provide(Workflow.layer(order), children)),
     journal: run(Layer.provide(orders, middles), false),
     deaths: run(Layer.provide(orders, middles), true),
     clients: run(Layer.provide(Layer.provide(orders, clients), middles), false)
@@ -106,67 +109,73 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
   return { keys, runs }
 }
 
-describe.each(["memory", "journal", "deaths", "clients"] as const)("with %s", (kind) => {
-  /** Checks the end of an order, and the number of keys under which it has charged. */
-  const check = (given: Case, charges: number, end: RegExp) =>
-    Effect.gen(function* () {
-      const { keys, runs } = setUp(given)
-      const exit = (yield* runs[kind].pipe(Effect.provide(Logger.layer([])), passing))!
-      assert.match(Exit.isSuccess(exit) ? exit.value.payload : Cause.pretty(exit.cause), end)
-      assert.strictEqual(keys.size, charges)
-    })
+describe.each(["memory", "journal", "deaths", "clients"] as const)(
+  "policies around a child workflow (setup: %s)",
+  (kind) => {
+    /** Checks how the order ends, and how many different idempotency keys it has charged under. */
+    const check = (testCase: Case, charges: number, end: RegExp) =>
+      Effect.gen(function* () {
+        const { keys, runs } = setUp(testCase)
+        const exit = (yield* runs[kind].pipe(Effect.provide(Logger.layer([])), passing))!
+        assert.match(Exit.isSuccess(exit) ? exit.value.payload : Cause.pretty(exit.cause), end)
+        assert.strictEqual(keys.size, charges)
+      })
 
-  describe.each(kind === "memory" || kind === "deaths" ? places : (["state", "item"] as const))(
-    "a policy of the %s",
-    (place) => {
-      it.effect.each([
-        ["hedge", "succeeds", false, 1, /^done$/],
-        ["hedge", "succeeds", true, 1, /^done$/],
-        ["three", "succeeds", false, 1, /^done$/],
-        ["hedge", "fails", false, 1, /down/],
-        ["three", "fails", true, 1, /down/],
-        ["hedge", "early", false, 1, /down/],
-        ["impatient", "succeeds", false, 1, /^done$|has final steps/],
-        ["retry", "fails", false, 1, /has final steps/],
-        ["retry", "fails", true, 1, /has final steps/],
-        ["retry", "early", false, 1, /down/]
-      ] as const)("%s, %s, nested: %s", ([policy, way, isNested, charges, end]) =>
-        check({ place, policy, way, isNested }, charges, end)
-      )
+    describe.each(kind === "memory" || kind === "deaths" ? places : (["state", "item"] as const))(
+      "policy position: %s",
+      (place) => {
+        it.effect.each([
+          ["hedge", "succeeds", false, 1, /^done$/],
+          ["hedge", "succeeds", true, 1, /^done$/],
+          ["three", "succeeds", false, 1, /^done$/],
+          ["hedge", "fails", false, 1, /down/],
+          ["three", "fails", true, 1, /down/],
+          ["hedge", "early", false, 1, /down/],
+          ["impatient", "succeeds", false, 1, /^done$|has final steps/],
+          ["retry", "fails", false, 1, /has final steps/],
+          ["retry", "fails", true, 1, /has final steps/],
+          ["retry", "early", false, 1, /down/]
+        ] as const)(
+          "the child charges under only one idempotency key (policy: %s, child's outcome: %s, nested: %s)",
+          ([policy, way, isNested, charges, end]) => check({ place, policy, way, isNested }, charges, end)
+        )
 
-      it.effect("a hedge calls a callee without final places once", () =>
-        check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
-      )
-    }
-  )
-
-  it.effect("a start that the guard interrupts while it waits calls nothing", () =>
-    kind === "deaths"
-      ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
-      : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
-  )
-
-  it.effect("a hedge through another workflow without final places calls once", () =>
-    check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
-  )
-
-  it.effect.each([
-    ["branch", "retry", false],
-    ["branch", "hedge", false],
-    ["item", "retry", true],
-    ["item", "hedge", true],
-    ["join", "retry", true]
-  ] as const)("a tolerant join counts a failure that was not repeated: %s, %s", ([place, policy, isNested]) =>
-    check(
-      { place, policy, way: "fails", isNested, isTolerant: true },
-      1,
-      // After a restart, the first start may fail before the second one begins. The guard then starts the work again.
-      kind === "deaths" && policy === "hedge" ? /^done$|has final steps/ : /^done$/
+        it.effect("a hedge that races two attempts calls a child without final states only once", () =>
+          check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
+        )
+      }
     )
-  )
-})
 
-it.effect("a hedge in a final state undoes the start that loses, and nothing before the state", () =>
+    it.effect("a guard attempt that is interrupted while waiting for its turn does not call the child", () =>
+      kind === "deaths"
+        ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
+        : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
+    )
+
+    it.effect("a hedge that races two attempts calls a grandchild without final states only once", () =>
+      check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
+    )
+
+    it.effect.each([
+      ["branch", "retry", false],
+      ["branch", "hedge", false],
+      ["item", "retry", true],
+      ["item", "hedge", true],
+      ["join", "retry", true]
+    ] as const)(
+      "`Join.allSettled` completes when a child fails in a final state and is not called again (position: %s, policy: %s)",
+      ([place, policy, isNested]) =>
+        check(
+          { place, policy, way: "fails", isNested, isTolerant: true },
+          1,
+          // After a restart, the first attempt may fail before the second begins. The guard then starts the work again.
+          kind === "deaths" && policy === "hedge" ? /^done$|has final steps/ : /^done$/
+        )
+    )
+  }
+)
+
+it.effect("a hedge in a final state compensates its losing attempt, but a rollback leaves earlier steps alone", () =>
   Effect.gen(function* () {
     const Ship = define("Ship")
       .state("Pay", Schema.Void, ["Send"])

@@ -1,4 +1,7 @@
-/** A retry that goes back gives no new key to work that may be the same as work that was not undone. */
+/**
+ * When `Durable.retry` restarts a run from an earlier state, work that may repeat uncompensated work must not silently
+ * get a new idempotency key.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -53,7 +56,9 @@ const compensated = {
       .join(Join.all, ({ payload, to }) => to.Ship(payload))
 }
 
-/** The number of the reservation is in all later payloads. The shipment fails for the first one. */
+/**
+ * Each reservation gets a new number, which is passed on in all later payloads. `Ship` fails for the first reservation.
+ */
 const layerOf = (office: Office, Pay: object, child: "durable" | "memory" = "durable") => {
   let holds = 0
   const order = Order.implement({
@@ -69,63 +74,75 @@ const settled = Effect.andThen(minute, Durable.get(Order, "o"))
 const failed = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.exit(Durable.wait(Order, "o")))
 const retried = Effect.andThen(failed, Effect.andThen(Durable.retry(Order, "o"), settled))
 
-describe.each(Object.entries(uncompensated))("%s without a compensation, whose payload has changed", (_, Pay) => {
-  it.effect.each([
-    ["a later state skips the work", { Ship: 2 }, ["seller"]],
-    ["the earlier payload keeps the key", { Pay: 1 }, ["seller"]],
-    ["the new payload gets a new key", { Pay: 2 }, ["seller", "seller"]]
-  ] as const)("blocks the run, and %s", ([, from, kept]) => {
+describe.each(Object.entries(uncompensated))(
+  "retrying a run in which %s has no compensation and gets a new payload",
+  (_, Pay) => {
+    it.effect.each([
+      ["a later state skips the payment", { Ship: 2 }, ["seller"]],
+      ["the old payload reuses the idempotency key", { Pay: 1 }, ["seller"]],
+      ["the new payload gets a new idempotency key", { Pay: 2 }, ["seller", "seller"]]
+    ] as const)("the run is blocked, and retrying with `from` set to %s", ([, from, kept]) => {
+      const office = new Office()
+      const steps = Effect.gen(function* () {
+        assertBlocked(yield* retried, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
+        yield* Durable.retry(Order, "o")
+        assertBlocked(yield* settled, /another payload/)
+        office.bank.check("seller")
+        yield* Durable.retry(Order, "o", { from })
+        yield* Durable.wait(Order, "o")
+        office.bank.check(...kept)
+      })
+      return office.process(layerOf(office, Pay(office)), steps)
+    })
+  }
+)
+
+it.effect.each(Object.entries(compensated))(
+  "%s that was compensated runs again with a new payload, without blocking the retried run",
+  ([, Pay]) => {
+    const office = new Office()
+    return Effect.map(office.process(layerOf(office, Pay(office)), retried), ({ status }) => {
+      assert.strictEqual(status, "done")
+      office.bank.check("seller")
+    })
+  }
+)
+
+it.effect.each([false, true])(
+  "a failed task pays only once when its run is retried (has `unfinished`: %s)",
+  (undoes) => {
+    const office = new Office()
+    const { refund } = office.bank
+    office.failing.add("seller")
+    const Pay = task(office).compensate({ Ship: refund }, undoes ? { unfinished: refund } : {})
+    const steps = Effect.gen(function* () {
+      yield* failed
+      office.failing.clear()
+      yield* Durable.retry(Order, "o")
+      assert.strictEqual((yield* settled).status, "done")
+      office.bank.check("seller")
+    })
+    return office.process(layerOf(office, Pay), steps)
+  }
+)
+
+it.effect(
+  "a run that is blocked because it may repeat a payment is blocked again after being cancelled and retried",
+  () => {
     const office = new Office()
     const steps = Effect.gen(function* () {
-      assertBlocked(yield* retried, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
+      yield* retried
+      yield* Durable.cancel(Order, "o")
+      assert.strictEqual((yield* settled).status, "cancelled")
       yield* Durable.retry(Order, "o")
-      assertBlocked(yield* settled, /another payload/)
+      assertBlocked(yield* settled, /its work in step 1/)
       office.bank.check("seller")
-      yield* Durable.retry(Order, "o", { from })
-      yield* Durable.wait(Order, "o")
-      office.bank.check(...kept)
     })
-    return office.process(layerOf(office, Pay(office)), steps)
-  })
-})
+    return office.process(layerOf(office, task(office)), steps)
+  }
+)
 
-it.effect.each(Object.entries(compensated))("%s that was undone is repeated with another payload", ([, Pay]) => {
-  const office = new Office()
-  return Effect.map(office.process(layerOf(office, Pay(office)), retried), ({ status }) => {
-    assert.strictEqual(status, "done")
-    office.bank.check("seller")
-  })
-})
-
-it.effect.each([false, true])("a task that has failed is paid once, with `unfinished`: %s", (undoes) => {
-  const office = new Office()
-  const { refund } = office.bank
-  office.failing.add("seller")
-  const Pay = task(office).compensate({ Ship: refund }, undoes ? { unfinished: refund } : {})
-  const steps = Effect.gen(function* () {
-    yield* failed
-    office.failing.clear()
-    yield* Durable.retry(Order, "o")
-    assert.strictEqual((yield* settled).status, "done")
-    office.bank.check("seller")
-  })
-  return office.process(layerOf(office, Pay), steps)
-})
-
-it.effect("a blocked run that is cancelled and retried is blocked again", () => {
-  const office = new Office()
-  const steps = Effect.gen(function* () {
-    yield* retried
-    yield* Durable.cancel(Order, "o")
-    assert.strictEqual((yield* settled).status, "cancelled")
-    yield* Durable.retry(Order, "o")
-    assertBlocked(yield* settled, /its work in step 1/)
-    office.bank.check("seller")
-  })
-  return office.process(layerOf(office, task(office)), steps)
-})
-
-it.effect("a durable child with another input is blocked at the step that was not undone", () => {
+it.effect("a durable child that is called again with a new input is blocked at its first uncompensated step", () => {
   const office = new Office()
   const steps = Effect.gen(function* () {
     assert.strictEqual((yield* retried).status, "waiting")
@@ -138,7 +155,7 @@ it.effect("a durable child with another input is blocked at the step that was no
   return office.process(layerOf(office, call()), steps)
 })
 
-it.effect("a child in memory with another input blocks its parent", () => {
+it.effect("an in-memory child that is called again with a new input blocks its parent", () => {
   const office = new Office()
   return Effect.map(office.process(layerOf(office, call(), "memory"), retried), (run) => {
     assertBlocked(run, /is in memory, and has worked for another input or payload/)
@@ -146,7 +163,7 @@ it.effect("a child in memory with another input blocks its parent", () => {
   })
 })
 
-it.effect("a decision about one state leaves the doubt about the next one", () => {
+it.effect("a run that an operator moves past one possibly repeated step is blocked again at the next such step", () => {
   const office = new Office()
   let holds = 0
   const order = Order.implement({
@@ -164,10 +181,10 @@ it.effect("a decision about one state leaves the doubt about the next one", () =
   return office.process(Durable.layer(order), steps)
 })
 
-describe("items whose names have the number of the reservation", () => {
+describe("`forEach` items whose names change when the run is retried", () => {
   const items = ({ payload }: { readonly payload: number }) => [`seat ${payload}`]
 
-  it.effect("are repeated if they were undone", () => {
+  it.effect("the items run under their new names if the old items were compensated", () => {
     const office = new Office()
     const Pay = Order.forEach("Pay", items, (c) => office.pay(c.item, c))
       .journal(Schema.String)
@@ -176,7 +193,7 @@ describe("items whose names have the number of the reservation", () => {
     return Effect.map(office.process(layerOf(office, Pay), retried), () => office.bank.check("seat 2"))
   })
 
-  it.effect("pay no second fee by their children", () => {
+  it.effect("a child that an item calls is blocked instead of repeating an uncompensated payment", () => {
     const office = new Office()
     const each = Workflow.call(Transfer, () => ({ to: "seller" }))
     const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
@@ -187,7 +204,7 @@ describe("items whose names have the number of the reservation", () => {
   })
 })
 
-it.effect("`unfinished` that a deploy adds does not count as called", () =>
+it.effect("a blocked run stays blocked if a deploy adds `unfinished` after the rollback has already happened", () =>
   Effect.gen(function* () {
     const office = new Office()
     const { refund } = office.bank

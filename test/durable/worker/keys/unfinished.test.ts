@@ -1,4 +1,7 @@
-/** `unfinished` receives the key that the work has now, also after a timeout inside it has undone a late success. */
+/**
+ * `unfinished` receives the work's current idempotency key, even after an inner timeout has compensated a late success
+ * and so changed the key.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { CompensationFailed, Rejected, StateTimeout, Workflow } from "sluice"
@@ -17,19 +20,22 @@ class Order extends Workflow.define("Order")
 type Context = Workflow.Context<typeof Order, "Pay">
 type Ending = "late" | "lost" | "paid" | "hangs"
 
-/** Each charge reaches the partner, and ends as the next of `endings` says. A late one succeeds when it is aborted. */
+/**
+ * Simulates a payment service. Each charge ends as the next entry of `endings` says. A `late` charge succeeds only once
+ * it has been aborted.
+ */
 const partner = (...endings: Array<Ending>) => {
   const log: Array<string> = []
-  const note = (what: string, key: string) => void log.push(`${what} ${key.split("/").at(-1)}`)
+  const record = (what: string, key: string) => void log.push(`${what} ${key.split("/").at(-1)}`)
   const charge = async ({ abortSignal, run, to }: Pick<Context, "abortSignal" | "run" | "to">) => {
-    note("charge", run.idempotencyKey)
+    record("charge", run.idempotencyKey)
     const ending = endings.shift()
     if (ending === "late" || ending === "hangs")
       await new Promise((resolve) => abortSignal.addEventListener("abort", resolve))
     if (ending === "lost" || ending === "hangs") throw new Error("The response was lost")
     return to.Paid()
   }
-  const refund = ({ run }: { readonly run: { readonly workKey: string } }) => note("refund", run.workKey)
+  const refund = ({ run }: { readonly run: { readonly workKey: string } }) => record("refund", run.workKey)
   return { log, charge, refund }
 }
 
@@ -59,25 +65,27 @@ const journalOf = (memory: MemoryDatabase) =>
     Logger.layer([])
   )
 
-describe.each(Object.entries(chains))("%s", (_, chain) => {
+describe.each(Object.entries(chains))("policies in the order: %s", (_, chain) => {
   it.effect.each([
     ["lost", "memory"],
     ["lost", "a journal"],
     ["paid", "memory"],
     ["paid", "a journal"]
-  ] as const)("the charge after a late one is refunded only if it is lost: %s", ([ending, where]) =>
-    Effect.gen(function* () {
-      const given = partner("late", ending)
-      const order = Order.implement({ Pay: chain(given) })
-      const durable = Layer.provide(Durable.layer(order), journalOf(new MemoryDatabase()))
-      yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
-      const last = ending === "lost" ? ["refund 0.2"] : []
-      assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
-    }).pipe(passing)
+  ] as const)(
+    "after a late success is refunded, the next charge is refunded only if its response is lost (next charge: %s)",
+    ([ending, where]) =>
+      Effect.gen(function* () {
+        const given = partner("late", ending)
+        const order = Order.implement({ Pay: chain(given) })
+        const durable = Layer.provide(Durable.layer(order), journalOf(new MemoryDatabase()))
+        yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
+        const last = ending === "lost" ? ["refund 0.2"] : []
+        assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
+      }).pipe(passing)
   )
 })
 
-it.effect("the charge of a catch is refunded after a guard has discarded a success", () =>
+it.effect("`unfinished` refunds a failed charge made by `catch` after a guard has discarded an earlier success", () =>
   Effect.gen(function* () {
     const { charge, log, refund } = partner("paid", "lost")
     const Pay = Order.task("Pay", charge)
@@ -89,7 +97,7 @@ it.effect("the charge of a catch is refunded after a guard has discarded a succe
   })
 )
 
-it.effect("the next process refunds the charge after a late one", () =>
+it.effect("after a restart, cancelling the run refunds the interrupted charge that followed a late success", () =>
   Effect.gen(function* () {
     const given = partner("late", "hangs")
     const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })

@@ -1,4 +1,6 @@
-/** Debits and credits by `Durable.once`, judged by the lines of a ledger. */
+/**
+ * Debits and their compensating credits, both made with `Durable.once`. Each test checks the rows of a ledger table.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema, type Scope } from "effect"
 import { SqlClient } from "effect/sql"
@@ -14,7 +16,7 @@ import { durableHosts, serve } from "../../hosts.ts"
 const book = (cents: number) => SqlClient.SqlClient.use((sql) => sql`insert into ledger values (${cents})`)
 const lines = SqlClient.SqlClient.use((sql) => Effect.map(sql`select cents from ledger`.values, (rows) => rows.flat()))
 
-/** A client whose commit of a line takes effect at once, and is confirmed after a minute. */
+/** Returns a SQL client that commits a ledger row immediately, but confirms the commit only a minute later. */
 const slow = (sql: SqlClient.SqlClient): SqlClient.SqlClient => {
   const count = Effect.map(Effect.orDie(sql`select cents from ledger`), ({ length }) => length)
   const withTransaction: typeof sql.withTransaction = (effect) =>
@@ -29,7 +31,7 @@ const slow = (sql: SqlClient.SqlClient): SqlClient.SqlClient => {
   return new Proxy(sql, { get: (_, name) => (name === "withTransaction" ? withTransaction : Reflect.get(sql, name)) })
 }
 
-/** Returns the lines of the ledger a day after a scenario. */
+/** Returns the ledger's rows one day after the scenario has run. */
 const ledgerAfter = <E>(
   scenario: (database: Layer.Layer<SqlClient.SqlClient>) => Effect.Effect<unknown, E, Scope.Scope>
 ) =>
@@ -72,11 +74,11 @@ const go = Effect.delay(Transfer.signal(id, "Go"), 1)
 type Act = Effect.Effect<unknown, unknown, ServiceOf<typeof Transfer>>
 
 const cases: ReadonlyArray<readonly [what: string, debit: Debit, act: Act]> = [
-  ["at an exit", plain, Effect.void],
-  ["after a timeout during its commit", task.timeout("10 seconds").catch(stop), Effect.void],
-  ["after a signal during its commit", task.on({ Stop: stop }), soon(Transfer.signal(id, "Stop"))],
+  ["when the run reaches a rollback exit", plain, Effect.void],
+  ["when the step times out during the commit", task.timeout("10 seconds").catch(stop), Effect.void],
+  ["when a signal interrupts the step during the commit", task.on({ Stop: stop }), soon(Transfer.signal(id, "Stop"))],
   [
-    "by `unfinished` alone, if that covers it",
+    "when a step that also has `unfinished` times out",
     Transfer.task("Debit", debit)
       .compensate({ Send: credit }, { unfinished: credit })
       .timeout("10 seconds")
@@ -84,7 +86,7 @@ const cases: ReadonlyArray<readonly [what: string, debit: Debit, act: Act]> = [
     Effect.void
   ],
   [
-    "if it is in a function that does more",
+    "when the handler times out later, after the commit",
     Transfer.task("Debit", (context) => Effect.tap(debit(context), Effect.sleep("1 hour")))
       .compensate({ Send: credit })
       .timeout("10 minutes")
@@ -99,15 +101,15 @@ const inMemory = (pay: Debit, act: Act, database: Layer.Layer<SqlClient.SqlClien
     Layer.provide(Workflow.layer(transferOf(pay)), database)
   )
 
-describe("a debit is credited once", () => {
-  it.effect.each(cases)("in memory, %s", ([, pay, act]) =>
+describe("compensating a debit made with `Durable.once`", () => {
+  it.effect.each(cases)("an in-memory run refunds the debit exactly once %s", ([, pay, act]) =>
     Effect.map(
       ledgerAfter((database) => inMemory(pay, act, database)),
       (lines) => assert.deepStrictEqual(lines, [-100, 100])
     )
   )
 
-  it.effect("in memory, after an interruption during its commit", () =>
+  it.effect("an in-memory run refunds the debit exactly once when its fiber is interrupted during the commit", () =>
     Effect.gen(function* () {
       const bare = Transfer.task(
         "Debit",
@@ -123,14 +125,14 @@ describe("a debit is credited once", () => {
 
   const cancel = soon(Durable.cancel(Transfer, id))
   const cancelled: typeof cases = [
-    ["after a cancellation during its commit", plain, cancel],
+    ["when the run is cancelled during the commit", plain, cancel],
     [
-      "in a wait that is cancelled",
+      "when a `wait` handler makes the debit and the run is cancelled",
       Transfer.wait("Debit", { Go: debit, Stop: stop }).compensate({ Send: credit }),
       Effect.andThen(go, cancel)
     ],
     [
-      "in a signal handler that `unfinished` covers",
+      "when a signal handler with `unfinished` is cancelled",
       Transfer.task("Debit", ({ to }) => Effect.as(Effect.never, to.Stopped()))
         .on({ Go: debit })
         .compensate(
@@ -140,13 +142,13 @@ describe("a debit is credited once", () => {
       Effect.andThen(go, cancel)
     ],
     [
-      "in a signal handler that is cancelled",
+      "when an `.on` handler makes the debit and the run is cancelled",
       Transfer.wait("Debit", { Stop: stop }).on({ Go: debit }).compensate({ Send: credit }),
       Effect.andThen(go, cancel)
     ]
   ]
 
-  it.effect.each([...cases, ...cancelled])("in a journal, %s", ([, pay, act]) =>
+  it.effect.each([...cases, ...cancelled])("a durable run refunds the debit exactly once %s", ([, pay, act]) =>
     Effect.gen(function* () {
       const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
         const journal = yield* serve("one process", Layer.provide(Durable.layer(transferOf(pay)), database))
@@ -159,51 +161,55 @@ describe("a debit is credited once", () => {
     })
   )
 
-  it.effect.each([...cases.slice(0, -1), ...cancelled])("if its process dies after the commit, %s", ([, pay, act]) =>
-    Effect.gen(function* () {
-      const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
-        const memory = new MemoryDatabase()
-        const process = keepUp(memory, Layer.provide(Durable.layer(transferOf(pay)), database))
-        const client = Layer.provide(Durable.client(Transfer), Layer.succeed(Durable.Journal, make(memory)))
-        yield* Effect.forkScoped(
-          Effect.provide(Effect.andThen(Durable.start(Transfer, undefined, { id }), act), client)
-        )
-        yield* Effect.scoped(Effect.andThen(process, Effect.sleep("5 seconds")))
-        yield* Effect.delay(process, "1 hour")
+  it.effect.each([...cases.slice(0, -1), ...cancelled])(
+    "despite a crash after the commit, the debit is refunded exactly once %s",
+    ([, pay, act]) =>
+      Effect.gen(function* () {
+        const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
+          const memory = new MemoryDatabase()
+          const process = keepUp(memory, Layer.provide(Durable.layer(transferOf(pay)), database))
+          const client = Layer.provide(Durable.client(Transfer), Layer.succeed(Durable.Journal, make(memory)))
+          yield* Effect.forkScoped(
+            Effect.provide(Effect.andThen(Durable.start(Transfer, undefined, { id }), act), client)
+          )
+          yield* Effect.scoped(Effect.andThen(process, Effect.sleep("5 seconds")))
+          yield* Effect.delay(process, "1 hour")
+        })
+        assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
       })
-      assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
-    })
   )
 })
 
-describe.each(durableHosts)("in %s", (host) => {
-  it.effect("each item is credited once, also if its compensation times out, and changes the store once", () =>
-    Effect.gen(function* () {
-      const Debit = Transfer.forEach(
-        "Debit",
-        () => [1, 2, 3],
-        ({ item }) => item
-      )
-        .journal(Schema.Int)
-        .compensate(
-          Durable.once(function* ({ store }) {
-            yield* store.update("credits", (count) => count + 1)
-            yield* book(yield* store.get("credits"))
-          }),
-          { timeout: "10 seconds", retry: { times: 1 } }
+describe.each(durableHosts)("`Durable.once` in a compensation, running in %s", (host) => {
+  it.effect(
+    "each item's compensation writes its SQL and updates the store only once, even if it times out and is retried",
+    () =>
+      Effect.gen(function* () {
+        const Debit = Transfer.forEach(
+          "Debit",
+          () => [1, 2, 3],
+          ({ item }) => item
         )
-        .join(Join.all, ({ results, to }) => (results.length > 0 ? to.Send() : to.Stopped()))
-      const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
-        const journal = yield* serve(host, Layer.provide(Durable.layer(transferOf(Debit)), database))
-        const outcome = yield* Effect.provide(Transfer.run(), Layer.provide(Durable.client(Transfer), journal))
-        assert.strictEqual(outcome._tag, "Refused")
+          .journal(Schema.Int)
+          .compensate(
+            Durable.once(function* ({ store }) {
+              yield* store.update("credits", (count) => count + 1)
+              yield* book(yield* store.get("credits"))
+            }),
+            { timeout: "10 seconds", retry: { times: 1 } }
+          )
+          .join(Join.all, ({ results, to }) => (results.length > 0 ? to.Send() : to.Stopped()))
+        const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
+          const journal = yield* serve(host, Layer.provide(Durable.layer(transferOf(Debit)), database))
+          const outcome = yield* Effect.provide(Transfer.run(), Layer.provide(Durable.client(Transfer), journal))
+          assert.strictEqual(outcome._tag, "Refused")
+        })
+        assert.deepStrictEqual(yield* ledgerAfter(scenario), [1, 2, 3])
       })
-      assert.deepStrictEqual(yield* ledgerAfter(scenario), [1, 2, 3])
-    })
   )
 })
 
-it.effect("a child in memory that is called again credits each of its debits", () =>
+it.effect("an in-memory child that is rolled back and called again makes a new debit, and refunds each debit", () =>
   Effect.gen(function* () {
     class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
     const again = () => Effect.fail("again")

@@ -1,4 +1,4 @@
-/** What a function of `Durable.once` leaves if its SQL is not written. */
+/** What happens to the store when the SQL of a `Durable.once` function is rolled back or skipped. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { SqlClient } from "effect/sql"
@@ -23,7 +23,7 @@ type Context = Pick<Workflow.Context<typeof Bill, "Book">, "store" | "to">
 const insert = (cents: number) =>
   Effect.asVoid(SqlClient.SqlClient.use((sql) => sql`insert into ledger values (${cents})`))
 
-/** Books an amount in the ledger and in the store. The first call continues with `trouble`. */
+/** Adds an amount to the ledger and to the store. The first call then runs `trouble`. */
 const book = (cents: number, trouble: Effect.Effect<void, unknown> = Effect.void) => {
   let calls = 0
   return Durable.once(function* ({ store, to }: Context) {
@@ -34,7 +34,7 @@ const book = (cents: number, trouble: Effect.Effect<void, unknown> = Effect.void
   })
 }
 
-describe.each(["memory", "a journal"])("in %s", (where) => {
+describe.each(["memory", "a journal"])("`Durable.once`, with the run kept in %s", (where) => {
   const play = Effect.fnUntraced(function* (Book: Handler<typeof Bill, "Book", "Sum", unknown, SqlClient.SqlClient>) {
     const Sum = Bill.task("Sum", ({ store, to }) => Effect.map(store.get("total"), to.Summed))
     const bill = Bill.implement({ Book, Sum })
@@ -55,13 +55,13 @@ describe.each(["memory", "a journal"])("in %s", (where) => {
   it.effect.each([
     ["fails", Effect.fail("deadlock")],
     ["times out", Effect.never]
-  ] as const)("the store is rolled back with the SQL if the function %s", ([, trouble]) =>
+  ] as const)("store changes are rolled back together with the SQL if the function %s", ([, trouble]) =>
     Effect.map(play(Bill.task("Book", book(100, trouble)).timeout("1 minute").retry({ times: 1 })), (result) =>
       expect(result).toEqual({ total: 100, lines: [100], log: [] })
     )
   )
 
-  it.effect("the store is rolled back with the SQL if a compensation times out", () => {
+  it.effect("store changes are rolled back together with the SQL if a compensation times out", () => {
     let calls = 0
     const credit = Durable.once(function* ({ store }: Pick<Context, "store">) {
       yield* insert(yield* store.update("total", (total) => total - 100))
@@ -71,7 +71,7 @@ describe.each(["memory", "a journal"])("in %s", (where) => {
     return Effect.map(play(Book), ({ lines }) => expect(lines).toEqual([100, 0]))
   })
 
-  it.effect("the change of a handler beside it stays", () => {
+  it.effect("a concurrent timer handler's store change survives when the `once` transaction is rolled back", () => {
     const Book = Bill.task("Book", book(100, Effect.never))
       .timeout("1 minute")
       .retry({ times: 1 })
@@ -87,7 +87,7 @@ describe.each(["memory", "a journal"])("in %s", (where) => {
     )
   })
 
-  it.effect("a handler with two functions dies, instead of skipping one", () =>
+  it.effect("a handler that calls two different `once` functions dies instead of silently skipping the second", () =>
     Effect.gen(function* () {
       const made = Bill.task("Book", (context) => Effect.andThen(book(1)(context), book(2)(context)))
       const inline = Bill.task("Book", function* (context) {
@@ -99,27 +99,33 @@ describe.each(["memory", "a journal"])("in %s", (where) => {
     })
   )
 
-  it.effect("a handler that repeats itself may choose another function", () => {
-    const ways = [book(1), book(2)]
-    const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
-    const Book = Bill.task("Book", (context) =>
-      Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
-    )
-    return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
-  })
+  it.effect(
+    "a handler that retries itself and picks another `once` function gets the first result, without a warning or more SQL",
+    () => {
+      const ways = [book(1), book(2)]
+      const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
+      const Book = Bill.task("Book", (context) =>
+        Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
+      )
+      return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
+    }
+  )
 
-  it.effect("a second function under one key is not skipped in silence", () => {
-    const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context))).compensate({
-      Sum: (context) =>
-        Effect.forEach([-1, -2], (cents) => Durable.once(() => insert(cents))(context), { discard: true })
-    })
-    const warning = expect.stringContaining("has not written the SQL")
-    return Effect.map(play(Book), (result) =>
-      expect(result).toEqual({ total: 1, lines: [1, -1], log: [warning, warning] })
-    )
-  })
+  it.effect(
+    "a warning is logged when a second `once` function is skipped because its key has already been used",
+    () => {
+      const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context))).compensate({
+        Sum: (context) =>
+          Effect.forEach([-1, -2], (cents) => Durable.once(() => insert(cents))(context), { discard: true })
+      })
+      const warning = expect.stringContaining("has not written the SQL")
+      return Effect.map(play(Book), (result) =>
+        expect(result).toEqual({ total: 1, lines: [1, -1], log: [warning, warning] })
+      )
+    }
+  )
 
-  it.effect("a function that each attempt makes anew is no second one", () => {
+  it.effect("a `once` function that is recreated on each attempt writes its SQL once, without a warning", () => {
     let attempts = 0
     const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
     const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })

@@ -1,4 +1,4 @@
-/** `Durable.once` when other steps come between its transaction and its repetition. */
+/** `Durable.once` when other work happens between its transaction and the repetition of its step. */
 import { assert, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Latch, Layer, Schema, Scope } from "effect"
 import { SqlClient } from "effect/sql"
@@ -21,14 +21,14 @@ const withLedger = <A, E, R>(test: Effect.Effect<A, E, R>) =>
     Effect.provide(Layer.unwrap(Effect.map(newFile, (filename) => SqliteJournal.sqlClient({ filename }))))
   )
 
-/** Returns an Effect that stops until the test lets it continue. */
+/** Returns an Effect, `halt`, that blocks until the test runs `resume`. */
 const newHalt = () => {
   const [reached, left] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
   return { halt: Effect.andThen(reached.open, left.await), reached: reached.await, resume: left.open }
 }
 
 const layerOf = (journal: Journal) => Layer.succeed(Durable.Journal, journal)
-const atOnce = { shutdownTimeout: 0 }
+const immediateShutdown = { shutdownTimeout: 0 }
 
 class Till extends Workflow.define("Till")
   .signal("Add", Schema.Int, { reply: Schema.Int })
@@ -51,24 +51,29 @@ const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work"
     stay
   )
 
-it.live("a function beside the work leaves one row, where fd202bc2 looks for it", () =>
-  Effect.gen(function* () {
-    let key = ""
-    const Work = endless.on({
-      Add: (context) => {
-        key = context.run.idempotencyKey
-        return Effect.orDie(Durable.once(add)(context))
-      }
-    })
-    const live = Layer.provide(
-      Durable.layer(Till.implement({ Work, Count }), atOnce),
-      layerOf(make(new MemoryDatabase()))
-    )
-    const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
-    yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
-    const [origin] = key.split("/signal/")
-    assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [`${origin} beside`, key])
-  }).pipe(withLedger)
+it.live(
+  "signal handlers that run concurrently with a task share one `sluice_once` row, under the name that 0.2.0 expects",
+  () =>
+    Effect.gen(function* () {
+      let key = ""
+      const Work = endless.on({
+        Add: (context) => {
+          key = context.run.idempotencyKey
+          return Effect.orDie(Durable.once(add)(context))
+        }
+      })
+      const live = Layer.provide(
+        Durable.layer(Till.implement({ Work, Count }), immediateShutdown),
+        layerOf(make(new MemoryDatabase()))
+      )
+      const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
+      yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
+      const [origin] = key.split("/signal/")
+      assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [
+        `${origin} beside`,
+        key
+      ])
+    }).pipe(withLedger)
 )
 
 class Inner extends Workflow.define("Inner")
@@ -83,95 +88,103 @@ const inner = Inner.implement({
   B: (context) => Effect.orDie(Durable.once(() => Effect.as(book("b"), context.to.Done()))(context))
 })
 
-it.effect("a caller in memory that repeats a durable callee finds the rows of that one's callee in memory", () =>
-  Effect.gen(function* () {
-    const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
-    const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
-    // Another `once` deletes the rows that nothing needs.
-    const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
-    const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
-    const root = Root.implement({
-      Call: Root.task(
-        "Call",
-        Workflow.call(Outer, () => undefined, {
-          Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
-        })
-      ).retry({ times: 1 })
-    })
-    const callees = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
-    yield* Effect.provide(root.run(), callees)
-    assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
-  }).pipe(withLedger)
-)
-
-it.effect.each(["a retry", "a restart"])("a callee in memory that %s repeats writes its SQL once", (how) =>
-  Effect.gen(function* () {
-    const outer = (after: Effect.Effect<unknown, string>) =>
-      Outer.implement({
-        Call: Outer.task(
+it.effect(
+  "an in-memory grandchild does not repeat its SQL when an in-memory parent retries the durable child between them",
+  () =>
+    Effect.gen(function* () {
+      const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
+      const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
+      // Running another `once` function deletes the rows that are no longer needed.
+      const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
+      const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
+      const root = Root.implement({
+        Call: Root.task(
           "Call",
-          Workflow.call(Inner, () => undefined, { Done: ({ to }) => Effect.as(after, to.Done()) })
-        )
-          .retry({ times: 1 })
-          .catch(Effect.die)
+          Workflow.call(Outer, () => undefined, {
+            Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
+          })
+        ).retry({ times: 1 })
       })
-    if (how === "a retry") {
-      let calls = 0
-      yield* outer(Effect.suspend(() => (++calls === 1 ? Effect.fail("lost") : Effect.void))).run()
-    } else {
-      const memory = new MemoryDatabase()
-      const { halt, reached } = newHalt()
-      const run = (after: Effect.Effect<unknown>) =>
-        Effect.provide(
-          Outer.run(undefined, { id: "o" }),
-          Layer.provide(Durable.layer(outer(after), atOnce), layerOf(make(memory)))
-        )
-      yield* Effect.raceFirst(run(halt), reached)
-      yield* run(Effect.void)
-    }
-    assert.deepStrictEqual(yield* booked, ["a", "b"])
-    // Only the row of this run stays.
-    yield* TestClock.adjust("1 second")
-    yield* inner.run()
-    assert.deepStrictEqual(yield* column("select count(*) from sluice_once"), [1])
-  }).pipe(Effect.provide(Workflow.layer(inner)), withLedger)
+      const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
+      yield* Effect.provide(root.run(), children)
+      assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
+    }).pipe(withLedger)
 )
 
-it.effect.each(["beside the work", "of a wait"])("a frozen process does not repeat a time %s", (where) =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    const [frozen, second, ended] = [newHalt(), newHalt(), Latch.makeUnsafe()]
-    const process = (journal: Journal, before: Effect.Effect<unknown>) => {
-      const keys = new Set<string>()
-      const state = where === "of a wait" ? Till.wait("Work", { Add: add }) : endless
-      // Both kinds of state have this method.
-      const Work = (state as typeof endless).after(0, (context) => {
-        const { size } = keys.add(context.run.idempotencyKey)
-        const tick = Durable.once(() => Effect.as(book(`tick ${size}`), context.stay.after(0)))
-        return before.pipe(
-          Effect.andThen(Effect.orDie(tick(context))),
-          Effect.tap(size === 3 ? second.halt : Effect.void)
+it.effect.each(["a retry", "a restart"])(
+  "an in-memory child that is repeated after %s writes its SQL only once",
+  (how) =>
+    Effect.gen(function* () {
+      const outer = (after: Effect.Effect<unknown, string>) =>
+        Outer.implement({
+          Call: Outer.task(
+            "Call",
+            Workflow.call(Inner, () => undefined, { Done: ({ to }) => Effect.as(after, to.Done()) })
+          )
+            .retry({ times: 1 })
+            .catch(Effect.die)
+        })
+      if (how === "a retry") {
+        let calls = 0
+        yield* outer(Effect.suspend(() => (++calls === 1 ? Effect.fail("lost") : Effect.void))).run()
+      } else {
+        const memory = new MemoryDatabase()
+        const { halt, reached } = newHalt()
+        const run = (after: Effect.Effect<unknown>) =>
+          Effect.provide(
+            Outer.run(undefined, { id: "o" }),
+            Layer.provide(Durable.layer(outer(after), immediateShutdown), layerOf(make(memory)))
+          )
+        yield* Effect.raceFirst(run(halt), reached)
+        yield* run(Effect.void)
+      }
+      assert.deepStrictEqual(yield* booked, ["a", "b"])
+      // The old rows are deleted, so only the row of this new run remains.
+      yield* TestClock.adjust("1 second")
+      yield* inner.run()
+      assert.deepStrictEqual(yield* column("select count(*) from sluice_once"), [1])
+    }).pipe(Effect.provide(Workflow.layer(inner)), withLedger)
+)
+
+it.effect.each(["beside the work", "of a wait"])(
+  "a frozen process that resumes does not repeat the SQL of a timer handler (%s)",
+  (where) =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const [frozen, second, ended] = [newHalt(), newHalt(), Latch.makeUnsafe()]
+      const process = (journal: Journal, before: Effect.Effect<unknown>) => {
+        const keys = new Set<string>()
+        const state = where === "of a wait" ? Till.wait("Work", { Add: add }) : endless
+        // The cast is sound because tasks and waits both have `after`.
+        const Work = (state as typeof endless).after(0, (context) => {
+          const { size } = keys.add(context.run.idempotencyKey)
+          const tick = Durable.once(() => Effect.as(book(`tick ${size}`), context.stay.after(0)))
+          return before.pipe(
+            Effect.andThen(Effect.orDie(tick(context))),
+            Effect.tap(size === 3 ? second.halt : Effect.void)
+          )
+        })
+        return Layer.build(
+          Layer.provide(Durable.layer(Till.implement({ Work, Count }), immediateShutdown), layerOf(journal))
         )
-      })
-      return Layer.build(Layer.provide(Durable.layer(Till.implement({ Work, Count }), atOnce), layerOf(journal)))
-    }
-    const [journal, lease] = [make(memory), yield* Scope.make()]
-    let isFrozen = false
-    // The process does not notice that its lease has ended.
-    const own: Journal["own"] = (changed) => Scope.provide(journal.own(changed), lease)
-    const commit: Journal["commit"] = (change) => (isFrozen ? Effect.as(ended.open, "Lost") : journal.commit(change))
-    const first = yield* process({ ...journal, own, commit }, frozen.halt)
-    yield* Effect.provide(Durable.start(Till, undefined), first)
-    yield* frozen.reached
-    isFrozen = true
-    yield* Scope.close(lease, Exit.void)
-    yield* process(make(memory), Effect.void)
-    yield* second.reached
-    yield* frozen.resume
-    yield* ended.await
-    assert.deepStrictEqual(yield* booked, ["tick 1", "tick 2", "tick 3"])
-    assert.notInclude((yield* column("select visit from sluice_once")).join(), ".2")
-  }).pipe(withLedger)
+      }
+      const [journal, lease] = [make(memory), yield* Scope.make()]
+      let isFrozen = false
+      // The process does not notice that its lease has ended.
+      const own: Journal["own"] = (changed) => Scope.provide(journal.own(changed), lease)
+      const commit: Journal["commit"] = (change) => (isFrozen ? Effect.as(ended.open, "Lost") : journal.commit(change))
+      const first = yield* process({ ...journal, own, commit }, frozen.halt)
+      yield* Effect.provide(Durable.start(Till, undefined), first)
+      yield* frozen.reached
+      isFrozen = true
+      yield* Scope.close(lease, Exit.void)
+      yield* process(make(memory), Effect.void)
+      yield* second.reached
+      yield* frozen.resume
+      yield* ended.await
+      assert.deepStrictEqual(yield* booked, ["tick 1", "tick 2", "tick 3"])
+      assert.notInclude((yield* column("select visit from sluice_once")).join(), ".2")
+    }).pipe(withLedger)
 )
 
 class Desk extends Workflow.define("Desk")
@@ -182,40 +195,42 @@ class Desk extends Workflow.define("Desk")
   .exit("Closed")
   .start("Open") {}
 
-it.live.each(["in memory", "durable"])("a signal that is put back finds its row after another `once`: %s", (how) =>
-  Effect.gen(function* () {
-    const pay = Durable.once(({ signal, to }: Workflow.SignalContext<typeof Desk, "Again", "Pay">) =>
-      Effect.as(book(`pay ${signal}`), to.Closed())
-    )
-    const desk = Desk.implement({
-      // The first signal of a wait has the key of its visit.
-      Open: Desk.wait("Open", {
-        Pay: (context) =>
-          context.signal === 0
-            ? context.stay()
-            : Durable.once(() => Effect.as(book("pay 5"), context.to.Closed()))(context).pipe(
-                Effect.tap(Effect.fail("lost"))
-              )
-      }).catch(({ to }) => to.Note()),
-      Note: (context) => Effect.orDie(Durable.once(() => Effect.as(book("note"), context.to.Again()))(context)),
-      Again: Desk.task("Again", () => Effect.never).on({ Pay: (context) => Effect.orDie(pay(context)) })
-    })
-    if (how === "in memory") {
-      const run = yield* desk.fork(undefined, { id: "d" })
-      for (const sum of [0, 5]) yield* desk.signal("d", "Pay", sum)
-      yield* Fiber.join(run.fiber)
-    } else
-      yield* Effect.gen(function* () {
-        const id = yield* Durable.start(Desk, undefined)
-        for (const sum of [0, 5]) yield* Desk.signal(id, "Pay", sum)
-        yield* Durable.wait(Desk, id)
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(desk), layerOf(make(new MemoryDatabase())))))
-    assert.deepStrictEqual(yield* booked, ["note", "pay 5"])
-  }).pipe(withLedger)
+it.live.each(["in memory", "durable"])(
+  "a signal that is redelivered in a later state does not repeat its SQL, even after another `once` step (%s)",
+  (how) =>
+    Effect.gen(function* () {
+      const pay = Durable.once(({ signal, to }: Workflow.SignalContext<typeof Desk, "Again", "Pay">) =>
+        Effect.as(book(`pay ${signal}`), to.Closed())
+      )
+      const desk = Desk.implement({
+        // The first signal of a wait uses the step's own key, so the test starts with a signal that does nothing.
+        Open: Desk.wait("Open", {
+          Pay: (context) =>
+            context.signal === 0
+              ? context.stay()
+              : Durable.once(() => Effect.as(book("pay 5"), context.to.Closed()))(context).pipe(
+                  Effect.tap(Effect.fail("lost"))
+                )
+        }).catch(({ to }) => to.Note()),
+        Note: (context) => Effect.orDie(Durable.once(() => Effect.as(book("note"), context.to.Again()))(context)),
+        Again: Desk.task("Again", () => Effect.never).on({ Pay: (context) => Effect.orDie(pay(context)) })
+      })
+      if (how === "in memory") {
+        const run = yield* desk.fork(undefined, { id: "d" })
+        for (const sum of [0, 5]) yield* desk.signal("d", "Pay", sum)
+        yield* Fiber.join(run.fiber)
+      } else
+        yield* Effect.gen(function* () {
+          const id = yield* Durable.start(Desk, undefined)
+          for (const sum of [0, 5]) yield* Desk.signal(id, "Pay", sum)
+          yield* Durable.wait(Desk, id)
+        }).pipe(Effect.provide(Layer.provide(Durable.layer(desk), layerOf(make(new MemoryDatabase())))))
+      assert.deepStrictEqual(yield* booked, ["note", "pay 5"])
+    }).pipe(withLedger)
 )
 
 it.live.each(["during the commit", "before the repetition", "during a transaction that is repeated"])(
-  "the work keeps what a function has added to the store %s",
+  "a `once` task does not overwrite a store change that a signal handler makes %s",
   (when) => {
     const memory = new MemoryDatabase()
     type Hooks = Partial<Record<"before" | "check" | "after", Effect.Effect<unknown, Durable.JournalUnavailable>>>
@@ -227,7 +242,7 @@ it.live.each(["during the commit", "before the repetition", "during a transactio
           Effect.flatMap(Effect.serviceOption(sql.transactionService), ({ _tag }) =>
             Effect.andThen(_tag === "Some" ? check : Effect.void, journal.find(...run))
           )
-        // A process that dies writes nothing at its end.
+        // A crashed process writes nothing on its way out.
         const commit: Journal["commit"] = (change) => (isDead ? Effect.succeed("Lost") : journal.commit(change))
         const die = Effect.sync(() => {
           isDead = after !== Effect.void
@@ -235,7 +250,7 @@ it.live.each(["during the commit", "before the repetition", "during a transactio
         const Work = Till.task("Work", (context) =>
           before.pipe(Effect.andThen(work(context)), Effect.tap(die), Effect.tap(after), Effect.orDie)
         ).on({ Add: add })
-        const live = Durable.layer(Till.implement({ Work, Count }), atOnce)
+        const live = Durable.layer(Till.implement({ Work, Count }), immediateShutdown)
         return Layer.build(Layer.provide(live, layerOf({ ...journal, find, commit })))
       })
     return Effect.gen(function* () {
@@ -257,7 +272,7 @@ it.live.each(["during the commit", "before the repetition", "during a transactio
   }
 )
 
-it.live("a second attempt in memory keeps what a function has added to the store", () =>
+it.live("a retried `once` task in memory does not overwrite a store change that a signal handler made in between", () =>
   Effect.gen(function* () {
     const { halt, reached, resume } = newHalt()
     const Work = Till.task("Work", (context) =>
@@ -272,13 +287,16 @@ it.live("a second attempt in memory keeps what a function has added to the store
   }).pipe(withLedger)
 )
 
-it.effect.each([1, undefined])("a branch with the result %s is told why it cannot use `once`", (result) =>
-  Effect.gen(function* () {
-    const Call = Outer.split("Call", { a: Durable.once(() => Effect.as(book("a"), result)) }).join(Join.all, ({ to }) =>
-      to.Done()
-    )
-    const cause = yield* Effect.flip(Effect.sandbox(Outer.implement({ Call }).run()))
-    assert.match(Cause.pretty(cause), /State 'Call' .* has returned no transition.*let the branch call a workflow/)
-    assert.deepStrictEqual(yield* booked, [])
-  }).pipe(withLedger)
+it.effect.each([1, undefined])(
+  "a branch that uses `Durable.once` and returns %s writes no SQL, and gets an error that suggests a child workflow",
+  (result) =>
+    Effect.gen(function* () {
+      const Call = Outer.split("Call", { a: Durable.once(() => Effect.as(book("a"), result)) }).join(
+        Join.all,
+        ({ to }) => to.Done()
+      )
+      const cause = yield* Effect.flip(Effect.sandbox(Outer.implement({ Call }).run()))
+      assert.match(Cause.pretty(cause), /State 'Call' .* has returned no transition.*let the branch call a workflow/)
+      assert.deepStrictEqual(yield* booked, [])
+    }).pipe(withLedger)
 )

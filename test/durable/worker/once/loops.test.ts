@@ -1,4 +1,4 @@
-/** A state that goes to itself with `Durable.once`: each visit writes its rows once, also across a restart. */
+/** A state that loops to itself with `Durable.once` writes its rows once per iteration, even across a restart. */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -14,7 +14,7 @@ class Import extends Workflow.define("Import")
   .exit("Copied")
   .start("Copy") {}
 
-/** Returns a process that copies five pages. It runs `afterRow` in the transaction of each page. */
+/** Returns the Layer of a process that copies five pages. It runs `afterRow` inside each page's transaction. */
 const live = (filename: string, afterRow: (page: number) => Effect.Effect<void>) => {
   const Copy = Import.task(
     "Copy",
@@ -36,21 +36,23 @@ const folder = Effect.acquireRelease(
   (folder) => Effect.sync(() => rmSync(folder, { recursive: true }))
 )
 
-it.live("an import whose process stops within a page has every page once", () =>
-  Effect.gen(function* () {
-    const filename = join(yield* folder, "pages.db")
-    const reached = yield* Deferred.make<void>()
-    const hang = Effect.andThen(Deferred.succeed(reached, undefined), Effect.never)
-    yield* Effect.gen(function* () {
-      yield* SqlClient.SqlClient.use((sql) => sql`create table pages (page integer)`)
-      yield* Durable.start(Import, 1, { id: "pages" })
-      yield* Deferred.await(reached)
-    }).pipe(Effect.provide(live(filename, (page) => (page === 3 ? hang : Effect.void))))
+it.live(
+  "a looping import writes each page exactly once, even if its process stops in the middle of a transaction",
+  () =>
+    Effect.gen(function* () {
+      const filename = join(yield* folder, "pages.db")
+      const reached = yield* Deferred.make<void>()
+      const hang = Effect.andThen(Deferred.succeed(reached, undefined), Effect.never)
+      yield* Effect.gen(function* () {
+        yield* SqlClient.SqlClient.use((sql) => sql`create table pages (page integer)`)
+        yield* Durable.start(Import, 1, { id: "pages" })
+        yield* Deferred.await(reached)
+      }).pipe(Effect.provide(live(filename, (page) => (page === 3 ? hang : Effect.void))))
 
-    const rows = yield* Effect.gen(function* () {
-      expect(yield* Durable.wait(Import, "pages")).toMatchObject({ _tag: "Copied" })
-      return yield* SqlClient.SqlClient.use((sql) => sql<{ page: number }>`select page from pages order by rowid`)
-    }).pipe(Effect.provide(live(filename, () => Effect.void)))
-    expect(rows.map(({ page }) => page)).toEqual([1, 2, 3, 4, 5])
-  })
+      const rows = yield* Effect.gen(function* () {
+        expect(yield* Durable.wait(Import, "pages")).toMatchObject({ _tag: "Copied" })
+        return yield* SqlClient.SqlClient.use((sql) => sql<{ page: number }>`select page from pages order by rowid`)
+      }).pipe(Effect.provide(live(filename, () => Effect.void)))
+      expect(rows.map(({ page }) => page)).toEqual([1, 2, 3, 4, 5])
+    })
 )

@@ -1,4 +1,7 @@
-/** A debit that `Durable.once` has committed before a crash is not lost when a migration moves its run. */
+/**
+ * A debit that `Durable.once` committed just before a crash is not forgotten when a migration moves the run to another
+ * state.
+ */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -32,7 +35,9 @@ const balance = SqlClient.SqlClient.use((sql) =>
 
 const later = Effect.andThen(minute, Durable.get(V2, "o"))
 
-/** Leaves a run in `Debit`, whose process has died before or after the commit. Returns the next release. */
+/**
+ * Leaves a run in `Debit` by crashing its process before or after the commit. Returns the Layer of the next release.
+ */
 const crash = Effect.fnUntraced(function* (office: Office, hasCommitted: boolean, place: "Open" | "Done") {
   const sql = yield* SqlClient.SqlClient
   yield* sql`create table entries (amount integer)`
@@ -61,19 +66,25 @@ const database = Effect.provide(
   Layer.unwrap(Effect.map(folder, (path) => SqliteJournal.sqlClient({ filename: join(path, "books.db") })))
 )
 
-it.effect("blocks the way to an exit, and a cancellation undoes it", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const second = yield* crash(office, true, "Done")
-    assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
-    yield* office.process(second, Durable.cancel(V2, "o"))
-    assert.strictEqual(yield* balance, 0)
-  }).pipe(database)
+it.effect(
+  "a migration to an exit blocks a run whose `once` debit has committed, and cancelling the run refunds the debit",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const second = yield* crash(office, true, "Done")
+      assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
+      yield* office.process(second, Durable.cancel(V2, "o"))
+      assert.strictEqual(yield* balance, 0)
+    }).pipe(database)
 )
 
 it.effect.each([
-  ["a state that needs no key undoes it", true, "Open"],
-  ["a run without a commit ends at the exit", false, "Done"]
+  [
+    "a migration to a state that uses no idempotency key refunds a `once` debit that committed before a crash",
+    true,
+    "Open"
+  ],
+  ["a migration to an exit completes the run if its `once` debit had not committed before the crash", false, "Done"]
 ] as const)("%s", ([, hasCommitted, place]) =>
   Effect.gen(function* () {
     const office = new Office()

@@ -1,4 +1,4 @@
-/** `Durable.once` beside other functions, and in the steps that a retry repeats. */
+/** `Durable.once` in handlers that run concurrently, and in steps that `Durable.retry` repeats. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Logger, Schema } from "effect"
 import { SqlClient } from "effect/sql"
@@ -35,40 +35,46 @@ const pay = Durable.once(function* ({ store, to }: Workflow.Context<typeof Order
   return to.Ship(yield* store.update("sum", (sum) => sum + 1))
 })
 
-it.live("the work and the functions beside it write their SQL and their changes once across a restart", () => {
-  const memory = new MemoryDatabase()
-  const journal = () => Layer.succeed(Durable.Journal, make(memory))
-  const add = Durable.once(function* ({ signal, stay, store }: Workflow.SignalContext<typeof Order, "Pay", "Add">) {
-    yield* book(`add ${signal}`)
-    return stay(yield* store.update("sum", (sum) => sum + signal))
-  })
-  const process = (after: Effect.Effect<unknown>) => {
-    const order = Order.implement({
-      Reserve: ({ to }) => to.Pay(),
-      Pay: Order.task("Pay", (context) => Effect.tap(Effect.orDie(pay(context)), after)).on({
-        Add: (context) => Effect.orDie(add(context))
-      }),
-      Ship: ({ store, to }) => Effect.map(store.get("sum"), (sum) => to.Done(sum))
+it.live(
+  "a task and its concurrent signal handlers each apply their SQL and store changes only once across a restart",
+  () => {
+    const memory = new MemoryDatabase()
+    const journal = () => Layer.succeed(Durable.Journal, make(memory))
+    const add = Durable.once(function* ({ signal, stay, store }: Workflow.SignalContext<typeof Order, "Pay", "Add">) {
+      yield* book(`add ${signal}`)
+      return stay(yield* store.update("sum", (sum) => sum + signal))
     })
-    return Layer.build(Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journal()))
-  }
-  return Effect.gen(function* () {
-    const paid = Latch.makeUnsafe()
-    const id = yield* Durable.start(Order, undefined)
-    yield* Effect.scoped(
-      Effect.gen(function* () {
-        yield* process(Effect.andThen(paid.open, Effect.never))
-        yield* paid.await
-        for (const sum of [10, 100]) yield* Order.signal(id, "Add", sum)
+    const process = (after: Effect.Effect<unknown>) => {
+      const order = Order.implement({
+        Reserve: ({ to }) => to.Pay(),
+        Pay: Order.task("Pay", (context) => Effect.tap(Effect.orDie(pay(context)), after)).on({
+          Add: (context) => Effect.orDie(add(context))
+        }),
+        Ship: ({ store, to }) => Effect.map(store.get("sum"), (sum) => to.Done(sum))
       })
-    )
-    yield* process(Effect.void)
-    assert.deepStrictEqual(yield* Durable.wait(Order, id), { _tag: "Done", payload: 111 })
-    assert.deepStrictEqual(yield* booked, ["add 10", "add 100", "pay"])
-  }).pipe(Effect.provide(Layer.provide(Durable.client(Order), journal())), withLedger)
-})
+      return Layer.build(Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journal()))
+    }
+    return Effect.gen(function* () {
+      const paid = Latch.makeUnsafe()
+      const id = yield* Durable.start(Order, undefined)
+      yield* Effect.scoped(
+        Effect.gen(function* () {
+          yield* process(Effect.andThen(paid.open, Effect.never))
+          yield* paid.await
+          for (const sum of [10, 100]) yield* Order.signal(id, "Add", sum)
+        })
+      )
+      yield* process(Effect.void)
+      assert.deepStrictEqual(yield* Durable.wait(Order, id), { _tag: "Done", payload: 111 })
+      assert.deepStrictEqual(yield* booked, ["add 10", "add 100", "pay"])
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Order), journal())), withLedger)
+  }
+)
 
-/** Executes an order that fails twice after the SQL of its last step, and retries it. Returns the warnings. */
+/**
+ * Runs an order that fails twice after the SQL of its last step, and retries it each time. Returns the warnings about
+ * `Durable.once`.
+ */
 const retried = (journal: Journal, isPaymentUndone = false) => {
   const warnings: Array<string> = []
   let tries = 0
@@ -102,9 +108,11 @@ const retried = (journal: Journal, isPaymentUndone = false) => {
 it.live.each([
   [false, ["pay", "reserve", "reserve", "reserve", "ship"]],
   [true, ["pay", "pay", "pay", "reserve", "reserve", "reserve", "ship"]]
-] as const)("a retry repeats only the SQL that was undone (the payment: %s)", ([isUndone, rows]) =>
-  Effect.gen(function* () {
-    assert.deepStrictEqual(yield* retried(make(new MemoryDatabase()), isUndone), [])
-    assert.deepStrictEqual(yield* booked, [...rows])
-  }).pipe(withLedger)
+] as const)(
+  "`Durable.retry` repeats the SQL of compensated steps only (the payment has a compensation: %s)",
+  ([isUndone, rows]) =>
+    Effect.gen(function* () {
+      assert.deepStrictEqual(yield* retried(make(new MemoryDatabase()), isUndone), [])
+      assert.deepStrictEqual(yield* booked, [...rows])
+    }).pipe(withLedger)
 )

@@ -1,4 +1,7 @@
-/** Rows of `Durable.once`: when they are deleted, and that the SQL of a step is written once nevertheless. */
+/**
+ * `Durable.once` records each transaction in the table `sluice_once`. These tests check when those rows are deleted,
+ * and that a step's SQL is still written only once.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Latch, Layer, Schema, Scope } from "effect"
 import { SqlClient } from "effect/sql"
@@ -18,14 +21,17 @@ class Booking extends Workflow.define("Booking")
   .start("Book") {}
 
 interface Process {
-  /** Effect within the transaction, before the SQL of the step. */
+  /** Runs inside the transaction, before the step's SQL. */
   readonly before?: Effect.Effect<unknown>
-  /** Returns an Effect between the transaction and the transition. */
+  /** Returns an Effect that runs between the commit and the transition. */
   readonly after?: (cents: number) => Effect.Effect<unknown>
   readonly journal?: Journal
 }
 
-/** Starts a process that books sums, and returns its function for that. A run ends with the number of calls that its store has counted. */
+/**
+ * Starts a simulated process, and returns a function that books an amount in a new run. Each run ends with the number
+ * of calls that its store has counted.
+ */
 const begin = ({
   after = () => Effect.void,
   before = Effect.void,
@@ -64,7 +70,7 @@ const inServer = Layer.effect(
   Effect.suspend(() => TestClock.withLive(connect(server().url)))
 )
 
-/** Provides a database with an empty account. */
+/** Provides a database with an empty `account` table. */
 const withAccount =
   (database: Layer.Layer<SqlClient.SqlClient, unknown>) =>
   <A, E, R>(test: Effect.Effect<A, E, R>) =>
@@ -73,17 +79,17 @@ const withAccount =
       column
     ).pipe(Effect.andThen(test), Effect.scoped, Effect.provide(database))
 
-/** Returns an Effect that stops until the test lets it continue. */
+/** Returns an Effect, `halt`, that blocks until the test runs `resume`. */
 const newHalt = () => {
   const [reached, left] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
   return { halt: Effect.andThen(reached.open, left.await), reached: reached.await, resume: left.open }
 }
 
 describe.each([
-  ["a file", inFile],
-  ["a server", inServer]
-] as const)("in %s", (_, database) => {
-  it.effect("a row is deleted after its transition is in the journal, and not before", () =>
+  ["SQLite", inFile],
+  ["PostgreSQL", inServer]
+] as const)("the `sluice_once` table in %s", (_, database) => {
+  it.effect("a step's row is deleted only after the journal has recorded the step's transition", () =>
     Effect.gen(function* () {
       const { halt, reached, resume } = newHalt()
       const book = yield* begin({ after: (cents) => (cents === 1 ? halt : Effect.void) })
@@ -100,74 +106,80 @@ describe.each([
     }).pipe(withAccount(database))
   )
 
-  it.effect.each([3, 495, 3000])("a step that restarts finds its row, with an id of %s characters", (length) =>
-    Effect.gen(function* () {
-      const [memory, id] = [new MemoryDatabase(), "x".repeat(length)]
-      const { halt, reached } = newHalt()
-      yield* Effect.scoped(
-        Effect.flatMap(begin({ after: () => halt, journal: make(memory) }), (book) =>
-          Effect.raceFirst(book(1, id), reached)
+  it.effect.each([3, 495, 3000])(
+    "a step that restarts does not repeat its SQL, with a run id of %s characters",
+    (length) =>
+      Effect.gen(function* () {
+        const [memory, id] = [new MemoryDatabase(), "x".repeat(length)]
+        const { halt, reached } = newHalt()
+        yield* Effect.scoped(
+          Effect.flatMap(begin({ after: () => halt, journal: make(memory) }), (book) =>
+            Effect.raceFirst(book(1, id), reached)
+          )
         )
-      )
-      // Other runs use the same client before the step restarts.
-      const other = yield* begin()
-      for (const cents of [2, 3]) yield* Effect.andThen(TestClock.adjust("1 second"), other(cents))
-      const book = yield* begin({ journal: make(memory) })
-      yield* book(1, id)
-      yield* TestClock.adjust("1 second")
-      yield* book(4)
-      assert.deepStrictEqual(yield* booked, [1, 2, 3, 4])
-      assert.deepStrictEqual(yield* runsWithRows, ["b-4"])
-    }).pipe(withAccount(database))
+        // Other runs use the same client before the step restarts.
+        const other = yield* begin()
+        for (const cents of [2, 3]) yield* Effect.andThen(TestClock.adjust("1 second"), other(cents))
+        const book = yield* begin({ journal: make(memory) })
+        yield* book(1, id)
+        yield* TestClock.adjust("1 second")
+        yield* book(4)
+        assert.deepStrictEqual(yield* booked, [1, 2, 3, 4])
+        assert.deepStrictEqual(yield* runsWithRows, ["b-4"])
+      }).pipe(withAccount(database))
   )
 })
 
-it.effect("a transaction that cannot read the journal is repeated, without its changes to the store", () =>
-  Effect.gen(function* () {
-    const journal = make(new MemoryDatabase())
-    let calls = 0
-    let isAway = false
-    const find: Journal["find"] = (workflow, id) => {
-      if (!isAway) return journal.find(workflow, id)
-      isAway = false
-      return Effect.fail(new Durable.JournalUnavailable({ reason: "away" }))
-    }
-    const before = Effect.sync(() => {
-      isAway = ++calls === 1
-    })
-    const book = yield* begin({ before, journal: { ...journal, find } })
-    assert.strictEqual((yield* book(1)).payload, 1)
-    assert.deepStrictEqual([calls, yield* booked], [2, [1]])
-  }).pipe(withAccount(inFile))
+it.effect(
+  "a `once` transaction that cannot read the journal is retried, and its first store changes are discarded",
+  () =>
+    Effect.gen(function* () {
+      const journal = make(new MemoryDatabase())
+      let calls = 0
+      let isAway = false
+      const find: Journal["find"] = (workflow, id) => {
+        if (!isAway) return journal.find(workflow, id)
+        isAway = false
+        return Effect.fail(new Durable.JournalUnavailable({ reason: "away" }))
+      }
+      const before = Effect.sync(() => {
+        isAway = ++calls === 1
+      })
+      const book = yield* begin({ before, journal: { ...journal, find } })
+      assert.strictEqual((yield* book(1)).payload, 1)
+      assert.deepStrictEqual([calls, yield* booked], [2, [1]])
+    }).pipe(withAccount(inFile))
 )
 
-it.effect.each(["exists", "is deleted"])("a frozen process writes nothing if the row of the next owner %s", (row) =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    const [frozen, next, ended] = [newHalt(), newHalt(), Latch.makeUnsafe()]
-    const journal = make(memory)
-    const lease = yield* Scope.make()
-    // The process does not notice that its lease has ended. Its first write is the end of its step.
-    const own: Journal["own"] = (changed) => Scope.provide(journal.own(changed), lease)
-    const commit: Journal["commit"] = () => Effect.as(ended.open, "Lost")
-    const first = yield* begin({ before: frozen.halt, journal: { ...journal, own, commit } })
-    yield* Effect.forkChild(first(1))
-    yield* frozen.reached
-    yield* Scope.close(lease, Exit.void)
-    const book = yield* begin({ after: () => (row === "exists" ? next.halt : Effect.void), journal: make(memory) })
-    yield* row === "exists" ? next.reached : Effect.andThen(book(1), book(2))
-    assert.deepStrictEqual(yield* runsWithRows, [row === "exists" ? "b-1" : "b-2"])
-    yield* frozen.resume
-    yield* ended.await
-    assert.deepStrictEqual(yield* booked, row === "exists" ? [1] : [1, 2])
-  }).pipe(withAccount(inServer))
+it.effect.each(["exists", "is deleted"])(
+  "a frozen process that resumes after losing its run writes no SQL if the new owner's `sluice_once` row %s",
+  (row) =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const [frozen, next, ended] = [newHalt(), newHalt(), Latch.makeUnsafe()]
+      const journal = make(memory)
+      const lease = yield* Scope.make()
+      // The process does not notice that its lease has expired. Its first journal write comes at the end of its step.
+      const own: Journal["own"] = (changed) => Scope.provide(journal.own(changed), lease)
+      const commit: Journal["commit"] = () => Effect.as(ended.open, "Lost")
+      const first = yield* begin({ before: frozen.halt, journal: { ...journal, own, commit } })
+      yield* Effect.forkChild(first(1))
+      yield* frozen.reached
+      yield* Scope.close(lease, Exit.void)
+      const book = yield* begin({ after: () => (row === "exists" ? next.halt : Effect.void), journal: make(memory) })
+      yield* row === "exists" ? next.reached : Effect.andThen(book(1), book(2))
+      assert.deepStrictEqual(yield* runsWithRows, [row === "exists" ? "b-1" : "b-2"])
+      yield* frozen.resume
+      yield* ended.await
+      assert.deepStrictEqual(yield* booked, row === "exists" ? [1] : [1, 2])
+    }).pipe(withAccount(inServer))
 )
 
-it.effect("a transaction whose journal does not answer is rolled back, and repeated", () =>
+it.effect("a `once` transaction is rolled back and retried if the journal does not respond", () =>
   Effect.gen(function* () {
     const real = make(new MemoryDatabase())
     let transactions = 0
-    // The journal needs the connection of the first transaction.
+    // Simulates a journal that waits for the connection held by the first transaction.
     const find: Journal["find"] = (...run) =>
       Effect.flatMap(Effect.serviceOption(sql.transactionService), (transaction) =>
         transaction._tag === "Some" && transactions === 1 ? Effect.never : real.find(...run)
@@ -179,7 +191,7 @@ it.effect("a transaction whose journal does not answer is rolled back, and repea
   }).pipe(withAccount(inFile))
 )
 
-it.effect("the failure of a function stays a failure if its connection is lost before the rollback", () =>
+it.effect("a `once` function's own error is still reported if its connection is lost before the SQL rollback", () =>
   Effect.gen(function* () {
     const sql = yield* SqlClient.SqlClient
     const cut = Effect.ignore(sql`select pg_terminate_backend(pg_backend_pid())`)
@@ -193,7 +205,7 @@ it.effect("the failure of a function stays a failure if its connection is lost b
 )
 
 it.live.each(["stays", "leaves"])(
-  "a function for a signal that %s writes its SQL once, and gives its reply after a restart",
+  "a `once` signal handler writes its SQL only once and still replies after a restart (the run %s)",
   (how) => {
     class Till extends Workflow.define("Till")
       .signal("Pay", Schema.Int, { reply: Schema.Int })

@@ -1,4 +1,7 @@
-/** A retry goes behind a step with `Durable.once`, whose result is not simply in the journal. */
+/**
+ * Retrying a run from before a `Durable.once` step, in cases where the journal does not hold that step's earlier result
+ * in the usual way.
+ */
 import { assert, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Logger, Record, Schema } from "effect"
 import { SqlClient } from "effect/sql"
@@ -35,7 +38,10 @@ const withLedger = <A, E, R>(test: Effect.Effect<A, E, R>) =>
 type Paying = Workflow.Context<typeof Order, "Pay">
 const pay = (context: Paying) => Effect.orDie(Durable.once(() => Effect.as(book("pay"), context.to.Mail()))(context))
 
-/** Returns the states around the payment. Shipping fails the first `failures` times, and only the reservation is undone then. */
+/**
+ * Returns the handlers of every state except `Pay`. `Ship` fails the first `failures` times, and the rollback then
+ * compensates only the reservation.
+ */
 const around = (failures = 1) => {
   const undone: Array<string> = []
   let tries = 0
@@ -55,7 +61,7 @@ const around = (failures = 1) => {
 }
 
 const layerOf = (journal: Journal) => Layer.succeed(Durable.Journal, journal)
-const atOnce = { shutdownTimeout: 0 }
+const immediateShutdown = { shutdownTimeout: 0 }
 const stopped = (id: string) =>
   Effect.andThen(Effect.yieldNow, Durable.get(Order, id)).pipe(
     Effect.repeat({ until: ({ status }) => ["blocked", "done", "failed"].includes(status) }),
@@ -64,7 +70,7 @@ const stopped = (id: string) =>
 const retried = (id: string) => Effect.andThen(Durable.retry(Order, id), stopped(id))
 const failedOrder = Effect.tap(Durable.start(Order, undefined), stopped)
 
-it.live("a step that has not reached `once` executes it in a retry", () =>
+it.live("a step that skipped its `once` function the first time executes the function when the run is retried", () =>
   Effect.gen(function* () {
     let visits = 0
     const Pay = Order.task("Pay", (context) => (++visits < 3 ? Effect.succeed(context.to.Mail()) : pay(context)))
@@ -80,49 +86,54 @@ it.live("a step that has not reached `once` executes it in a retry", () =>
   }).pipe(withLedger)
 )
 
-it.live.each(["a later state", "the same state"])("times write their SQL once, however many, if %s fails", (where) =>
-  Effect.gen(function* () {
-    let visits = 0
-    const tick = Durable.once(function* ({ stay, store }: TimeContext<typeof Order, "Pay">) {
-      const sum = yield* store.update("sum", (sum) => sum + 1)
-      yield* book(`tick ${sum}`)
-      return stay.after(0)
-    })
-    const Pay = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Mail())).after(0, (context) =>
-      Effect.gen(function* () {
-        if ((yield* context.store.get("sum")) < 25 + visits) return yield* Effect.orDie(tick(context))
-        return ++visits === 1 && where === "the same state" ? yield* Effect.die("lost") : context.to.Mail()
+it.live.each(["a later state", "the same state"])(
+  "each of many timer handler calls writes its SQL only once if %s fails and the run is retried",
+  (where) =>
+    Effect.gen(function* () {
+      let visits = 0
+      const tick = Durable.once(function* ({ stay, store }: TimeContext<typeof Order, "Pay">) {
+        const sum = yield* store.update("sum", (sum) => sum + 1)
+        yield* book(`tick ${sum}`)
+        return stay.after(0)
       })
-    )
-    const live = Durable.layer(Order.implement({ ...around(where === "a later state" ? 1 : 0).states, Pay }))
-    const { status, store } = yield* Effect.flatMap(failedOrder, retried).pipe(
-      Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
-    )
-    assert.deepStrictEqual([status, store], ["done", { sum: 26 }])
-    assert.deepStrictEqual(yield* booked, ["mail", ...Array.from({ length: 26 }, (_, n) => `tick ${n + 1}`).sort()])
-  }).pipe(withLedger)
+      const Pay = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Mail())).after(0, (context) =>
+        Effect.gen(function* () {
+          if ((yield* context.store.get("sum")) < 25 + visits) return yield* Effect.orDie(tick(context))
+          return ++visits === 1 && where === "the same state" ? yield* Effect.die("lost") : context.to.Mail()
+        })
+      )
+      const live = Durable.layer(Order.implement({ ...around(where === "a later state" ? 1 : 0).states, Pay }))
+      const { status, store } = yield* Effect.flatMap(failedOrder, retried).pipe(
+        Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
+      )
+      assert.deepStrictEqual([status, store], ["done", { sum: 26 }])
+      assert.deepStrictEqual(yield* booked, ["mail", ...Array.from({ length: 26 }, (_, n) => `tick ${n + 1}`).sort()])
+    }).pipe(withLedger)
 )
 
-it.live("a step keeps its row if its process has died after the commit, and the next one has taken another way", () => {
-  const memory = new MemoryDatabase()
-  const paid = Latch.makeUnsafe()
-  const { states } = around()
-  let visits = 0
-  const Pay = Order.task("Pay", (context) => {
-    if (++visits === 2) return Effect.succeed(context.to.Mail())
-    return visits === 1 ? Effect.tap(pay(context), Effect.andThen(paid.open, Effect.never)) : pay(context)
-  })
-  const process = (journal: Journal) =>
-    Layer.provide(Durable.layer(Order.implement({ ...states, Pay }), atOnce), layerOf(journal))
-  return Effect.gen(function* () {
-    const starting = Effect.tap(Durable.start(Order, undefined), paid.await)
-    const id = yield* Effect.provide(starting, process(withoutRecordOfPay(make(memory))))
-    const { status } = yield* Effect.provide(Effect.andThen(stopped(id), retried(id)), process(make(memory)))
-    assert.deepStrictEqual([status, yield* booked], ["done", ["mail", "pay"]])
-  }).pipe(withLedger)
-})
+it.live(
+  "SQL committed just before a crash is not repeated by a later retry, even if the recovered step skipped `once`",
+  () => {
+    const memory = new MemoryDatabase()
+    const paid = Latch.makeUnsafe()
+    const { states } = around()
+    let visits = 0
+    const Pay = Order.task("Pay", (context) => {
+      if (++visits === 2) return Effect.succeed(context.to.Mail())
+      return visits === 1 ? Effect.tap(pay(context), Effect.andThen(paid.open, Effect.never)) : pay(context)
+    })
+    const process = (journal: Journal) =>
+      Layer.provide(Durable.layer(Order.implement({ ...states, Pay }), immediateShutdown), layerOf(journal))
+    return Effect.gen(function* () {
+      const starting = Effect.tap(Durable.start(Order, undefined), paid.await)
+      const id = yield* Effect.provide(starting, process(withoutRecordOfPay(make(memory))))
+      const { status } = yield* Effect.provide(Effect.andThen(stopped(id), retried(id)), process(make(memory)))
+      assert.deepStrictEqual([status, yield* booked], ["done", ["mail", "pay"]])
+    }).pipe(withLedger)
+  }
+)
 
-it.live("a step writes its SQL once if its visit is deleted after the retry", () =>
+it.live("a step writes its SQL only once, even if its earlier history is deleted after the retry has begun", () =>
   Effect.gen(function* () {
     const real = make(new MemoryDatabase())
     let visits = 0
@@ -140,7 +151,7 @@ it.live("a step writes its SQL once if its visit is deleted after the retry", ()
   }).pipe(withLedger)
 )
 
-it.live("a callee writes its SQL once if the callee that it repeats is deleted meanwhile", () =>
+it.live("a retried child writes its SQL only once, even if the first child run is deleted in the meantime", () =>
   Effect.gen(function* () {
     const real = make(new MemoryDatabase())
     const ids: Array<string> = []
@@ -170,7 +181,10 @@ it.live("a callee writes its SQL once if the callee that it repeats is deleted m
   }).pipe(withLedger)
 )
 
-/** Returns a journal that gets no record of `once` in the first visit to `Pay`, as from a0f98d6. */
+/**
+ * Returns a journal that drops the record of `once` from the first step in `Pay`, because versions from before that
+ * record was introduced did not write it.
+ */
 const withoutRecordOfPay = (real: Journal): Journal => ({
   ...real,
   commit: (change) =>
@@ -187,49 +201,53 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
     )
 })
 
-it.live.each(["written", "not written"])("a step of an earlier release waits for a decision: %s", (sql) =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    const { states, undone } = around(2)
-    const warnings: Array<string> = []
-    const keys = new Set<string>()
-    let visits = 0
-    const Pay = Order.task("Pay", (context) =>
-      Effect.gen(function* () {
-        keys.add(context.run.idempotencyKey)
-        yield* context.store.update("sum", (sum) => sum + 1)
-        if (++visits > 1) return yield* pay(context)
-        // The row of the earlier release is gone.
-        if (sql === "written") yield* Effect.orDie(book("pay"))
-        return context.to.Mail()
-      })
-    ).compensate({}, { unfinished: () => Effect.sync(() => void undone.push("pay")) })
-    const logger = Logger.make(({ logLevel, message }) => void (logLevel === "Warn" && warnings.push(String(message))))
-    const inProcess = <A, E, R>(program: Effect.Effect<A, E, R>) =>
-      program.pipe(
-        Effect.provide(
-          Layer.provide(Durable.layer(Order.implement({ ...states, Pay })), layerOf(withoutRecordOfPay(make(memory))))
-        ),
-        Effect.provide(Logger.layer([logger]))
+it.live.each(["written", "not written"])(
+  "retrying a `once` step that an older release left no record of blocks until an operator decides (the SQL was %s)",
+  (sql) =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const { states, undone } = around(2)
+      const warnings: Array<string> = []
+      const keys = new Set<string>()
+      let visits = 0
+      const Pay = Order.task("Pay", (context) =>
+        Effect.gen(function* () {
+          keys.add(context.run.idempotencyKey)
+          yield* context.store.update("sum", (sum) => sum + 1)
+          if (++visits > 1) return yield* pay(context)
+          // Simulates an older release whose `sluice_once` row has since been deleted.
+          if (sql === "written") yield* Effect.orDie(book("pay"))
+          return context.to.Mail()
+        })
+      ).compensate({}, { unfinished: () => Effect.sync(() => void undone.push("pay")) })
+      const logger = Logger.make(
+        ({ logLevel, message }) => void (logLevel === "Warn" && warnings.push(String(message)))
       )
-    const { id, reason, status, store } = yield* inProcess(Effect.flatMap(failedOrder, retried))
-    assert.deepStrictEqual([status, store, undone], ["blocked", { sum: 0 }, ["reserve"]])
-    assert.match(String(reason), /state 'Pay' repeats `Durable.once` .* with `from` .* without options/)
-    assert.deepStrictEqual(yield* booked, sql === "written" ? ["mail", "pay"] : ["mail"])
+      const inProcess = <A, E, R>(program: Effect.Effect<A, E, R>) =>
+        program.pipe(
+          Effect.provide(
+            Layer.provide(Durable.layer(Order.implement({ ...states, Pay })), layerOf(withoutRecordOfPay(make(memory))))
+          ),
+          Effect.provide(Logger.layer([logger]))
+        )
+      const { id, reason, status, store } = yield* inProcess(Effect.flatMap(failedOrder, retried))
+      assert.deepStrictEqual([status, store, undone], ["blocked", { sum: 0 }, ["reserve"]])
+      assert.match(String(reason), /state 'Pay' repeats `Durable.once` .* with `from` .* without options/)
+      assert.deepStrictEqual(yield* booked, sql === "written" ? ["mail", "pay"] : ["mail"])
 
-    yield* inProcess(
-      Effect.gen(function* () {
-        // A new process decides nothing.
-        assert.strictEqual((yield* Durable.get(Order, id)).status, "blocked")
-        const deciding = Durable.retry(Order, id, sql === "written" ? { from: { Mail: undefined } } : {})
-        assert.strictEqual((yield* Effect.andThen(deciding, stopped(id))).status, "failed")
-        assert.deepStrictEqual(yield* booked, ["mail", "pay"])
-        // After `from`, the journal still has no result of the step.
-        if (sql === "written") assert.strictEqual((yield* retried(id)).status, "blocked")
-        assert.strictEqual((yield* Effect.andThen(deciding, stopped(id))).status, "done")
-      })
-    )
-    assert.deepStrictEqual([yield* booked, undone, keys.size], [["mail", "pay"], ["reserve", "reserve"], 1])
-    assert.strictEqual(warnings.filter((text) => text.includes("is blocked")).length, sql === "written" ? 2 : 1)
-  }).pipe(withLedger)
+      yield* inProcess(
+        Effect.gen(function* () {
+          // A restart alone does not unblock the run.
+          assert.strictEqual((yield* Durable.get(Order, id)).status, "blocked")
+          const deciding = Durable.retry(Order, id, sql === "written" ? { from: { Mail: undefined } } : {})
+          assert.strictEqual((yield* Effect.andThen(deciding, stopped(id))).status, "failed")
+          assert.deepStrictEqual(yield* booked, ["mail", "pay"])
+          // Skipping the step with `from` records no result for it, so the next retry blocks again.
+          if (sql === "written") assert.strictEqual((yield* retried(id)).status, "blocked")
+          assert.strictEqual((yield* Effect.andThen(deciding, stopped(id))).status, "done")
+        })
+      )
+      assert.deepStrictEqual([yield* booked, undone, keys.size], [["mail", "pay"], ["reserve", "reserve"], 1])
+      assert.strictEqual(warnings.filter((text) => text.includes("is blocked")).length, sql === "written" ? 2 : 1)
+    }).pipe(withLedger)
 )

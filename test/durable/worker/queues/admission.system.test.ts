@@ -1,4 +1,7 @@
-/** Runs behind the limits of a tag, in each kind of journal: what may pass the queue, which input wins, and what never gets a turn. */
+/**
+ * Runs that queue behind a tag's limits, in each kind of journal: nothing may jump the queue, `latest` picks the right
+ * input, and deadlocks are reported.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, DateTime, Duration, Effect, Fiber, Latch, Layer, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -14,7 +17,10 @@ const server = serverOfTests()
 const Input = Schema.Struct({ shop: Schema.String, n: Schema.Int })
 const tags = ({ input }: { readonly input: typeof Input.Type }) => ({ shop: input.shop })
 
-/** Makes a workflow whose runs note their numbers, and end when `gate` is open. Runs with a negative number fail. */
+/**
+ * Sets up a workflow whose runs record their numbers in `begun`, and end once `gate` is open. Runs with a negative
+ * number fail.
+ */
 const setUp = (journal: Journal, limits: TagOptions) =>
   Effect.gen(function* () {
     class Copy extends Workflow.define("Copy")
@@ -35,7 +41,7 @@ const setUp = (journal: Journal, limits: TagOptions) =>
         return to.Done(n)
       }).on({ Progress: ({ stay }) => stay("copying"), Nudge: ({ stay }) => stay() })
     })
-    /** Ids of the runs, each time that the worker has taken one. */
+    /** Gets a run's id each time the worker claims that run. */
     const taken: Array<string> = []
     const counted: Journal = {
       ...journal,
@@ -46,7 +52,7 @@ const setUp = (journal: Journal, limits: TagOptions) =>
     const outside = Effect.provide(yield* Layer.build(Layer.provide(Durable.client(Copy, { tags }), given)))
     const options = { tags, concurrency: 10, shutdownTimeout: 0 }
     const worker = Layer.build(Layer.provide(Durable.layer(copy, options), given))
-    /** Starts a worker, and executes an Effect with its service. */
+    /** Starts a worker, and runs `effect` with the worker's services. */
     const working = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
       Effect.flatMap(worker, (live) => Effect.provide(effect, live))
     const start = (n: number, options?: DurableStartOptions) => Durable.start(Copy, { shop: "s-1", n }, options)
@@ -56,7 +62,7 @@ const setUp = (journal: Journal, limits: TagOptions) =>
     return { Copy, begun, gate, hasBegun, journal, outside, reaches, start, taken, working }
   })
 
-/** Returns a clock that is ahead of the real one by the time that was skipped. Sleepers check it every few milliseconds. */
+/** Returns a clock that follows real time but can skip ahead. Sleeping fibers check it every few milliseconds. */
 const skipping = Effect.map(Clock.clockWith(Effect.succeed), (real) => {
   let skipped = 0
   const now = () => real.currentTimeMillisUnsafe() - 7_200_000 + skipped
@@ -79,12 +85,12 @@ const skipping = Effect.map(Clock.clockWith(Effect.succeed), (real) => {
 
 const kinds = { memory: memoryJournal, "a file": sqliteJournal, "a server": postgresJournal(() => server().url) }
 
-describe.each(Object.entries(kinds))("in %s", (_, kind) => {
+describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
   const open = Effect.flatten(kind)
   const limited = (limits: TagOptions) => Effect.flatMap(open, (journal) => setUp(journal, limits))
 
   it.live.each<TagOptions>([{ concurrency: 1 }, { rate: { limit: 1, window: "1 day" } }])(
-    "a request lets no run pass the limit %j, and does not wake it again and again",
+    "sending a request to a queued run neither lets the run bypass the limit %j nor wakes it repeatedly",
     (limits) =>
       Effect.gen(function* () {
         const { Copy, begun, journal, outside, reaches, start, taken, working } = yield* limited(limits)
@@ -105,33 +111,31 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
       })
   )
 
-  it.live(
-    "a run that is resumed, retried or past its deadline does not pass the queue, with signals in its inbox",
-    () =>
-      Effect.gen(function* () {
-        const { Copy, begun, gate, hasBegun, outside, reaches, start, working } = yield* limited({ concurrency: 1 })
-        const ids = yield* outside(Effect.forEach([0, 1, 2, 3], (n) => start(n, n === 3 ? { timeout: 1 } : {})))
-        const [, paused, cancelled, late] = ids
-        for (const id of ids) yield* outside(Copy.signal(id, "Nudge"))
-        yield* working(
-          Effect.gen(function* () {
-            yield* hasBegun(1)
-            yield* Durable.pause(Copy, paused!)
-            yield* Durable.cancel(Copy, cancelled!)
-            yield* Effect.all([reaches(paused!, "paused"), reaches(cancelled!, "cancelled"), reaches(late!, "failed")])
-            yield* Durable.resume(Copy, paused!)
-            yield* Durable.retry(Copy, cancelled!)
-            yield* Effect.all([reaches(paused!, "queued"), reaches(cancelled!, "queued")])
-            expect(begun).toEqual([0])
-            yield* gate.open
-            yield* reaches(cancelled!, "done")
-            expect(begun).toEqual([0, 1, 2])
-          })
-        )
-      })
+  it.live("a run with buffered signals does not jump the queue when it is resumed, retried or past its deadline", () =>
+    Effect.gen(function* () {
+      const { Copy, begun, gate, hasBegun, outside, reaches, start, working } = yield* limited({ concurrency: 1 })
+      const ids = yield* outside(Effect.forEach([0, 1, 2, 3], (n) => start(n, n === 3 ? { timeout: 1 } : {})))
+      const [, paused, cancelled, late] = ids
+      for (const id of ids) yield* outside(Copy.signal(id, "Nudge"))
+      yield* working(
+        Effect.gen(function* () {
+          yield* hasBegun(1)
+          yield* Durable.pause(Copy, paused!)
+          yield* Durable.cancel(Copy, cancelled!)
+          yield* Effect.all([reaches(paused!, "paused"), reaches(cancelled!, "cancelled"), reaches(late!, "failed")])
+          yield* Durable.resume(Copy, paused!)
+          yield* Durable.retry(Copy, cancelled!)
+          yield* Effect.all([reaches(paused!, "queued"), reaches(cancelled!, "queued")])
+          expect(begun).toEqual([0])
+          yield* gate.open
+          yield* reaches(cancelled!, "done")
+          expect(begun).toEqual([0, 1, 2])
+        })
+      )
+    })
   )
 
-  it.live("a run that is resumed before its start takes no place, and holds up no other run", () =>
+  it.live("a run that is resumed before its start time takes no slot, and does not hold up other runs", () =>
     Effect.gen(function* () {
       const { Copy, begun, gate, reaches, start, working } = yield* limited({ concurrency: 1 })
       yield* gate.open
@@ -149,20 +153,22 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
     })
   )
 
-  it.live("a run of a small customer begins after a few of a large one were taken, however many there are", () =>
-    Effect.gen(function* () {
-      const { Copy, begun, hasBegun, outside, start, taken, working } = yield* limited({ concurrency: 3 })
-      const large = Array.from({ length: 300 }, (_, n) => n)
-      yield* outside(Effect.forEach(large, (n) => start(n), { concurrency: 50 }))
-      const small = yield* outside(Durable.start(Copy, { shop: "s-2", n: 1000 }))
-      yield* working(hasBegun(4))
-      expect(begun).toContain(1000)
-      expect(taken.lastIndexOf(small)).toBeLessThan(50)
-      expect(yield* outside(Durable.counts(Copy))).toEqual({ running: 4, queued: 297 })
-    })
+  it.live(
+    "a run with a rare tag value starts without the worker first claiming hundreds of queued runs with another value",
+    () =>
+      Effect.gen(function* () {
+        const { Copy, begun, hasBegun, outside, start, taken, working } = yield* limited({ concurrency: 3 })
+        const large = Array.from({ length: 300 }, (_, n) => n)
+        yield* outside(Effect.forEach(large, (n) => start(n), { concurrency: 50 }))
+        const small = yield* outside(Durable.start(Copy, { shop: "s-2", n: 1000 }))
+        yield* working(hasBegun(4))
+        expect(begun).toContain(1000)
+        expect(taken.lastIndexOf(small)).toBeLessThan(50)
+        expect(yield* outside(Durable.counts(Copy))).toEqual({ running: 4, queued: 297 })
+      })
   )
 
-  it.live.each([1e9, 2 ** 31, Number.MAX_SAFE_INTEGER, 1e30])("a limit of %d lets all runs begin", (limit) =>
+  it.live.each([1e9, 2 ** 31, Number.MAX_SAFE_INTEGER, 1e30])("a very large limit of %d lets all runs start", (limit) =>
     Effect.gen(function* () {
       const rate = { limit, window: Number.MAX_SAFE_INTEGER }
       const { begun, hasBegun, start, working } = yield* limited({ concurrency: limit, rate })
@@ -176,7 +182,7 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
     })
   )
 
-  it.live("a run waits for a window that ends after the last date", () =>
+  it.live("a rate window that ends beyond the largest `Date` queues the run until that largest date", () =>
     Effect.gen(function* () {
       const { Copy, hasBegun, start, working } = yield* limited({ rate: { limit: 1, window: Number.MAX_SAFE_INTEGER } })
       yield* working(
@@ -189,10 +195,10 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
     })
   )
 
-  describe("`latest`", () => {
+  describe("the `latest` option", () => {
     const latest = limited({ concurrency: 1, latest: true })
 
-    it.live("gives no new input to a run that has begun and is retried", () =>
+    it.live("a new start does not replace the input of a run that has already executed and is being retried", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, outside, reaches, start, working } = yield* latest
         yield* gate.open
@@ -205,7 +211,7 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
       })
     )
 
-    it.live("gives no input to a run that is before a separate one", () =>
+    it.live("a new start does not replace the input of a run that is queued ahead of a forked run", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
         yield* working(
@@ -223,7 +229,7 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
       })
     )
 
-    it.live("lets no run begin before an older one that is paused", () =>
+    it.live("a new run does not start ahead of an older run that is paused", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
         yield* working(
@@ -241,7 +247,7 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
       })
     )
 
-    it.live("gives a run with `at` the input of the run that has overtaken it", () =>
+    it.live("a run delayed with `at` receives the input of a newer run that has overtaken it", () =>
       Effect.gen(function* () {
         const { inHour, skipHour, withClock } = yield* skipping
         const { Copy, begun, gate, start, working } = yield* latest
@@ -257,9 +263,12 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
     )
   })
 
-  describe("callers that have all places", () => {
-    /** Starts callers that call their own workflow with a tag, as soon as all of them have begun. */
-    const calling = (concurrency: number, callers: number, calleeShop: string) =>
+  describe("parent runs that hold every slot of a tag", () => {
+    /**
+     * Starts parent runs, waits until all of them have begun, and then has each call its own workflow with the tag
+     * `childShop`.
+     */
+    const calling = (concurrency: number, parents: number, childShop: string) =>
       Effect.gen(function* () {
         class Tree extends Workflow.define("Tree")
           .tag("shop", Schema.String, { concurrency })
@@ -270,7 +279,7 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
           .start("Wait") {}
         const tree = Tree.implement({
           Wait: Tree.wait("Wait", { Go: ({ to }) => to.Call() }),
-          Call: Workflow.call(Tree, () => ({ shop: calleeShop, n: 1 }), { Done: ({ to }) => to.Done() })
+          Call: Workflow.call(Tree, () => ({ shop: childShop, n: 1 }), { Done: ({ to }) => to.Done() })
         })
         const logged: Array<unknown> = []
         const logger = Logger.layer([Logger.make(({ message }) => logged.push(message))])
@@ -283,26 +292,28 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
               runs.length === count && runs.every(({ status, wakeAt }) => status !== "running" && wakeAt === undefined)
           )
         return yield* Effect.gen(function* () {
-          const ids = yield* Effect.replicateEffect(Durable.start(Tree, { shop: "s-1", n: 0 }), callers)
+          const ids = yield* Effect.replicateEffect(Durable.start(Tree, { shop: "s-1", n: 0 }), parents)
           for (const [n, id] of ids.entries()) {
-            yield* settled(callers + n)
+            yield* settled(parents + n)
             yield* Tree.signal(id, "Go")
           }
-          return { logged, stalled: (yield* settled(2 * callers)).map(({ stalled }) => stalled) }
+          return { logged, stalled: (yield* settled(2 * parents)).map(({ stalled }) => stalled) }
         }).pipe(Effect.provide(live))
       })
 
-    it.live.each([1, 2])("are stalled with their callees, and that is logged: %i", (places) =>
-      Effect.gen(function* () {
-        const { logged, stalled } = yield* calling(places, places, "s-1")
-        for (const reason of stalled) expect(reason).toContain("wait for called runs that need one of these places")
-        yield* until(Effect.void, () =>
-          String(logged).includes("of workflow 'Tree' is stalled: callers have all places")
-        )
-      })
+    it.live.each([1, 2])(
+      "parents whose children need the same slots are reported and logged as stalled (slots: %i)",
+      (places) =>
+        Effect.gen(function* () {
+          const { logged, stalled } = yield* calling(places, places, "s-1")
+          for (const reason of stalled) expect(reason).toContain("wait for called runs that need one of these places")
+          yield* until(Effect.void, () =>
+            String(logged).includes("of workflow 'Tree' is stalled: callers have all places")
+          )
+        })
     )
 
-    it.live("are not stalled if a run that their callees wait for can end", () =>
+    it.live("no run is reported as stalled if the children have another tag value, or a slot is still free", () =>
       Effect.gen(function* () {
         expect((yield* calling(2, 2, "s-2")).stalled.join("")).toBe("")
         expect((yield* calling(3, 2, "s-1")).stalled.join("")).toBe("")
@@ -311,23 +322,27 @@ describe.each(Object.entries(kinds))("in %s", (_, kind) => {
   })
 })
 
-it.live("`latest` gives no input to a run that is before one from a transaction", () =>
-  Effect.gen(function* () {
-    const sql = yield* connect(server().url)
-    const journal = yield* openWith(sql, { schema: newSchema() })
-    const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
-    const last = yield* outside(start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2))))
-    yield* gate.open
-    yield* working(reaches(last, "done"))
-    expect(begun).toEqual([0, 1, 2])
-  })
+it.live(
+  "with `latest`, a new start does not replace the input of a run queued ahead of one started in a transaction",
+  () =>
+    Effect.gen(function* () {
+      const sql = yield* connect(server().url)
+      const journal = yield* openWith(sql, { schema: newSchema() })
+      const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
+      const last = yield* outside(
+        start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2)))
+      )
+      yield* gate.open
+      yield* working(reaches(last, "done"))
+      expect(begun).toEqual([0, 1, 2])
+    })
 )
 
 it.effect.each<readonly [TagOptions, number]>([
   [{ concurrency: 1 }, 1],
   [{ rate: { limit: 1, window: "1 second" } }, 1],
   [{}, 0]
-])("a Layer in memory warns if it ignores the limits of a tag: %j", ([limits, warnings]) =>
+])("an in-memory Layer warns that it ignores a tag's limits, but only if there are any: %j", ([limits, warnings]) =>
   Effect.gen(function* () {
     class Copy extends Workflow.define("Copy")
       .tag("shop", Schema.String, limits)

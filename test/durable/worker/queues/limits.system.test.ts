@@ -1,4 +1,4 @@
-/** Limits by key, over several processes that are killed while they start runs and work on them. */
+/** Tag limits hold across several processes, which are killed while they start and execute runs. */
 import { type ChildProcess, fork } from "node:child_process"
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -14,11 +14,14 @@ import type { Share } from "./limits/share.ts"
 
 const server = serverOfTests()
 
-/** Number of starts by each process: 1,000 with those of all three workflows. */
+/** How many runs of each workflow each process starts. Three processes and three workflows make about 1,000 runs. */
 const starts = 112
 const names = ["a", "b", "c"]
 
-/** Has three processes do all that is to be done, and kills them. Returns what they have written. */
+/**
+ * Runs three processes until all runs have ended, killing and restarting each once. Returns their log lines, split into
+ * words.
+ */
 const work = async (storage: Pick<Share, "file" | "url">, folder: string, signal: AbortSignal) => {
   const log = join(folder, "log")
   writeFileSync(log, "")
@@ -52,19 +55,22 @@ const work = async (storage: Pick<Share, "file" | "url">, folder: string, signal
   }
 }
 
-/** Checks that no limit was exceeded, and that the newest input was used. `begun` are the times at which the calls of a bank have begun. */
+/**
+ * Checks that no limit was exceeded, and that `latest` used the newest input. `begun` holds, for each bank, the start
+ * times of its runs.
+ */
 const check = (lines: ReadonlyArray<ReadonlyArray<string>>, begun: ReadonlyArray<ReadonlyArray<number>>) => {
-  const atWork = new Map<string, Set<string>>()
-  let most = 0
+  const activeRuns = new Map<string, Set<string>>()
+  let peak = 0
   for (const [what, customer, run] of lines) {
     if (what !== "begin" && what !== "end") continue
-    const runs = atWork.get(customer!) ?? new Set()
-    atWork.set(customer!, runs)
+    const runs = activeRuns.get(customer!) ?? new Set()
+    activeRuns.set(customer!, runs)
     if (what === "begin") runs.add(run!)
     else runs.delete(run!)
-    most = Math.max(most, runs.size)
+    peak = Math.max(peak, runs.size)
   }
-  expect(most).toBe(3)
+  expect(peak).toBe(3)
 
   expect(begun.map(({ length }) => length)).toEqual([168, 168])
   for (const times of begun)
@@ -72,7 +78,7 @@ const check = (lines: ReadonlyArray<ReadonlyArray<string>>, begun: ReadonlyArray
 
   const copied = lines.filter(([what]) => what === "copied")
   expect(copied.length).toBeGreaterThan(0)
-  // Whose input was replaced by one of the same process, was replaced by a later one.
+  // If an input was replaced by another from the same process, the replacement must be the newer of the two.
   for (const [, name, n, by, used] of copied) if (by === name) expect(Number(used)).toBeGreaterThanOrEqual(Number(n))
 }
 
@@ -90,9 +96,11 @@ const query = `select queue, began from sluice_run where workflow = 'Call' order
 const byQueue = (rows: ReadonlyArray<Readonly<Record<string, unknown>>>) =>
   ["b-0", "b-1"].map((bank) => rows.flatMap(({ began, queue }) => (String(queue).includes(bank) ? Number(began) : [])))
 
-// One process at a time executes the runs of a file, so the server is the harder case.
+// With SQLite, only one process at a time executes runs, so PostgreSQL is the harder case.
 if (isLong)
-  it("holds in a file, whichever process is killed", ({ signal }) =>
+  it("concurrency, rate and `latest` limits hold in SQLite while each of three processes is killed and restarted", ({
+    signal
+  }) =>
     inFolder(async (folder) => {
       const file = join(folder, "runs.db")
       const lines = await work({ file }, folder, signal)
@@ -101,7 +109,9 @@ if (isLong)
       db.close()
     }))
 
-it("holds in a server, whichever process is killed", ({ signal }) =>
+it("concurrency, rate and `latest` limits hold in PostgreSQL while each of three processes is killed and restarted", ({
+  signal
+}) =>
   inFolder(async (folder) => {
     const { url } = server()
     const lines = await work({ url }, folder, signal)

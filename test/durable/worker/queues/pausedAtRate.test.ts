@@ -64,46 +64,46 @@ const pauseSoon = (pages: number) =>
 
 const resume = Effect.andThen(Durable.resume(Document, "d"), Durable.wait(Document, "d"))
 
-describe("pausing parks a run that waits for a shared rate", () => {
+describe("pausing a run that waits for `Guard.sharedRate`", () => {
   for (const [when, at] of [
     ["immediately", undefined],
     ["at a date", DateTime.makeUnsafe(200)]
   ] as const)
+    it.live(`runs started ${when} make no calls while paused, and each makes its call after being resumed`, () => {
+      const { calls, task } = reading()
+      return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
+        const ids = yield* Effect.forEach(Array.range(1, 10), (n) => Durable.start(Document, n, { at }))
+        yield* Effect.sleep(2900)
+        const waiting = ids.slice(3)
+        for (const id of waiting) yield* Durable.pause(Document, id)
+        yield* Effect.sleep("10 minutes")
+        expect(calls).toEqual([1, 2, 3])
+        for (const id of waiting) expect(yield* get(id)).toBe("paused in Read")
+        for (const id of waiting) yield* Durable.resume(Document, id)
+        for (const id of waiting) yield* Durable.wait(Document, id)
+        expect(calls).toEqual(Array.range(1, 10))
+      })
+    })
+
+  for (const millis of [100, 3000])
     it.live(
-      `so that a backlog started ${when} makes no further call, and each run makes its own after resuming`,
+      `the run is parked and does not repeat its journaled branches after resuming, when each call takes ${millis} ms`,
       () => {
-        const { calls, task } = reading()
-        return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
-          const ids = yield* Effect.forEach(Array.range(1, 10), (n) => Durable.start(Document, n, { at }))
-          yield* Effect.sleep(2900)
-          const waiting = ids.slice(3)
-          for (const id of waiting) yield* Durable.pause(Document, id)
-          yield* Effect.sleep("10 minutes")
+        const { calls, pages } = reading(millis)
+        const Read = pages
+          .policy((page) => page.timeout("30 seconds").guard(everySecond))
+          .journal(Schema.Int)
+          .join(Join.all, toFile)
+        return play(Document.implement({ Read, File }), function* () {
+          expect(yield* pauseSoon(20)).toBe("paused in Read")
           expect(calls).toEqual([1, 2, 3])
-          for (const id of waiting) expect(yield* get(id)).toBe("paused in Read")
-          for (const id of waiting) yield* Durable.resume(Document, id)
-          for (const id of waiting) yield* Durable.wait(Document, id)
-          expect(calls).toEqual(Array.range(1, 10))
+          yield* resume
+          expect(calls).toEqual(Array.range(1, 20))
         })
       }
     )
 
-  for (const millis of [100, 3000])
-    it.live(`and keeps its stored branches, if each call takes ${millis} ms`, () => {
-      const { calls, pages } = reading(millis)
-      const Read = pages
-        .policy((page) => page.timeout("30 seconds").guard(everySecond))
-        .journal(Schema.Int)
-        .join(Join.all, toFile)
-      return play(Document.implement({ Read, File }), function* () {
-        expect(yield* pauseSoon(20)).toBe("paused in Read")
-        expect(calls).toEqual([1, 2, 3])
-        yield* resume
-        expect(calls).toEqual(Array.range(1, 20))
-      })
-    })
-
-  it.live("and keeps the count of its attempts", () => {
+  it.live("the run is parked, and its attempt count continues after it is resumed", () => {
     const attempts: Array<number> = []
     const Read = Document.task("Read", ({ attempt }) => Effect.fail(attempts.push(attempt)))
       .guard(everySecond)
@@ -117,11 +117,11 @@ describe("pausing parks a run that waits for a shared rate", () => {
   })
 })
 
-describe("a paused run finishes its state first", () => {
+describe("pausing a rate-limited run that cannot safely be parked", () => {
   type Reading = ReturnType<typeof reading>
   const stored = ({ pages }: Reading) => pages.policy((page) => page.guard(everySecond)).journal(Schema.Int)
   const cases = {
-    "has unstored values": ({ pages }: Reading) =>
+    "has branch results that are not journaled": ({ pages }: Reading) =>
       pages.policy((page) => page.guard(everySecond)).join(Join.all, toFile),
     "has a timeout": (parts: Reading) => stored(parts).join(Join.all, toFile).timeout("1 minute"),
     "has a timer": (parts: Reading) =>
@@ -130,7 +130,7 @@ describe("a paused run finishes its state first", () => {
         .after("1 minute", () => Effect.fail("too late")),
     "has a join with a time limit": (parts: Reading) =>
       stored(parts).join(Join.allSettled({ within: "1 minute" }), toFile),
-    "has a timeout around the wait of each item": ({ pages }: Reading) =>
+    "has an item timeout that includes the wait for the rate": ({ pages }: Reading) =>
       pages
         .policy((page) => page.guard(everySecond).timeout("6 seconds"))
         .journal(Schema.Int)
@@ -141,7 +141,7 @@ describe("a paused run finishes its state first", () => {
         .guard((work) => work)
   }
   for (const [what, handlerOf] of Object.entries(cases))
-    it.live(`if it ${what}`, () => {
+    it.live(`the run finishes its current state before pausing if the state ${what}`, () => {
       const parts = reading()
       return play(Document.implement({ Read: handlerOf(parts), File }), function* () {
         expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in File", Array.range(1, 8)])
@@ -150,7 +150,7 @@ describe("a paused run finishes its state first", () => {
 
   const everyTenSeconds = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "10 seconds" } } }))
 
-  it.live("if it has a child, which would not pause with it", () => {
+  it.live("the run finishes its current state before pausing if it has a child, which would keep running", () => {
     const { call, calls } = reading()
     const Read = Document.split("Read", {
       cover: Workflow.call(Cover, () => undefined),
@@ -165,7 +165,7 @@ describe("a paused run finishes its state first", () => {
     })
   })
 
-  it.live("if a branch that is at work depends on the call that waits", () => {
+  it.live("the run finishes its current state before pausing if a running branch depends on the delayed call", () => {
     const { call } = reading()
     const isRead = Deferred.makeUnsafe<void>()
     const Read = Document.split("Read", {

@@ -1,4 +1,4 @@
-/** Durable runs of which some are more urgent than others. */
+/** Priorities of durable runs. */
 import { assert, it } from "@effect/vitest"
 import { Clock, type Duration, Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -18,7 +18,7 @@ class Letter extends Workflow.define("Letter")
 
 const printed: Array<string> = []
 
-/** Prints one after the other: there is one printer. */
+/** A worker with a single slot, so that the order of the runs is visible. */
 const printing = Durable.layer(
   Print.implement({
     Print: ({ payload, to }) => {
@@ -35,7 +35,7 @@ const writing = Durable.layer(
   })
 )
 
-it.effect("of what is due, the most urgent runs are taken first, and what those have called", () =>
+it.effect("due runs start in order of priority, and a child inherits its parent's priority", () =>
   Effect.gen(function* () {
     printed.length = 0
     yield* Durable.start(Print, "at once", { priority: 5 })
@@ -57,7 +57,7 @@ it.effect("of what is due, the most urgent runs are taken first, and what those 
   )
 )
 
-it.effect("a priority or an id that no journal could keep is refused", () =>
+it.effect("`Durable.start` rejects a priority outside 1 to 5, and an id that contains half of a surrogate pair", () =>
   Effect.gen(function* () {
     const priority = yield* Effect.exit(Durable.start(Print, "x", { priority: 6 as 5 }))
     assert.match(String(priority), /`priority` must be 1, 2, 3, 4 or 5, not 6/)
@@ -74,7 +74,7 @@ it.effect("a priority or an id that no journal could keep is refused", () =>
   )
 )
 
-it.effect("while there is no room, nobody looks for more", () =>
+it.effect("a worker with no free slot does not keep polling the journal for more runs", () =>
   Effect.gen(function* () {
     const clock = yield* Clock.Clock
     const journal = make(new MemoryDatabase())
@@ -91,7 +91,7 @@ it.effect("while there is no room, nobody looks for more", () =>
       for (const text of ["one", "two", "three"]) yield* Durable.start(Print, text)
       yield* TestClock.adjust("10 seconds")
     }).pipe(Effect.provide(live), Effect.provideService(Clock.Clock, counting))
-    // Each of the three is a second's work.
+    // Each of the three runs takes one second.
     assert.isAtMost(looks, 20)
   })
 )

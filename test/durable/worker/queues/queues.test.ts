@@ -1,4 +1,4 @@
-/** Durable runs that have a tag in common, and its limits. */
+/** Concurrency limits, rate limits and `latest` for durable runs that share a tag value. */
 import { assert, describe, expect, it } from "@effect/vitest"
 import { Cause, Clock, DateTime, Duration, Effect, Exit, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -37,7 +37,10 @@ const payment = Payment.implement({
 const tags = ({ input }: { readonly input: typeof Input.Type }) => ({ customer: input.customer })
 const live = Durable.layer(payment, { tags })
 
-/** Does something from outside while processes work on payments; gives what kills the present one. */
+/**
+ * Runs `use` as a client while a worker executes payments. `use` receives a function that kills the current worker
+ * process.
+ */
 const paying = <A, E>(use: (kill: () => void) => Effect.Effect<A, E, Payment>) =>
   Effect.gen(function* () {
     log.length = 0
@@ -50,27 +53,29 @@ const paying = <A, E>(use: (kill: () => void) => Effect.Effect<A, E, Payment>) =
 const start = (id: string, customer: string, options: DurableStartOptions = {}) =>
   Effect.andThen(Durable.start(Payment, { customer, takes: 1000 }, { id, ...options }), TestClock.adjust(1))
 
-it.effect("each run begins when the one before it has ended, also when a process dies", () =>
-  paying((kill) =>
-    Effect.gen(function* () {
-      for (const id of ["a1", "a2", "a3"]) yield* start(id, "Ada")
-      yield* start("b1", "Bob")
-      assert.deepStrictEqual(log, ["a1 begins", "b1 begins"])
-      kill()
-      yield* TestClock.adjust("1 hour")
-      assert.deepStrictEqual(log.splice(0), ["a1 begins", "b1 begins", "a1 begins", "b1 begins"])
-      assert.deepStrictEqual(yield* Durable.counts(Payment), { waiting: 2, queued: 2 })
-      for (const id of ["a1", "a2", "a3"]) {
+it.effect(
+  "with a tag `concurrency` of 1, each run starts only when the previous one has ended, even across crashes",
+  () =>
+    paying((kill) =>
+      Effect.gen(function* () {
+        for (const id of ["a1", "a2", "a3"]) yield* start(id, "Ada")
+        yield* start("b1", "Bob")
+        assert.deepStrictEqual(log, ["a1 begins", "b1 begins"])
         kill()
-        yield* Payment.signal(id, "Approval")
         yield* TestClock.adjust("1 hour")
-      }
-      assert.deepStrictEqual(log, ["a1 ends", "a2 begins", "a2 ends", "a3 begins", "a3 ends"])
-    })
-  )
+        assert.deepStrictEqual(log.splice(0), ["a1 begins", "b1 begins", "a1 begins", "b1 begins"])
+        assert.deepStrictEqual(yield* Durable.counts(Payment), { waiting: 2, queued: 2 })
+        for (const id of ["a1", "a2", "a3"]) {
+          kill()
+          yield* Payment.signal(id, "Approval")
+          yield* TestClock.adjust("1 hour")
+        }
+        assert.deepStrictEqual(log, ["a1 ends", "a2 begins", "a2 ends", "a3 begins", "a3 ends"])
+      })
+    )
 )
 
-it.effect("a run that begins later, or is told to end, holds up nobody", () =>
+it.effect("a run that is scheduled for later, cancelled or timed out does not hold up its tag's queue", () =>
   paying(() =>
     Effect.gen(function* () {
       yield* start("tomorrow", "Ada", { at: DateTime.makeUnsafe(24 * 3600 * 1000) })
@@ -88,7 +93,7 @@ it.effect("a run that begins later, or is told to end, holds up nobody", () =>
       })
       yield* TestClock.adjust("1 day")
       assert.strictEqual((yield* Durable.get(Payment, "tomorrow")).status, "queued")
-      // It was started before the last one, and is there in time for its turn.
+      // `tomorrow` was created before `last` and is now due, so it goes first.
       yield* Payment.signal("first", "Approval")
       yield* TestClock.adjust("1 minute")
       assert.deepStrictEqual(log, ["first begins", "first ends", "tomorrow begins"])
@@ -98,7 +103,7 @@ it.effect("a run that begins later, or is told to end, holds up nobody", () =>
 
 const Change = Schema.Struct({ shop: Schema.String, n: Schema.Int })
 
-/** Workflows of changes that take a minute, each with its limits. */
+/** Defines a workflow whose runs take a minute, with the given limits on its `shop` tag. */
 const changes = (name: string, options: TagOptions, version = 1) => {
   class Copy extends Workflow.define(name, { version: version as 1 })
     .tag("shop", Schema.String, options)
@@ -117,19 +122,19 @@ const changes = (name: string, options: TagOptions, version = 1) => {
   return { Copy, copy }
 }
 
-const ofShop = { tags: ({ input }: { readonly input: typeof Change.Type }) => ({ shop: input.shop }) }
+const shopTags = { tags: ({ input }: { readonly input: typeof Change.Type }) => ({ shop: input.shop }) }
 
 const minutes = (n: number) => TestClock.adjust(Duration.minutes(n))
 
 it.effect(
-  "as many runs execute at once as the tag says, and one that has ended in any way gives its place to the next",
+  "a tag's `concurrency` limits the runs in progress, and a run frees its slot whether it succeeds, fails or is cancelled",
   () =>
     Effect.gen(function* () {
       log.length = 0
       const { Copy, copy } = changes("Copy", { concurrency: 2 })
       const memory = new MemoryDatabase()
-      const kill = yield* keepUp(memory, Durable.layer(copy, ofShop))
-      const outside = Layer.provide(Durable.client(Copy, ofShop), Layer.succeed(Durable.Journal, make(memory)))
+      const kill = yield* keepUp(memory, Durable.layer(copy, shopTags))
+      const outside = Layer.provide(Durable.client(Copy, shopTags), Layer.succeed(Durable.Journal, make(memory)))
       yield* Effect.gen(function* () {
         for (const [n, id] of ["fails", "cancelled", "c", "d", "e"].entries())
           yield* Durable.start(Copy, { shop: "s-1", n }, { id })
@@ -139,7 +144,7 @@ it.effect(
         yield* Durable.cancel(Copy, "cancelled")
         yield* minutes(0.5)
         expect(log.splice(0)).toEqual(["0: s-1 0", "0: s-1 1", "0: s-1 2"])
-        // What is done again after a crash has its place.
+        // Runs that are recovered after a crash keep their slots.
         kill()
         yield* minutes(0.25)
         expect(log.splice(0).sort()).toEqual(["0.5: s-1 0", "0.5: s-1 2"])
@@ -149,7 +154,7 @@ it.effect(
     })
 )
 
-it.effect("a changed limit holds for the runs that wait, also in another version", () =>
+it.effect("a new version's higher `concurrency` also applies to runs that were queued under the old version", () =>
   Effect.gen(function* () {
     log.length = 0
     const memory = new MemoryDatabase()
@@ -158,50 +163,52 @@ it.effect("a changed limit holds for the runs that wait, also in another version
     yield* Effect.gen(function* () {
       for (const n of [0, 1, 2, 3]) yield* Durable.start(before.Copy, { shop: "s-1", n })
       yield* minutes(0)
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(before.copy, { ...ofShop, shutdownTimeout: 0 }), journal)))
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(before.copy, { ...shopTags, shutdownTimeout: 0 }), journal)))
     const { Copy, copy } = changes("Copy", { concurrency: 3 }, 2)
     const migrations = [Durable.migrate(before.Copy, Copy as never, {} as never)]
     yield* Effect.gen(function* () {
       yield* minutes(0.5)
       expect(log.splice(0).sort()).toEqual(["0: s-1 0", "0: s-1 0", "0: s-1 1", "0: s-1 2"])
-      // All end before their process does, which would wait for them.
+      // Let all runs end before the process shuts down, because the shutdown would wait for them.
       yield* minutes(9)
       expect(log).toEqual(["1: s-1 3"])
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(copy, { ...ofShop, migrations } as never), journal)))
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(copy, { ...shopTags, migrations } as never), journal)))
   })
 )
 
-it.effect("a run of a customer waits for one from before a deploy that has reordered the limited tags", () =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    const deploy = (first: "shop" | "customer", id: string) => {
-      // Both orders have the same tags, and so the same type.
-      class Refund extends Workflow.define("Refund")
-        .tag(first as "shop", Schema.String, { concurrency: 1 })
-        .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
-        .signal("Approval", Schema.Void)
-        .state("Approve", Schema.Void, ["Refunded"])
-        .exit("Refunded", Schema.Void)
-        .start("Approve") {}
-      const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
-      const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
-      return Durable.start(Refund, undefined, { id }).pipe(
-        Effect.andThen(minutes(1)),
-        Effect.andThen(Durable.counts(Refund)),
-        Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
-      )
-    }
-    expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
-    expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
-  })
+it.effect(
+  "a new run still queues behind an older run with the same tags after a deploy reorders the tag declarations",
+  () =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const deploy = (first: "shop" | "customer", id: string) => {
+        // The casts are sound because both orders declare the same tags, and so have the same type.
+        class Refund extends Workflow.define("Refund")
+          .tag(first as "shop", Schema.String, { concurrency: 1 })
+          .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
+          .signal("Approval", Schema.Void)
+          .state("Approve", Schema.Void, ["Refunded"])
+          .exit("Refunded", Schema.Void)
+          .start("Approve") {}
+        const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
+        const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
+        return Durable.start(Refund, undefined, { id }).pipe(
+          Effect.andThen(minutes(1)),
+          Effect.andThen(Durable.counts(Refund)),
+          Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
+        )
+      }
+      expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
+      expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
+    })
 )
 
-it.effect("as many runs begin in any window as the tag says", () =>
+it.effect("a tag's `rate` limits how many runs with the same value start within any window", () =>
   Effect.gen(function* () {
     log.length = 0
     const { Copy, copy } = changes("Copy", { rate: { limit: 2, window: "10 minutes" } })
     const live = Layer.provide(
-      Durable.layer(copy, ofShop),
+      Durable.layer(copy, shopTags),
       Layer.sync(Durable.Journal, () => make())
     )
     yield* Effect.gen(function* () {
@@ -215,7 +222,7 @@ it.effect("as many runs begin in any window as the tag says", () =>
         wakeAt: DateTime.makeUnsafe(600_000),
         queuedFor: 'its turn: at most 2 runs with shop "s-1" can start within 10m'
       })
-      // One that never begins takes no turn.
+      // A run that is cancelled before it starts does not count toward the rate.
       yield* Durable.cancel(Copy, rest[2]!)
       yield* minutes(60)
       expect(log).toEqual(["0: s-1 0", "4: s-1 1", "4: s-2 0", "10: s-1 2", "14: s-1 4"])
@@ -223,15 +230,15 @@ it.effect("as many runs begin in any window as the tag says", () =>
   })
 )
 
-describe("`latest`", () => {
+describe("the `latest` option", () => {
   const { Copy, copy } = changes("Copy", { concurrency: 1, latest: true })
   const live = () =>
     Layer.provide(
-      Durable.layer(copy, ofShop),
+      Durable.layer(copy, shopTags),
       Layer.sync(Durable.Journal, () => make())
     )
 
-  it.effect("gives the run that waits to begin the newest input, and each start its id", () =>
+  it.effect("each new start replaces the input of the queued run, and returns that run's id", () =>
     Effect.gen(function* () {
       log.length = 0
       const ids: Array<string> = []
@@ -241,17 +248,17 @@ describe("`latest`", () => {
       }
       expect(new Set(ids.slice(1)).size).toBe(1)
       expect(ids[0]).not.toBe(ids[1])
-      // Whoever waits for a run of its own gets that.
+      // `run` waits for its own result, so it always gets a separate run.
       const own = yield* Effect.forkChild(Copy.run({ shop: "s-1", n: 4 }))
       yield* minutes(9)
       expect(log).toEqual(["0: s-1 0", "1: s-1 3", "2: s-1 4"])
       expect((yield* Durable.wait(Copy, ids[1]!)).payload.n).toBe(3)
       expect((yield* Fiber.join(own)).payload.n).toBe(4)
-      // A name of their operator makes no difference.
+      // Setting an operator name does not prevent starts from being merged.
     }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
   )
 
-  it.effect("with `at`, collects inputs until that time, which stays", () =>
+  it.effect("a run delayed with `at` takes newer inputs until its original start time, which does not move", () =>
     Effect.gen(function* () {
       log.length = 0
       for (const n of [0, 1, 2, 3, 4]) {
@@ -264,7 +271,7 @@ describe("`latest`", () => {
     }).pipe(Effect.provide(live()))
   )
 
-  it.effect("takes no id for a start", () =>
+  it.effect("`Durable.start` rejects an explicit `id`", () =>
     Effect.gen(function* () {
       const exit = yield* Effect.exit(Durable.start(Copy, { shop: "s-1", n: 0 }, { id: "own" }))
       expect(exit).toMatchObject({ _tag: "Failure" })

@@ -1,4 +1,4 @@
-/** A run keeps its slot while an async function that it has left behind still works. */
+/** A run keeps its concurrency slot while an async function that it has aborted is still running. */
 import { setImmediate } from "node:timers/promises"
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Latch, Layer, Logger, Schema, Scope } from "effect"
@@ -28,7 +28,7 @@ class Sync extends Workflow.define("Sync")
   .failure(Rejected)
   .start("Choose") {}
 
-/** Starts a run whose function works until `settle` is called, and a second one behind it. */
+/** Starts a run whose async function keeps running until `settle` is called, and queues a second run behind it. */
 const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: typeof How.Type) {
   const latch = Latch.makeUnsafe()
   const begun = Latch.makeUnsafe()
@@ -79,11 +79,13 @@ const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: ty
   const id = yield* provided(Durable.start(Sync, how))
   const next = yield* provided(Durable.start(Sync, "next"))
   yield* begun.await
-  /** Lets time pass until there are so many warnings, for at most a minute. Returns the seconds. */
+  /**
+   * Advances time until `count` warnings have been logged, for at most a minute. Returns the seconds that have passed.
+   */
   const untilWarnings = Effect.fnUntraced(function* (count: number) {
     let seconds = 0
     for (; warnings.length < count && seconds < 60; seconds++) {
-      // A file commits in a later turn of the event loop.
+      // SQLite commits in a later turn of the event loop.
       yield* Effect.promise(() => setImmediate())
       yield* TestClock.adjust("1 second")
     }
@@ -96,34 +98,36 @@ const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: ty
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("the next run in %s", (_, kind) => {
+] as const)("slots held by aborted async functions (journal: %s)", (_, kind) => {
   it.effect.each([
     { how: "task", state: "Task", by: "cancel" },
     { how: "task", state: "Task", by: "terminate" },
     { how: "child", state: "Call", by: "cancel" },
     { how: "timeout", state: "Limited", by: undefined },
     { how: "parked", state: "Limited", by: undefined }
-  ] as const)("waits for the function: $how, $by", ({ by, how, state }) =>
-    Effect.gen(function* () {
-      const { ended, id, provided, seen, settle, untilWarnings, warnings } = yield* twoRuns(kind, how)
-      if (by !== undefined)
-        yield* Effect.forkChild(
-          provided(by === "cancel" ? Durable.cancel(Sync, id) : Durable.cancel(Sync, id, { compensate: false }))
-        )
-      yield* untilWarnings(1)
-      expect(seen.hasNextBegun).toBe(false)
-      expect(warnings).toEqual([
-        expect.stringContaining(
-          `Run '${id}' of workflow 'Sync' keeps its slot until an aborted function of state '${state}'`
-        )
-      ])
-      settle()
-      yield* ended
-      expect((yield* provided(Durable.get(Sync, id))).status).toBe(by === undefined ? "done" : "cancelled")
-    })
+  ] as const)(
+    "the next run does not start until the aborted function has ended (scenario: $how, command: $by)",
+    ({ by, how, state }) =>
+      Effect.gen(function* () {
+        const { ended, id, provided, seen, settle, untilWarnings, warnings } = yield* twoRuns(kind, how)
+        if (by !== undefined)
+          yield* Effect.forkChild(
+            provided(by === "cancel" ? Durable.cancel(Sync, id) : Durable.cancel(Sync, id, { compensate: false }))
+          )
+        yield* untilWarnings(1)
+        expect(seen.hasNextBegun).toBe(false)
+        expect(warnings).toEqual([
+          expect.stringContaining(
+            `Run '${id}' of workflow 'Sync' keeps its slot until an aborted function of state '${state}'`
+          )
+        ])
+        settle()
+        yield* ended
+        expect((yield* provided(Durable.get(Sync, id))).status).toBe(by === undefined ? "done" : "cancelled")
+      })
   )
 
-  it.effect("does not wait for the loser of a race", () =>
+  it.effect("the next run does not wait for a branch that has lost a `Join.any`", () =>
     Effect.gen(function* () {
       const { ended, warnings } = yield* twoRuns(kind, "loser")
       yield* TestClock.adjust("1 second")
@@ -132,7 +136,7 @@ describe.each([
     })
   )
 
-  it.effect("does not wait for work that a handler has ended, and neither does its reply", () =>
+  it.effect("neither the next run nor the signal's reply waits for a task that a signal handler has interrupted", () =>
     Effect.gen(function* () {
       const { ended, id, provided } = yield* twoRuns(kind, "handler")
       expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")
@@ -140,7 +144,7 @@ describe.each([
     })
   )
 
-  it.effect("begins at once if the function obeys its signal", () =>
+  it.effect("the next run starts immediately if the function stops on its `abortSignal`", () =>
     Effect.gen(function* () {
       const { ended, id, provided, warnings } = yield* twoRuns(kind, "obeys")
       yield* provided(Durable.cancel(Sync, id))
@@ -149,7 +153,7 @@ describe.each([
     })
   )
 
-  it.effect("begins after 30 seconds if the Promise never settles, and a warning says so", () =>
+  it.effect("the next run starts after 30 seconds, with a warning, if the aborted Promise never settles", () =>
     Effect.gen(function* () {
       const { ended, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
       expect(yield* untilWarnings(2)).toBe(31)
@@ -158,7 +162,7 @@ describe.each([
     })
   )
 
-  it.effect("does not hold up a stop", () =>
+  it.effect("a shutdown does not wait for the aborted function", () =>
     Effect.gen(function* () {
       const { seen, stop, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
       yield* untilWarnings(1)

@@ -20,7 +20,7 @@ describe.each([
   ["SQLite", () => Layer.effect(Journal, Effect.flatten(sqliteJournal))],
   ["PostgreSQL", () => Layer.effect(Journal, openIn(server().url, { schema: newSchema() }))]
 ])("a worker on %s", (_, newJournal) => {
-  it.each([1, 2])("stays within `concurrency: %i` while runs start and wake up", async (concurrency) => {
+  it.each([1, 2])("the worker never exceeds `concurrency: %i` while runs start and wake up", async (concurrency) => {
     let [running, peak] = [0, 0]
     const render = Render.implement({
       Draw: async ({ payload, to }) => {

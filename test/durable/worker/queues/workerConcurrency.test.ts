@@ -58,23 +58,26 @@ describe.each([1, 2, 5])("a worker with `concurrency: %i`", (concurrency) => {
     return { meter, worker: Durable.layer(render, { concurrency }) }
   }
 
-  it.live.each([1, 2, 3])("fills exactly its slots while runs start and wake up (seed %i)", (seed) => {
-    const { meter, worker } = setUp()
-    const request = (id: string) =>
-      Effect.gen(function* () {
-        yield* Effect.sleep(yield* Random.nextIntBetween(0, 200))
-        yield* Durable.start(Render, 1, { id })
-        if (yield* Random.nextBoolean)
-          yield* Effect.delay(Effect.ignore(Durable.signal(Render, id, { signal: "Go" })), 30)
-      })
-    return Effect.gen(function* () {
-      yield* Effect.forEach(ids, request, { concurrency: "unbounded" })
-      yield* awaitAll
-      expect(meter.peak).toBe(concurrency)
-    }).pipe(Effect.provide(Layer.provide(worker, slowJournal())), passing, Random.withSeed(seed))
-  })
+  it.live.each([1, 2, 3])(
+    "the worker uses all of its slots, and no more, while runs start and wake up (seed %i)",
+    (seed) => {
+      const { meter, worker } = setUp()
+      const request = (id: string) =>
+        Effect.gen(function* () {
+          yield* Effect.sleep(yield* Random.nextIntBetween(0, 200))
+          yield* Durable.start(Render, 1, { id })
+          if (yield* Random.nextBoolean)
+            yield* Effect.delay(Effect.ignore(Durable.signal(Render, id, { signal: "Go" })), 30)
+        })
+      return Effect.gen(function* () {
+        yield* Effect.forEach(ids, request, { concurrency: "unbounded" })
+        yield* awaitAll
+        expect(meter.peak).toBe(concurrency)
+      }).pipe(Effect.provide(Layer.provide(worker, slowJournal())), passing, Random.withSeed(seed))
+    }
+  )
 
-  it.live("fills exactly its slots when it recovers the runs of a dead process", () => {
+  it.live("the worker uses all of its slots, and no more, when it recovers the runs of a crashed process", () => {
     const { meter, worker } = setUp()
     const memory = new MemoryDatabase()
     const stuck = Render.implement({
@@ -118,9 +121,11 @@ describe("a run that waits in memory for a retry inside a guard", () => {
     }).pipe(Effect.provide(Layer.provide(Durable.layer(render, { concurrency: 1 }), slowJournal())), passing)
   }
 
-  it.live("does not execute next to the run that has taken its slot", () => play((work) => work))
+  it.live("the retry does not execute at the same time as the run that has taken over its slot", () =>
+    play((work) => work)
+  )
 
-  it.live("does not deadlock with a run that has taken its slot and needs its permit", () => {
+  it.live("the run does not deadlock with another run that has taken its slot and needs the guard's permit", () => {
     const permit = Semaphore.makeUnsafe(1)
     return play((work) => permit.withPermit(work))
   })

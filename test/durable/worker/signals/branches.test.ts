@@ -1,4 +1,7 @@
-/** A signal comes while a policy holds its branch back, and another branch waits for a signal of that name. */
+/**
+ * A signal arrives while a policy is delaying the branch that it is meant for, and another branch is waiting for a
+ * signal of the same name.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -44,9 +47,9 @@ const votes: Record<string, Workflow.Workflow<typeof Vote, unknown, never>> = {
   })
 }
 
-describe.each([true, false])("durable: %s", (isDurable) => {
+describe.each([true, false])("signals for a delayed branch (durable: %s)", (isDurable) => {
   it.effect.each(Object.entries(votes))(
-    "keeps the signal for its branch, and drops that of a stranger: %s",
+    "a signal is kept for a branch that a %s is delaying, while a signal that matches no branch is dropped",
     ([, vote]) =>
       Effect.gen(function* () {
         const run = yield* Effect.forkChild(Vote.run(undefined, { id: "v" }))

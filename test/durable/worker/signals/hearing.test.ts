@@ -1,4 +1,7 @@
-/** Durable runs that hear signals and times while they work, wait, or call other workflows, also where processes die. */
+/**
+ * Durable runs handle signals and timers while they work, wait or call a child workflow, even when their processes
+ * crash.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { DateTime, Duration, Effect, Fiber, Layer, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -31,7 +34,7 @@ class Order extends Workflow.define("Order")
   .start("Charge") {}
 
 const deeds = new Deeds()
-/** Keys under which the partner has charged something. */
+/** The idempotency keys of the charges that are currently in effect. */
 const charged = new Set<string>()
 const note = (what: string) => Effect.sync(() => deeds.add(what))
 
@@ -39,7 +42,7 @@ const parcel = Parcel.implement({ Wait: Parcel.wait("Wait", { Picked: ({ to }) =
 
 const order = Order.implement(
   {
-    // It takes an hour, and then fails once: the next attempt is a day off.
+    // Each attempt takes an hour. The first one fails, and the retry follows a day later.
     Charge: Order.task("Charge", ({ attempt, payload, run, store, to }) =>
       Effect.gen(function* () {
         charged.add(run.idempotencyKey)
@@ -81,7 +84,7 @@ const live = Layer.provideMerge(
 )
 const client = Layer.mergeAll(Durable.client(Order), Durable.client(Parcel))
 
-/** Does something beside processes that die where the pattern says. */
+/** Runs `effect` as a client, while worker processes crash at the journal writes that `pattern` selects. */
 const beside = <A, E>(pattern: ReadonlyArray<boolean> | undefined, effect: Effect.Effect<A, E, Order | Parcel>) => {
   const memory = new MemoryDatabase()
   deeds.takeAll()
@@ -94,7 +97,7 @@ const beside = <A, E>(pattern: ReadonlyArray<boolean> | undefined, effect: Effec
   )
 }
 
-/** Waits until a run is in a state, however often its processes die. */
+/** Waits until a run is in the given state, however often its processes crash. */
 const until = (id: string, state: string) =>
   Effect.repeat(Effect.andThen(Effect.sleep("5 minutes"), Durable.get(Order, id)), {
     until: (run) => run.state === state
@@ -106,13 +109,13 @@ const cancel = Durable.signal(Order, "o", { signal: "Cancel", payload: undefined
 const outcome = Durable.wait(Order, "o")
 
 const patterns = {
-  "no process dies": undefined,
-  "each dies everywhere": [true],
-  "some die": [false, true, true, false, false]
+  "no process crashes": undefined,
+  "the process crashes at every write": [true],
+  "the process crashes at some writes": [false, true, true, false, false]
 }
 
-describe.each(Object.entries(patterns))("where %s, a durable run", (_, pattern) => {
-  it.effect("is cancelled while it works, and its work undone", () =>
+describe.each(Object.entries(patterns))("signal handlers when %s", (_, pattern) => {
+  it.effect("a signal can end a run in the middle of a task, and `unfinished` undoes the interrupted charge", () =>
     Effect.gen(function* () {
       const done = yield* beside(
         pattern,
@@ -127,7 +130,7 @@ describe.each(Object.entries(patterns))("where %s, a durable run", (_, pattern) 
     })
   )
 
-  it.effect("is cancelled while it waits for the next attempt", () =>
+  it.effect("a signal can end a run that is waiting for its next retry", () =>
     Effect.gen(function* () {
       const done = yield* beside(
         pattern,
@@ -150,53 +153,58 @@ describe.each(Object.entries(patterns))("where %s, a durable run", (_, pattern) 
     })
   )
 
-  it.effect("is cancelled while it waits for a transition, and while it calls another one", () =>
-    Effect.gen(function* () {
-      const done = yield* beside(
-        pattern,
-        Effect.gen(function* () {
-          yield* start
-          yield* Durable.start(Order, "pen", { id: "p" })
-          const { status } = yield* until("o", "Call")
-          const early = yield* cancel
-          yield* until("p", "Call")
-          yield* Effect.sleep("2 hours")
-          const called = yield* Durable.list(Parcel)
-          const late = yield* Durable.signal(Order, "p", { signal: "Cancel", payload: undefined, id: "cancel" })
-          const callees = yield* Durable.list(Parcel)
-          return [status, early, called.map(({ status }) => status), late, callees.map(({ status }) => status)]
-        })
-      )
-      assert.deepStrictEqual(done, ["waiting", "Call", ["waiting"], "Call", ["cancelled"]])
-    })
+  it.effect(
+    "a signal can end a run that is waiting for a delayed transition or for a child, and the child is cancelled",
+    () =>
+      Effect.gen(function* () {
+        const done = yield* beside(
+          pattern,
+          Effect.gen(function* () {
+            yield* start
+            yield* Durable.start(Order, "pen", { id: "p" })
+            const { status } = yield* until("o", "Call")
+            const early = yield* cancel
+            yield* until("p", "Call")
+            yield* Effect.sleep("2 hours")
+            const called = yield* Durable.list(Parcel)
+            const late = yield* Durable.signal(Order, "p", { signal: "Cancel", payload: undefined, id: "cancel" })
+            const children = yield* Durable.list(Parcel)
+            return [status, early, called.map(({ status }) => status), late, children.map(({ status }) => status)]
+          })
+        )
+        assert.deepStrictEqual(done, ["waiting", "Call", ["waiting"], "Call", ["cancelled"]])
+      })
   )
 
-  it.effect("has each function that lets it continue applied once, beside what its work stores", () =>
-    Effect.gen(function* () {
-      const done = yield* beside(
-        pattern,
-        Effect.gen(function* () {
-          yield* start
-          yield* Effect.sleep("10 minutes")
-          const replies = yield* Effect.forEach([1, 2, 3], ask)
-          yield* Effect.sleep("5 hours")
-          yield* ask(4)
-          yield* until("o", "Call")
-          yield* Effect.sleep("2 hours")
-          yield* Effect.forEach(yield* Durable.list(Parcel), ({ id }) =>
-            Durable.signal(Parcel, id, { signal: "Picked", payload: undefined })
-          )
-          return { isEqual: (yield* ask(2)) === replies[1], outcome: yield* outcome }
-        })
-      )
-      // The work is done twice. A process that dies in it has it begin again with the store that it has begun with.
-      assert.deepStrictEqual(done, { isEqual: true, outcome: { _tag: "Sent", payload: 210 } })
-    })
+  it.effect(
+    "each signal handler that stays in the state updates the store exactly once, alongside the task's own updates",
+    () =>
+      Effect.gen(function* () {
+        const done = yield* beside(
+          pattern,
+          Effect.gen(function* () {
+            yield* start
+            yield* Effect.sleep("10 minutes")
+            const replies = yield* Effect.forEach([1, 2, 3], ask)
+            yield* Effect.sleep("5 hours")
+            yield* ask(4)
+            yield* until("o", "Call")
+            yield* Effect.sleep("2 hours")
+            yield* Effect.forEach(yield* Durable.list(Parcel), ({ id }) =>
+              Durable.signal(Parcel, id, { signal: "Picked", payload: undefined })
+            )
+            return { isEqual: (yield* ask(2)) === replies[1], outcome: yield* outcome }
+          })
+        )
+        // The task runs twice, adding 100 each time. An attempt that a crash interrupts starts again from its original
+        // store.
+        assert.deepStrictEqual(done, { isEqual: true, outcome: { _tag: "Sent", payload: 210 } })
+      })
   )
 })
 
-describe("a durable run", () => {
-  it.effect("drops a click that its state does not hear, and refuses a request", () =>
+describe("signals that arrive when a durable run is not waiting for them", () => {
+  it.effect('a paused run drops a signal declared with `early: "drop"`, and rejects a request with `NotWaiting`', () =>
     Effect.gen(function* () {
       const done = yield* beside(
         undefined,
@@ -218,7 +226,7 @@ describe("a durable run", () => {
     })
   )
 
-  it.effect("drops a click and keeps a request, also from a program without the definition", () =>
+  it.effect("a signal's `early` option applies even if the sender does not have the workflow's definition", () =>
     Effect.gen(function* () {
       class Review extends Workflow.define("Review")
         .signal("Go", Schema.Void)
@@ -255,36 +263,38 @@ describe("a durable run", () => {
     })
   )
 
-  it.effect("drops what came before its transition took effect, where a wait drops what came early", () =>
-    Effect.gen(function* () {
-      class Quiz extends Workflow.define("Quiz")
-        .signal("Buzz", Schema.String)
-        .state("Ask", Schema.Void, ["Listen"])
-        .state("Listen", Schema.Void, ["Answered"])
-        .exit("Answered", Schema.String)
-        .start("Ask") {}
-      const quiz = Quiz.implement({
-        Ask: ({ to }) => to.Listen.after("1 hour"),
-        Listen: Quiz.wait("Listen", { Buzz: ({ signal, to }) => to.Answered(signal) }, { early: "drop" })
+  it.effect(
+    'a wait with `early: "drop"` drops a signal that arrived during the delayed transition into its state',
+    () =>
+      Effect.gen(function* () {
+        class Quiz extends Workflow.define("Quiz")
+          .signal("Buzz", Schema.String)
+          .state("Ask", Schema.Void, ["Listen"])
+          .state("Listen", Schema.Void, ["Answered"])
+          .exit("Answered", Schema.String)
+          .start("Ask") {}
+        const quiz = Quiz.implement({
+          Ask: ({ to }) => to.Listen.after("1 hour"),
+          Listen: Quiz.wait("Listen", { Buzz: ({ signal, to }) => to.Answered(signal) }, { early: "drop" })
+        })
+        const memory = new MemoryDatabase()
+        const answered = yield* passing(
+          Effect.gen(function* () {
+            yield* keepUp(memory, Durable.layer(quiz))
+            const id = yield* Durable.start(Quiz, undefined)
+            yield* Effect.sleep("30 minutes")
+            yield* Durable.signal(Quiz, id, { signal: "Buzz", payload: "too early" })
+            yield* Effect.sleep("1 hour")
+            yield* Durable.signal(Quiz, id, { signal: "Buzz", payload: "Ada" })
+            return yield* Durable.wait(Quiz, id)
+          }).pipe(Effect.provide(Layer.provide(Durable.client(Quiz), Layer.succeed(Durable.Journal, make(memory)))))
+        )
+        assert.deepStrictEqual(answered, { _tag: "Answered", payload: "Ada" })
       })
-      const memory = new MemoryDatabase()
-      const answered = yield* passing(
-        Effect.gen(function* () {
-          yield* keepUp(memory, Durable.layer(quiz))
-          const id = yield* Durable.start(Quiz, undefined)
-          yield* Effect.sleep("30 minutes")
-          yield* Durable.signal(Quiz, id, { signal: "Buzz", payload: "too early" })
-          yield* Effect.sleep("1 hour")
-          yield* Durable.signal(Quiz, id, { signal: "Buzz", payload: "Ada" })
-          return yield* Durable.wait(Quiz, id)
-        }).pipe(Effect.provide(Layer.provide(Durable.client(Quiz), Layer.succeed(Durable.Journal, make(memory)))))
-      )
-      assert.deepStrictEqual(answered, { _tag: "Answered", payload: "Ada" })
-    })
   )
 })
 
-describe("the times of a durable run", () => {
+describe("the timers of a durable run", () => {
   class Job extends Workflow.define("Job")
     .signal("Approval", Schema.Void)
     .state("Pack", Schema.Void, ["Approve", "Escalated"])
@@ -304,29 +314,31 @@ describe("the times of a durable run", () => {
       .after("3.5 days", ({ to }) => to.Escalated("Approve"))
   })
 
-  it.effect.each(Object.entries(patterns))("come once each, where %s", ([, pattern]) =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      deeds.takeAll()
-      const done = yield* passing(
-        Effect.gen(function* () {
-          // Its work takes longer than a process that dies again and again is up.
-          yield* keepUp(memory, Durable.layer(job, { shutdownTimeout: 0 }), undefined, pattern && everywhere(pattern))
-          const id = yield* Durable.start(Job, undefined)
-          return yield* Durable.wait(Job, id)
-        }).pipe(Effect.provide(Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))))
-      )
-      assert.deepStrictEqual(done, { _tag: "Escalated", payload: "Approve" })
-      const called = deeds.takeAll()
-      assert.deepStrictEqual(
-        [...new Set(called)],
-        ["packer after/86400000", "boss", "owner after/172800000", "boss after/wait.2", "boss after/wait.3"]
-      )
-      if (pattern === undefined) assert.strictEqual(called.length, 5)
-    })
+  it.effect.each(Object.entries(patterns))(
+    "each timer fires in order under its own idempotency key when %s",
+    ([, pattern]) =>
+      Effect.gen(function* () {
+        const memory = new MemoryDatabase()
+        deeds.takeAll()
+        const done = yield* passing(
+          Effect.gen(function* () {
+            // The task takes longer than any of the repeatedly crashing processes stays up.
+            yield* keepUp(memory, Durable.layer(job, { shutdownTimeout: 0 }), undefined, pattern && everywhere(pattern))
+            const id = yield* Durable.start(Job, undefined)
+            return yield* Durable.wait(Job, id)
+          }).pipe(Effect.provide(Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))))
+        )
+        assert.deepStrictEqual(done, { _tag: "Escalated", payload: "Approve" })
+        const called = deeds.takeAll()
+        assert.deepStrictEqual(
+          [...new Set(called)],
+          ["packer after/86400000", "boss", "owner after/172800000", "boss after/wait.2", "boss after/wait.3"]
+        )
+        if (pattern === undefined) assert.strictEqual(called.length, 5)
+      })
   )
 
-  it.effect("come once each, where a process stops while the run works", () =>
+  it.effect("a timer that has fired during a task does not fire again after a restart", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const journal = Layer.sync(Durable.Journal, () => make(memory))
@@ -339,7 +351,7 @@ describe("the times of a durable run", () => {
   )
 })
 
-describe("a deadline that counts from the first visit of a state", () => {
+describe('a timer with `since: "first"` in a looping state', () => {
   class Watch extends Workflow.define("Watch")
     .state("Look", Schema.Void, ["Look", "Late"])
     .exit("Late")
@@ -362,15 +374,15 @@ describe("a deadline that counts from the first visit of a state", () => {
   const migration = Durable.migrate(Watch, Renamed, { states: { Look: ({ to }) => to.Observe() } })
   const processes: Record<string, Layer.Layer<never, never, Durable.Journal>> = {
     "the same code": Durable.layer(watch, { shutdownTimeout: 0 }),
-    "code with another name for the state": Durable.layer(renamed, { migrations: [migration], shutdownTimeout: 0 })
+    "code that renames the state": Durable.layer(renamed, { migrations: [migration], shutdownTimeout: 0 })
   }
 
   it.effect.each(
     Object.entries(processes).flatMap(([code, next]) =>
-      // The function for the first hour has been called in the first visit, and not yet in the second one.
+      // At 2 hours, the one-hour timer has fired in the current step. At 5.5 hours, in the second step, it has not.
       [2, 5.5].map((hours) => ({ code, hours, next }))
     )
-  )("is kept by $code, where a process dies after $hours hours", ({ hours, next }) =>
+  )("the deadline is unchanged when $code takes over from a crash after $hours hours", ({ hours, next }) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const ended = yield* passing(
@@ -393,7 +405,7 @@ describe("a deadline that counts from the first visit of a state", () => {
   )
 })
 
-describe("a durable wait with several times", () => {
+describe("a durable wait with several timers", () => {
   class Request extends Workflow.define("Request")
     .signal("Approval", Schema.Void)
     .state("Approve", Schema.Void, ["Done", "Expired"])
@@ -401,43 +413,45 @@ describe("a durable wait with several times", () => {
     .exit("Expired")
     .start("Approve") {}
 
-  it.effect("takes a signal that has come in time, also where no process was up until later", () =>
-    Effect.gen(function* () {
-      const request = Request.implement({
-        Approve: Request.wait("Approve", { Approval: ({ to }) => to.Done() })
-          .after("1 day", ({ stay }) => stay())
-          .after("14 days", ({ to }) => to.Expired())
+  it.effect(
+    "a signal that was sent before the deadline wins, even if no process was running until after the deadline",
+    () =>
+      Effect.gen(function* () {
+        const request = Request.implement({
+          Approve: Request.wait("Approve", { Approval: ({ to }) => to.Done() })
+            .after("1 day", ({ stay }) => stay())
+            .after("14 days", ({ to }) => to.Expired())
+        })
+        const memory = new MemoryDatabase()
+        const journal = Layer.succeed(Durable.Journal, make(memory))
+        const done = yield* passing(
+          Effect.gen(function* () {
+            yield* Effect.scoped(
+              Effect.gen(function* () {
+                yield* keepUp(memory, Durable.layer(request, { shutdownTimeout: 0 }))
+                yield* Durable.start(Request, undefined, { id: "r" })
+                yield* Effect.sleep("2 days")
+              })
+            )
+            yield* Durable.signal(Request, "r", { signal: "Approval", payload: undefined })
+            yield* Effect.sleep("20 days")
+            yield* keepUp(memory, Durable.layer(request, { shutdownTimeout: 0 }))
+            return yield* Durable.wait(Request, "r")
+          }).pipe(Effect.provide(Layer.provide(Durable.client(Request), journal)))
+        )
+        assert.deepStrictEqual(done, { _tag: "Done", payload: undefined })
       })
-      const memory = new MemoryDatabase()
-      const journal = Layer.succeed(Durable.Journal, make(memory))
-      const done = yield* passing(
-        Effect.gen(function* () {
-          yield* Effect.scoped(
-            Effect.gen(function* () {
-              yield* keepUp(memory, Durable.layer(request, { shutdownTimeout: 0 }))
-              yield* Durable.start(Request, undefined, { id: "r" })
-              yield* Effect.sleep("2 days")
-            })
-          )
-          yield* Durable.signal(Request, "r", { signal: "Approval", payload: undefined })
-          yield* Effect.sleep("20 days")
-          yield* keepUp(memory, Durable.layer(request, { shutdownTimeout: 0 }))
-          return yield* Durable.wait(Request, "r")
-        }).pipe(Effect.provide(Layer.provide(Durable.client(Request), journal)))
-      )
-      assert.deepStrictEqual(done, { _tag: "Done", payload: undefined })
-    })
   )
 })
 
-describe("in a durable wait, each function", () => {
+describe("idempotency keys of the handlers of a durable wait", () => {
   class Bill extends Workflow.define("Bill")
     .signal("Pay", Schema.Boolean)
     .state("Ask", Schema.Void, ["Paid"])
     .exit("Paid")
     .start("Ask") {}
 
-  /** Bill whose functions take an hour, and note their idempotency keys without the origin of the run. */
+  /** A workflow whose handlers take an hour each, and record their idempotency keys without the run's prefix. */
   const bill = Bill.implement({
     Ask: Bill.wait("Ask", {
       Pay: ({ run, signal, stay, to }) =>
@@ -448,14 +462,14 @@ describe("in a durable wait, each function", () => {
   })
 
   function withKey(what: string, { id, idempotencyKey }: { readonly id: string; readonly idempotencyKey: string }) {
-    // Signals of all runs are numbered together.
+    // Signal numbers are shared by all runs, so leave them out.
     const key = idempotencyKey.slice(`${id}/12345678`.length).replace(/signal.*/, "signal")
     return <A>(effect: Effect.Effect<A>) => Effect.andThen(note(`${what} ${key}`), effect)
   }
 
   const pay = (payload: boolean) => Durable.signal(Bill, "b", { signal: "Pay", payload })
 
-  /** Sends signals to a bill, and returns the keys of its functions when it is paid. */
+  /** Runs `act`, waits for the run to end, and returns the keys that its handlers have recorded. */
   const keysOf = (act: (memory: MemoryDatabase, kill: () => void) => Effect.Effect<unknown, unknown, Bill>) => {
     const memory = new MemoryDatabase()
     deeds.takeAll()
@@ -470,7 +484,7 @@ describe("in a durable wait, each function", () => {
     )
   }
 
-  it.effect("has an idempotency key of its own, whichever is called first", () =>
+  it.effect("signal handlers and timer handlers each get their own key, whichever is called first", () =>
     Effect.gen(function* () {
       const feeFirst = yield* keysOf(() => Effect.andThen(Effect.sleep("2 days"), pay(true)))
       assert.deepStrictEqual(feeFirst, ["fee /0", "pay /signal"])
@@ -479,40 +493,44 @@ describe("in a durable wait, each function", () => {
     })
   )
 
-  it.effect("keeps its key after a crash, also if its signal has come during another function", () =>
-    Effect.gen(function* () {
-      const keys = yield* keysOf((_, kill) =>
-        Effect.gen(function* () {
-          yield* Effect.sleep("24.5 hours")
-          yield* pay(true)
-          yield* Effect.sleep("1 hour")
-          kill()
-        })
-      )
-      assert.deepStrictEqual(keys, ["fee /0", "pay /signal", "pay /signal"])
-    })
+  it.effect(
+    "a signal handler keeps its key after a crash, even if its signal arrived while a timer handler was running",
+    () =>
+      Effect.gen(function* () {
+        const keys = yield* keysOf((_, kill) =>
+          Effect.gen(function* () {
+            yield* Effect.sleep("24.5 hours")
+            yield* pay(true)
+            yield* Effect.sleep("1 hour")
+            kill()
+          })
+        )
+        assert.deepStrictEqual(keys, ["fee /0", "pay /signal", "pay /signal"])
+      })
   )
 
   it.effect.each([
     { first: "the deadline", refusals: 0, expected: ["fee /0", "fee /0", "pay /signal"] },
     { first: "a signal", refusals: 1, expected: ["pay /0", "fee /0/after/wait", "fee /0/after/wait", "pay /signal"] }
-  ])("is finished after a crash before a signal that has come meanwhile, with $first first", ({ expected, refusals }) =>
-    Effect.gen(function* () {
-      const keys = yield* keysOf((_, kill) =>
-        Effect.gen(function* () {
-          // The function for this signal ends after the deadline.
-          yield* Effect.sleep("23.75 hours")
-          if (refusals > 0) yield* pay(false)
-          yield* Effect.sleep("1.1 hours")
-          yield* pay(true)
-          kill()
-        })
-      )
-      assert.deepStrictEqual(keys, expected)
-    })
+  ])(
+    "a timer handler interrupted by a crash finishes before a newer signal is handled ($first was handled first)",
+    ({ expected, refusals }) =>
+      Effect.gen(function* () {
+        const keys = yield* keysOf((_, kill) =>
+          Effect.gen(function* () {
+            // The handler of this signal ends after the deadline.
+            yield* Effect.sleep("23.75 hours")
+            if (refusals > 0) yield* pay(false)
+            yield* Effect.sleep("1.1 hours")
+            yield* pay(true)
+            kill()
+          })
+        )
+        assert.deepStrictEqual(keys, expected)
+      })
   )
 
-  it.effect("keeps the key that an earlier release has given it", () =>
+  it.effect("a timer handler keeps the key that a checkpoint from an earlier release has assigned to it", () =>
     Effect.gen(function* () {
       const keys = yield* keysOf((memory) =>
         Effect.gen(function* () {
@@ -538,7 +556,10 @@ describe.each(["in memory", "in a journal"])("a wait that is retried %s", (where
     .exit("Paid")
     .start("Ask") {}
 
-  /** Returns the calls of a wait whose deadline function gives these results, and which is paid after five days and an hour. */
+  /**
+   * Returns the handler calls of a wait whose timer handler behaves as `results` says, and whose signal arrives after
+   * five days and an hour.
+   */
   const callsOf = (results: ReadonlyArray<"stays" | "fails">) => {
     const calls: Array<string> = []
     const call = (what: string, key: string) =>
@@ -570,13 +591,13 @@ describe.each(["in memory", "in a journal"])("a wait that is retried %s", (where
     return passing(Effect.provide(paid, layer))
   }
 
-  it.effect("gives a signal another key than the function for the deadline, which has failed", () =>
+  it.effect("a signal handler does not reuse the idempotency key of a timer handler that has failed", () =>
     Effect.map(callsOf([]), (calls) =>
       assert.deepStrictEqual(calls, ["day 2: fee /0", "day 4: fee /0", "day 5: pay /signal"])
     )
   )
 
-  it.effect("repeats the call that has failed with its key, and not an earlier one", () =>
+  it.effect("the retry repeats only the timer call that failed, with the same idempotency key", () =>
     Effect.map(callsOf(["stays", "fails", "stays"]), (calls) =>
       assert.deepStrictEqual(calls, [
         "day 2: fee /0",
@@ -588,7 +609,7 @@ describe.each(["in memory", "in a journal"])("a wait that is retried %s", (where
   )
 })
 
-describe("after the function for a deadline has failed", () => {
+describe("a retried wait whose timer handler has failed", () => {
   class Bill extends Workflow.define("Bill")
     .signal("Pay")
     .state("Ask", Schema.Void, ["Paid", "Expired"])
@@ -596,36 +617,41 @@ describe("after the function for a deadline has failed", () => {
     .exit("Expired")
     .start("Ask") {}
 
-  it.effect("a crash lets the function of a signal finish, with a key that the previous release gives it, too", () => {
-    const memory = new MemoryDatabase()
-    const calls: Array<string> = []
-    const call = (what: string) => Effect.suspend(() => Effect.as(Effect.sleep("1 hour"), calls.push(what)))
-    const bill = Bill.implement({
-      Ask: Bill.wait("Ask", { Pay: ({ to }) => Effect.as(call("pay"), to.Paid()) })
-        .after("1 day", ({ to }) =>
-          Effect.flatMap(call("expire"), (count) => (count === 1 ? Effect.fail("busy") : Effect.succeed(to.Expired())))
-        )
-        .retry({ times: 1 })
-        .orDie()
-    })
-    const paid = Effect.gen(function* () {
-      const kill = yield* keepUp(memory, Durable.layer(bill))
-      yield* Durable.start(Bill, undefined, { id: "b" })
-      yield* Effect.delay(Bill.signal("b", "Pay"), "24.5 hours")
-      yield* Effect.sleep("1 hour")
-      const notes = JSON.parse([...memory.runs.values()][0]!.standing.notes!)
-      kill()
-      return { outcome: (yield* Durable.wait(Bill, "b"))._tag, calls, notes }
-    }).pipe(Effect.provide(Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory)))))
-    return Effect.map(passing(paid), (paid) => {
-      assert.deepInclude(paid, { outcome: "Paid", calls: ["expire", "pay", "pay"] })
-      assert.deepStrictEqual(paid!.notes.firstCall, { life: 1 })
-      assert.doesNotHaveAnyKeys(paid!.notes, ["hasRefused", "keyHolder"])
-    })
-  })
+  it.effect(
+    "a signal handler interrupted by a crash is repeated, and its checkpoint stays compatible with the previous release",
+    () => {
+      const memory = new MemoryDatabase()
+      const calls: Array<string> = []
+      const call = (what: string) => Effect.suspend(() => Effect.as(Effect.sleep("1 hour"), calls.push(what)))
+      const bill = Bill.implement({
+        Ask: Bill.wait("Ask", { Pay: ({ to }) => Effect.as(call("pay"), to.Paid()) })
+          .after("1 day", ({ to }) =>
+            Effect.flatMap(call("expire"), (count) =>
+              count === 1 ? Effect.fail("busy") : Effect.succeed(to.Expired())
+            )
+          )
+          .retry({ times: 1 })
+          .orDie()
+      })
+      const paid = Effect.gen(function* () {
+        const kill = yield* keepUp(memory, Durable.layer(bill))
+        yield* Durable.start(Bill, undefined, { id: "b" })
+        yield* Effect.delay(Bill.signal("b", "Pay"), "24.5 hours")
+        yield* Effect.sleep("1 hour")
+        const notes = JSON.parse([...memory.runs.values()][0]!.standing.notes!)
+        kill()
+        return { outcome: (yield* Durable.wait(Bill, "b"))._tag, calls, notes }
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory)))))
+      return Effect.map(passing(paid), (paid) => {
+        assert.deepInclude(paid, { outcome: "Paid", calls: ["expire", "pay", "pay"] })
+        assert.deepStrictEqual(paid!.notes.firstCall, { life: 1 })
+        assert.doesNotHaveAnyKeys(paid!.notes, ["hasRefused", "keyHolder"])
+      })
+    }
+  )
 })
 
-describe("a function that wakes a run within its second attempt", () => {
+describe("a handler that wakes a run during the state's second attempt", () => {
   class Offer extends Workflow.define("Offer")
     .signal("Accept")
     .signal("Withdraw")
@@ -633,35 +659,38 @@ describe("a function that wakes a run within its second attempt", () => {
     .exit("Closed", Schema.Array(Schema.Int))
     .start("Open") {}
 
-  it.effect.each(["timer", "signal"] as const)("sees that attempt, as does its catch: a %s", (by) => {
-    const seen: Array<number> = []
-    const see = ({ attempt }: { readonly attempt: number }) => seen.push(attempt)
-    const giveUp = (context: { readonly attempt: number }) =>
-      Effect.andThen(
-        Effect.sync(() => see(context)),
-        Effect.fail("over" as const)
-      )
-    const offer = Offer.implement({
-      Open: Offer.wait("Open", { Accept: ({ to }) => to.Closed([]) })
-        .timeout("1 hour")
-        .retry(Schedule.spaced("1 hour"))
-        .after("130 minutes", (context) =>
-          Effect.as(
-            Effect.sync(() => see(context)),
-            context.stay()
-          )
+  it.effect.each(["timer", "signal"] as const)(
+    "a %s handler and the `catch` that follows it both see `attempt` as 2",
+    (by) => {
+      const seen: Array<number> = []
+      const see = ({ attempt }: { readonly attempt: number }) => seen.push(attempt)
+      const giveUp = (context: { readonly attempt: number }) =>
+        Effect.andThen(
+          Effect.sync(() => see(context)),
+          Effect.fail("over" as const)
         )
-        .after("150 minutes", giveUp)
-        .on({ Withdraw: giveUp })
-        .catch(({ attempt, to }) => to.Closed([...seen, attempt]))
-    })
-    const closed = Effect.gen(function* () {
-      yield* Durable.start(Offer, undefined, { id: "o" })
-      if (by === "signal") yield* Effect.delay(Offer.signal("o", "Withdraw"), "140 minutes")
-      return (yield* Durable.wait(Offer, "o")).payload
-    }).pipe(
-      Effect.provide(Layer.provide(Durable.layer(offer), Layer.succeed(Durable.Journal, make(new MemoryDatabase()))))
-    )
-    return Effect.map(passing(closed), (attempts) => assert.deepEqual(attempts, [2, 2, 2]))
-  })
+      const offer = Offer.implement({
+        Open: Offer.wait("Open", { Accept: ({ to }) => to.Closed([]) })
+          .timeout("1 hour")
+          .retry(Schedule.spaced("1 hour"))
+          .after("130 minutes", (context) =>
+            Effect.as(
+              Effect.sync(() => see(context)),
+              context.stay()
+            )
+          )
+          .after("150 minutes", giveUp)
+          .on({ Withdraw: giveUp })
+          .catch(({ attempt, to }) => to.Closed([...seen, attempt]))
+      })
+      const closed = Effect.gen(function* () {
+        yield* Durable.start(Offer, undefined, { id: "o" })
+        if (by === "signal") yield* Effect.delay(Offer.signal("o", "Withdraw"), "140 minutes")
+        return (yield* Durable.wait(Offer, "o")).payload
+      }).pipe(
+        Effect.provide(Layer.provide(Durable.layer(offer), Layer.succeed(Durable.Journal, make(new MemoryDatabase()))))
+      )
+      return Effect.map(passing(closed), (attempts) => assert.deepEqual(attempts, [2, 2, 2]))
+    }
+  )
 })

@@ -1,4 +1,4 @@
-/** Runs that were sent more signals than are read with them. */
+/** Runs with more buffered signals than the worker loads together with the run. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -19,7 +19,7 @@ const table = Workflow.define("Tally")
 
 class Tally extends table.start("Begin") {}
 
-/** Waits for `Go`, and takes then what was sent, until there is nothing for an hour. */
+/** Waits for `Go`, and then handles signals until none has arrived for an hour. */
 const tally = (early?: "drop") =>
   Tally.implement({
     Begin: Tally.wait("Begin", { Go: ({ to }) => to.Count([]) }),
@@ -41,7 +41,10 @@ const setUp = () => {
   return { memory, journal, outside }
 }
 
-/** Sends numbers from one on, some of them by each signal, and gives them as they are to be counted. */
+/**
+ * Sends the numbers from `from` up to `to`, some as `Subtract` and the rest as `Add`. Returns the values that the run
+ * should record.
+ */
 const send = (from: number, to: number) =>
   Effect.forEach(
     Array.from({ length: to - from }, (_, i) => from + i),
@@ -51,28 +54,31 @@ const send = (from: number, to: number) =>
         : Effect.as(Durable.signal(Tally, "t", { signal: "Add", payload: n }), n)
   )
 
-it.effect("a run takes all of them in their order, also those that come meanwhile", () => {
-  const { journal, outside } = setUp()
-  return Effect.gen(function* () {
-    const before = yield* Effect.gen(function* () {
-      yield* Durable.start(Tally, undefined, { id: "t" })
-      const sent = yield* send(1, 500)
-      // What the run waits for first has come last.
-      yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
-      return sent
-    }).pipe(Effect.provide(outside))
-    yield* Effect.gen(function* () {
-      const meanwhile = yield* send(500, 700)
-      yield* TestClock.adjust("1 minute")
-      expect(yield* Durable.signal(Tally, "t", { signal: "Ask", payload: undefined })).toBe(699)
-      const after = yield* send(700, 710)
-      yield* TestClock.adjust("2 hours")
-      expect((yield* Durable.wait(Tally, "t")).payload).toEqual([...before, ...meanwhile, ...after])
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(tally()), journal)))
-  })
-})
+it.effect(
+  "a run handles hundreds of buffered signals in order, including those that arrive while it catches up",
+  () => {
+    const { journal, outside } = setUp()
+    return Effect.gen(function* () {
+      const before = yield* Effect.gen(function* () {
+        yield* Durable.start(Tally, undefined, { id: "t" })
+        const sent = yield* send(1, 500)
+        // The signal that the run needs first is sent last.
+        yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+        return sent
+      }).pipe(Effect.provide(outside))
+      yield* Effect.gen(function* () {
+        const meanwhile = yield* send(500, 700)
+        yield* TestClock.adjust("1 minute")
+        expect(yield* Durable.signal(Tally, "t", { signal: "Ask", payload: undefined })).toBe(699)
+        const after = yield* send(700, 710)
+        yield* TestClock.adjust("2 hours")
+        expect((yield* Durable.wait(Tally, "t")).payload).toEqual([...before, ...meanwhile, ...after])
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(tally()), journal)))
+    })
+  }
+)
 
-it.effect("a state that drops what came too early drops all of it", () => {
+it.effect('a wait with `early: "drop"` drops all of its early signals, even if there are hundreds', () => {
   const { journal, outside } = setUp()
   return Effect.gen(function* () {
     yield* Effect.gen(function* () {
@@ -90,7 +96,7 @@ it.effect("a state that drops what came too early drops all of it", () => {
   })
 })
 
-it.effect("a run sets one aside that cannot be read, as soon as it waits for it", () => {
+it.effect("an undecodable signal behind 200 others is set aside as soon as the run waits for it", () => {
   class Changed extends Workflow.define("Tally")
     .signal("Go", Schema.Struct({ by: Schema.String }))
     .signal("Add", Schema.Int)
@@ -116,28 +122,31 @@ it.effect("a run sets one aside that cannot be read, as soon as it waits for it"
   })
 })
 
-it.effect("who sends one too many is told, by a failure that was always there", () => {
-  const { journal, outside } = setUp()
-  return Effect.gen(function* () {
-    yield* Durable.start(Tally, undefined, { id: "t" })
-    for (let n = 0; n < 1000; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
-    const error = yield* Effect.flip(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }))
-    expect(error).toBeInstanceOf(Durable.InboxFull)
-    expect(error).toMatchObject({ _tag: "JournalUnavailable", workflow: "Tally", runId: "t" })
-    expect(error.message).toBe(
-      "Run 't' of workflow 'Tally' has 1000 unread signals 'Add', which is the limit: send this one again later"
-    )
-    // A program of the first release handles all failures that there are.
-    const handled = Effect.catchTags(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }), {
-      JournalUnavailable: () => Effect.succeed("later"),
-      RunNotFound: () => Effect.succeed("never")
-    })
-    expectTypeOf<Effect.Error<typeof handled>>().toBeNever()
-    expect(yield* handled).toBe("later")
-    // Others are not in the way of what the run waits for.
-    yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
-    const looking = Effect.andThen(Effect.yieldNow, Durable.get(Tally, "t"))
-    const counts = Effect.repeat(looking, { until: ({ state }) => state === "Count" })
-    yield* Effect.provide(counts, Layer.provide(Durable.layer(tally()), journal))
-  }).pipe(Effect.provide(outside))
-})
+it.effect(
+  "a signal beyond the limit of 1,000 unread fails with `InboxFull`, which existing code catches as `JournalUnavailable`",
+  () => {
+    const { journal, outside } = setUp()
+    return Effect.gen(function* () {
+      yield* Durable.start(Tally, undefined, { id: "t" })
+      for (let n = 0; n < 1000; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
+      const error = yield* Effect.flip(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }))
+      expect(error).toBeInstanceOf(Durable.InboxFull)
+      expect(error).toMatchObject({ _tag: "JournalUnavailable", workflow: "Tally", runId: "t" })
+      expect(error.message).toBe(
+        "Run 't' of workflow 'Tally' has 1000 unread signals 'Add', which is the limit: send this one again later"
+      )
+      // Code written for the first release still handles every possible failure.
+      const handled = Effect.catchTags(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }), {
+        JournalUnavailable: () => Effect.succeed("later"),
+        RunNotFound: () => Effect.succeed("never")
+      })
+      expectTypeOf<Effect.Error<typeof handled>>().toBeNever()
+      expect(yield* handled).toBe("later")
+      // The limit is per signal name, so the signal that the run waits for still gets through.
+      yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+      const looking = Effect.andThen(Effect.yieldNow, Durable.get(Tally, "t"))
+      const counts = Effect.repeat(looking, { until: ({ state }) => state === "Count" })
+      yield* Effect.provide(counts, Layer.provide(Durable.layer(tally()), journal))
+    }).pipe(Effect.provide(outside))
+  }
+)

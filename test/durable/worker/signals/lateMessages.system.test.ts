@@ -1,4 +1,4 @@
-/** Messages whose news comes late, or behind that of many others. */
+/** Signals that the worker learns about late, or only after many other signals. */
 import { expect, it } from "@effect/vitest"
 import { Array, Effect, Fiber, Latch, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -18,7 +18,7 @@ class Account extends Workflow.define("Account")
   .start("Open") {}
 
 it.live.each(["send", "messagesSince"] as const)(
-  "a run takes a signal once, however late the answer to `%s` is",
+  "a run handles each signal exactly once, however late the journal's `%s` responds",
   (slow) =>
     Effect.gen(function* () {
       const open = yield* memoryJournal
@@ -69,7 +69,7 @@ it.live.each(["send", "messagesSince"] as const)(
     })
 )
 
-it.live("`work` finds a signal behind many that wake no run", () =>
+it.live("`Durable.work` finds a signal that was sent after 800 others that wake no run", () =>
   Effect.gen(function* () {
     const journal = Layer.succeed(
       Durable.Journal,
@@ -90,37 +90,39 @@ it.live("`work` finds a signal behind many that wake no run", () =>
   })
 )
 
-it.live.each(["many others", "an unannounced one"])("an owner reads a message that is overtaken by %s", (by) =>
-  Effect.gen(function* () {
-    const schema = newSchema()
-    const network = yield* forgetfulNetwork(server().url)
-    const owner = yield* openIn(network.url, { schema })
-    yield* owner.own(() => {})
-    const client = yield* connect(server().url)
-    const web = yield* openWith(client, { schema })
-    yield* owner.create(newRun("held"))
-    yield* web.create(newRun("parked", { wakeAt: 9000 }))
-    const send = (id: string, name: string) =>
-      web.send({ workflow: "Order", id }, { kind: "signal", name, payload: "null", at: 3000 })
-    /** Returns the commit. */
-    const begin = Effect.fnUntraced(function* (ids: ReadonlyArray<string>) {
-      const [sent, commit] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-      const sending = Effect.all([...ids.map((id) => send(id, "Early")), sent.open, commit.await])
-      const fiber = yield* Effect.forkChild(client.withTransaction(sending))
-      yield* sent.await
-      return Effect.andThen(commit.open, Fiber.join(fiber))
+it.live.each(["many others", "an unannounced one"])(
+  "a run's owner still receives a signal whose transaction commits late, after being overtaken by %s",
+  (by) =>
+    Effect.gen(function* () {
+      const schema = newSchema()
+      const network = yield* forgetfulNetwork(server().url)
+      const owner = yield* openIn(network.url, { schema })
+      yield* owner.own(() => {})
+      const client = yield* connect(server().url)
+      const web = yield* openWith(client, { schema })
+      yield* owner.create(newRun("held"))
+      yield* web.create(newRun("parked", { wakeAt: 9000 }))
+      const send = (id: string, name: string) =>
+        web.send({ workflow: "Order", id }, { kind: "signal", name, payload: "null", at: 3000 })
+      /** Sends signals in an open transaction, and returns an Effect that commits it. */
+      const begin = Effect.fnUntraced(function* (ids: ReadonlyArray<string>) {
+        const [sent, commit] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+        const sending = Effect.all([...ids.map((id) => send(id, "Early")), sent.open, commit.await])
+        const fiber = yield* Effect.forkChild(client.withTransaction(sending))
+        yield* sent.await
+        return Effect.andThen(commit.open, Fiber.join(fiber))
+      })
+      const announced = until(
+        client.unsafe(`select from ${quoteIdentifier(schema)}.sluice_todo`),
+        ({ length }) => length === 0
+      )
+      const one = yield* begin(["held"])
+      if (by === "many others") {
+        const many = yield* begin(Array.replicate("parked", 101))
+        yield* Effect.all([send("held", "Last"), announced, many, announced])
+      } else yield* Effect.andThen(network.delay("sluice_look", 500), send("held", "Last"))
+      const [last] = yield* owner.messagesSince(0)
+      yield* one
+      expect(yield* until(owner.messagesSince(last!.n), ({ length }) => length > 0)).toMatchObject([{ name: "Early" }])
     })
-    const announced = until(
-      client.unsafe(`select from ${quoteIdentifier(schema)}.sluice_todo`),
-      ({ length }) => length === 0
-    )
-    const one = yield* begin(["held"])
-    if (by === "many others") {
-      const many = yield* begin(Array.replicate("parked", 101))
-      yield* Effect.all([send("held", "Last"), announced, many, announced])
-    } else yield* Effect.andThen(network.delay("sluice_look", 500), send("held", "Last"))
-    const [last] = yield* owner.messagesSince(0)
-    yield* one
-    expect(yield* until(owner.messagesSince(last!.n), ({ length }) => length > 0)).toMatchObject([{ name: "Early" }])
-  })
 )

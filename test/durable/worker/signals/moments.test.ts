@@ -1,5 +1,6 @@
 /**
- * Messages that reach a run at the very moment of a write: each takes effect, and nothing is lost, done twice or undone twice.
+ * Cancellations, pauses and shutdowns that coincide with a journal write. Each takes effect, and nothing is lost,
+ * repeated or compensated twice.
  */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, DateTime, Effect, Exit, Layer, Schema, Scope } from "effect"
@@ -39,8 +40,11 @@ const shopOf = (log: Array<string>) =>
     }
   })
 
-/** Works on one order; `told` is done when the journal has written so many changes, before the run hears of the last of them. */
-const order = (commits: number, told: (process: Scope.Closeable) => Effect.Effect<unknown, unknown, Order>) =>
+/**
+ * Executes one order. `interfere` runs once the journal has committed `commits` changes, but before the run learns that
+ * the last one succeeded.
+ */
+const order = (commits: number, interfere: (process: Scope.Closeable) => Effect.Effect<unknown, unknown, Order>) =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const log: Array<string> = []
@@ -55,15 +59,15 @@ const order = (commits: number, told: (process: Scope.Closeable) => Effect.Effec
       return Layer.fresh(Layer.provide(live, Layer.succeed(Durable.Journal, { ...journal, commit })))
     }
     const services = yield* Layer.buildWithScope(open(true), process)
-    // Another run that is due has the process look for more.
+    // Another due run makes the process poll the journal.
     const others = Durable.start(Order, undefined, { id: "other", at: DateTime.makeUnsafe(1) })
-    tell = Effect.ignore(Effect.provide(Effect.all([told(process), others, Effect.sleep("1 second")]), services))
+    tell = Effect.ignore(Effect.provide(Effect.all([interfere(process), others, Effect.sleep("1 second")]), services))
     yield* Effect.provide(Durable.start(Order, undefined, { id: "o" }), services)
     yield* Effect.ignore(Effect.provide(Order.signal("o", "Paid"), services))
     yield* TestClock.adjust("1 day")
     const outside = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
     const left = (yield* Effect.provide(Durable.get(Order, "o"), outside)).status
-    // Whoever comes next ends what was left.
+    // The next process finishes whatever is left.
     yield* Scope.close(process, Exit.void)
     const { exit, status } = yield* Effect.gen(function* () {
       const waiting = yield* Effect.forkChild(Effect.exit(Durable.wait(Order, "o")), { startImmediately: true })
@@ -78,8 +82,8 @@ const order = (commits: number, told: (process: Scope.Closeable) => Effect.Effec
     }
   })
 
-describe.each([1, 2, 3, 4, 5, 6])("when change %s is written", (commits) => {
-  it.effect("a run that is cancelled is undone once, or is done, by the process that has it", () =>
+describe.each([1, 2, 3, 4, 5, 6])("an interruption just as journal write %s commits", (commits) => {
+  it.effect("a cancelled run is either compensated exactly once or completed, without needing another process", () =>
     Effect.gen(function* () {
       const { exit, left, log, status } = yield* order(commits, () => Durable.cancel(Order, "o"))
       assert.isDefined(exit)
@@ -93,7 +97,7 @@ describe.each([1, 2, 3, 4, 5, 6])("when change %s is written", (commits) => {
     })
   )
 
-  it.effect("a process that stops leaves it as it stands", () =>
+  it.effect("after a shutdown, the next process completes the run without repeating or compensating a step", () =>
     Effect.gen(function* () {
       const { exit, log, status } = yield* order(commits, (process) =>
         Effect.forkDetach(Scope.close(process, Exit.void), { startImmediately: true })
@@ -104,7 +108,9 @@ describe.each([1, 2, 3, 4, 5, 6])("when change %s is written", (commits) => {
   )
 })
 
-/** A process that works on orders, whose journal does this to some of what it is asked; and a client in another process. */
+/**
+ * Returns a worker whose journal has the overrides from `delayed`, a second worker with a normal journal, and a client.
+ */
 const processes = (delayed: (journal: Durable.Journal) => Partial<Durable.Journal>, log: Array<string> = []) => {
   const memory = new MemoryDatabase()
   const journal = make(memory)
@@ -125,10 +131,10 @@ const processes = (delayed: (journal: Durable.Journal) => Partial<Durable.Journa
   }
 }
 
-/** Has the answer of the journal come late: what it says is written by then. */
+/** Delays the journal's response. The write itself has already happened by then. */
 const late = <A, E>(answer: Effect.Effect<A, E>) => Effect.tap(answer, () => Effect.sleep("2 seconds"))
 
-it.effect("a run goes on whose starter is interrupted as it is written", () =>
+it.effect("a run still executes if `Durable.start` is interrupted while the run is being written", () =>
   Effect.gen(function* () {
     const { process } = processes((journal) => ({ create: (run) => late(journal.create(run)) }))
     yield* Effect.gen(function* () {
@@ -141,7 +147,7 @@ it.effect("a run goes on whose starter is interrupted as it is written", () =>
   })
 )
 
-it.effect("a run does not begin whose process stops as it is written", () =>
+it.effect("a run is left to the next process if its own process shuts down while the run is being written", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const { next, process } = processes((journal) => ({ create: (run) => late(journal.create(run)) }), log)
@@ -165,7 +171,7 @@ class Watch extends Workflow.define("Watch")
   .start("Look") {}
 
 it.effect.each(["create", "take"] as const)(
-  "a run is cancelled although its process, which has asked for it by '%s', has not got it yet",
+  "a cancellation takes effect even if it arrives while the worker is still waiting for the journal's '%s' to return the run",
   (call) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -179,7 +185,7 @@ it.effect.each(["create", "take"] as const)(
       const live = Layer.provide(Durable.layer(watch, { shutdownTimeout: 0 }), Layer.succeed(Durable.Journal, slow))
       const outside = Layer.provide(Durable.client(Watch), Layer.succeed(Durable.Journal, make(memory)))
       yield* Effect.gen(function* () {
-        // The process has looked for runs.
+        // Let the process finish its first poll for runs.
         yield* TestClock.adjust("1 minute")
         const starting = Durable.start(Watch, undefined, { id: "w" })
         yield* Effect.forkChild(call === "create" ? starting : Effect.provide(starting, outside), {
@@ -193,37 +199,39 @@ it.effect.each(["create", "take"] as const)(
     })
 )
 
-it.effect.each([true, false])("a cancelled run does not end at its delayed exit (undone: %s)", (compensate) =>
-  Effect.gen(function* () {
-    class Sale extends Workflow.define("Sale")
-      .failure(Errors.CompensationFailed)
-      .state("Charge", Schema.Void, ["Sold"])
-      .exit("Sold", Schema.Void)
-      .start("Charge") {}
-    const undone: Array<string> = []
-    const sale = Sale.implement({
-      Charge: Sale.task("Charge", ({ to }) => to.Sold.after("1 hour")).compensate({
-        Sold: ({ run }) => void undone.push(run.id)
+it.effect.each([true, false])(
+  "a run that is cancelled just as its delayed exit becomes due ends as cancelled (`compensate`: %s)",
+  (compensate) =>
+    Effect.gen(function* () {
+      class Sale extends Workflow.define("Sale")
+        .failure(Errors.CompensationFailed)
+        .state("Charge", Schema.Void, ["Sold"])
+        .exit("Sold", Schema.Void)
+        .start("Charge") {}
+      const undone: Array<string> = []
+      const sale = Sale.implement({
+        Charge: Sale.task("Charge", ({ to }) => to.Sold.after("1 hour")).compensate({
+          Sold: ({ run }) => void undone.push(run.id)
+        })
       })
+      const memory = new MemoryDatabase()
+      const journal = make(memory)
+      const take: typeof journal.take = (...due) => late(journal.take(...due))
+      const live = Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, { ...journal, take }))
+      const outside = Layer.provide(Durable.client(Sale), Layer.succeed(Durable.Journal, make(memory)))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Sale, undefined, { id: "s" })
+        yield* TestClock.adjust("1 hour")
+        // The process has claimed the run, but has not received the journal's response yet.
+        yield* Effect.provide(Durable.cancel(Sale, "s", { compensate }), outside)
+        yield* TestClock.adjust("1 minute")
+        assert.strictEqual((yield* Durable.get(Sale, "s")).status, "cancelled")
+        assert.deepStrictEqual(undone, compensate ? ["s"] : [])
+      }).pipe(Effect.provide(live))
     })
-    const memory = new MemoryDatabase()
-    const journal = make(memory)
-    const take: typeof journal.take = (...due) => late(journal.take(...due))
-    const live = Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, { ...journal, take }))
-    const outside = Layer.provide(Durable.client(Sale), Layer.succeed(Durable.Journal, make(memory)))
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Sale, undefined, { id: "s" })
-      yield* TestClock.adjust("1 hour")
-      // The process has asked for the run, and does not have it yet.
-      yield* Effect.provide(Durable.cancel(Sale, "s", { compensate }), outside)
-      yield* TestClock.adjust("1 minute")
-      assert.strictEqual((yield* Durable.get(Sale, "s")).status, "cancelled")
-      assert.deepStrictEqual(undone, compensate ? ["s"] : [])
-    }).pipe(Effect.provide(live))
-  })
 )
 
-it.effect("a run that is to pause when its process stops is paused, and one that is to end before that ends", () =>
+it.effect("a pending pause survives a shutdown, and a cancellation takes precedence over a later pause", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const journal = Layer.sync(Durable.Journal, () => make(memory))

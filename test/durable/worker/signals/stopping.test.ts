@@ -1,4 +1,7 @@
-/** A process dies in the handler of a signal. The run has many other signals, and is stopped before that call is repeated. */
+/**
+ * A process crashes inside a signal handler. The run has many other buffered signals, and is cancelled or shut down
+ * before the handler is repeated.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -23,7 +26,7 @@ const migration = Durable.migrate(Old, Till, {})
 const tillOf = (office: Office, till = Till) =>
   Durable.layer(
     till.implement({
-      // A state with `.on` reads all signals before it begins.
+      // A state with `.on` reads all buffered signals before it starts.
       Open: till
         .wait("Open", {
           Ask: (c) => Effect.map(Effect.orDie(office.pay(c.signal, c)), (name) => c.to.Closed().reply(name)),
@@ -52,10 +55,10 @@ const tell = (payload: string) => send(Durable.signal(Till, "t", { signal: "Tell
 const notes = (till = Till) => Effect.replicateEffect(Durable.signal(till, "t", { signal: "Note" }), firstSignals)
 const retry = Durable.retry(Till, "t")
 
-describe.each(["cancel", "terminate"] as const)("after `%s` and a retry", (name) => {
+describe.each(["cancel", "terminate"] as const)("a crash in a signal handler, followed by a %s and a retry", (name) => {
   const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.cancel(Till, "t", { compensate: false }))
 
-  it.effect("the next request has another key, if the end came during a read", () =>
+  it.effect("the next request gets a new idempotency key if the run was ended while its signals were being read", () =>
     Effect.gen(function* () {
       const office = new Office()
       office.hanging.add("Ann")
@@ -68,20 +71,22 @@ describe.each(["cancel", "terminate"] as const)("after `%s` and a retry", (name)
     })
   )
 
-  it.effect("the next request has another key, if a process was stopped during the read for a migration", () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.hanging.add("Ann")
-      yield* office.process(tillOf(office, Old), Effect.all([start(Old), ask("Ann", Old), notes(Old)]), "crash")
-      yield* office.process(slowRead, send(Effect.provide(Effect.sleep("10 seconds"), tillOf(office))))
-      yield* office.process(Durable.client(Till), end)
-      yield* office.process(tillOf(office), Effect.all([minute, retry, ask("Bob")]))
-      assert.deepStrictEqual([...office.paid], ["Ann", "Bob"])
-      office.bank.check("Ann", "Bob")
-    })
+  it.effect(
+    "the next request gets a new idempotency key if a process shut down while reading signals for a migration",
+    () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("Ann")
+        yield* office.process(tillOf(office, Old), Effect.all([start(Old), ask("Ann", Old), notes(Old)]), "crash")
+        yield* office.process(slowRead, send(Effect.provide(Effect.sleep("10 seconds"), tillOf(office))))
+        yield* office.process(Durable.client(Till), end)
+        yield* office.process(tillOf(office), Effect.all([minute, retry, ask("Bob")]))
+        assert.deepStrictEqual([...office.paid], ["Ann", "Bob"])
+        office.bank.check("Ann", "Bob")
+      })
   )
 
-  it.effect("a signal behind many others has the key of its first call", () =>
+  it.effect("the interrupted signal keeps its idempotency key, even if it is buffered behind many others", () =>
     Effect.gen(function* () {
       const office = new Office()
       office.hanging.add("Ann")
@@ -94,14 +99,16 @@ describe.each(["cancel", "terminate"] as const)("after `%s` and a retry", (name)
   )
 })
 
-it.effect("a process stops without waiting for the read, and leaves the key to a signal that it has not read", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    office.hanging.add("Ann")
-    yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-    yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
-    const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
-    assert.strictEqual(run.status, "done")
-    office.bank.check("Ann")
-  })
+it.effect(
+  "a shutdown does not wait for a slow read of signals, and the interrupted signal keeps its idempotency key",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      office.hanging.add("Ann")
+      yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+      yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
+      const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
+      assert.strictEqual(run.status, "done")
+      office.bank.check("Ann")
+    })
 )

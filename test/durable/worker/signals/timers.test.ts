@@ -1,4 +1,7 @@
-/** A deploy gives no timer the time, the calls or the keys of another one. */
+/**
+ * A deploy that changes a state's timers must not give one timer the due time, call count or idempotency keys of
+ * another.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -14,10 +17,13 @@ class Order extends Workflow.define("Order")
   .exit("Done")
   .start("Open") {}
 
-/** What a timer does, and its limit in seconds. A reminder comes again after 100 seconds, a fee or a mail does not. */
+/**
+ * A timer's action and its delay in seconds. `remind` repeats every 100 seconds, `fee` and `mail` fire once, and `drop`
+ * ends the run.
+ */
 type Timer = `${"remind" | "fee" | "mail" | "drop"} ${number}${"" | " computed"}`
 
-/** Hides the list of timers, which earlier releases do not write. */
+/** Removes the list of timers from each checkpoint, because earlier releases did not write it. */
 const asEarlier = Layer.effect(
   Durable.Journal,
   Effect.map(
@@ -66,7 +72,7 @@ class Shop {
 
 const start = Durable.start(Order, undefined, { id: "o" })
 
-/** Timers of the first minute, timers after it, and the calls. */
+/** Each case has the timers before the deploy, the timers after the deploy (one minute in), and the expected calls. */
 const continued: ReadonlyArray<readonly [Array<Timer>, Array<Timer>, string]> = [
   [["remind 10", "drop 300"], ["remind 10", "drop 300"], "remind 10, remind 110, remind 210, drop 300"],
   [["remind 10", "drop 300"], ["drop 300"], "remind 10, drop 300"],
@@ -81,7 +87,7 @@ const continued: ReadonlyArray<readonly [Array<Timer>, Array<Timer>, string]> = 
   [["fee 400", "drop 300", "fee 10"], ["fee 400", "drop 200", "fee 20"], "fee 10, drop 200"]
 ]
 
-/** The same for deploys that need the limit of the first timer. */
+/** Deploys that reorder timers. They work only if the checkpoint records the first timer's delay. */
 const reordered: typeof continued = [
   [["drop 300", "remind 10"], ["drop 300"], "remind 10, drop 300"],
   [["remind 10", "drop 300"], ["drop 300", "remind 10"], "remind 10, remind 110, remind 210, drop 300"],
@@ -94,13 +100,13 @@ const reordered: typeof continued = [
   ]
 ]
 
-/** The fee gets the limit of the deadline. */
+/** A deploy in which the fee gets the delay that the deadline had before. */
 const longer: readonly [Array<Timer>, Array<Timer>] = [
   ["fee 10", "drop 300"],
   ["fee 300", "drop 400"]
 ]
 
-/** Deploys that replace limits. They need the limit of the first timer, too. */
+/** Deploys that change delays. They too work only if the checkpoint records the first timer's delay. */
 const replaced: typeof continued = [
   [...longer, "fee 10, drop 400"],
   [["fee 30", "drop 300"], ["fee 10", "drop 30"], "fee 30, drop 60"],
@@ -109,82 +115,85 @@ const replaced: typeof continued = [
   [["fee 20", "remind 100", "drop 300"], ["mail 10", "fee 20", "drop 300"], "fee 20, mail 60, drop 300"]
 ]
 
-describe.each([...ends, "a stop of an earlier release"] as const)("after %s", (end) => {
-  const isEarlier = end !== "stop" && end !== "crash"
-  const begin = (shop: Shop, timers: ReadonlyArray<Timer>) =>
-    isEarlier
-      ? shop.office.process(Layer.provide(shop.layer(timers), asEarlier), start)
-      : shop.office.process(shop.layer(timers), start, end)
+describe.each([...ends, "a stop of an earlier release"] as const)(
+  "changing a state's timers after the previous process ended with: %s",
+  (end) => {
+    const isEarlier = end !== "stop" && end !== "crash"
+    const begin = (shop: Shop, timers: ReadonlyArray<Timer>) =>
+      isEarlier
+        ? shop.office.process(Layer.provide(shop.layer(timers), asEarlier), start)
+        : shop.office.process(shop.layer(timers), start, end)
 
-  it.effect.each(isEarlier ? continued : [...continued, ...reordered, ...replaced])(
-    "%j continues",
-    ([before, after, calls]) =>
-      Effect.gen(function* () {
-        const shop = new Shop()
-        yield* begin(shop, before)
-        const { status } = yield* shop.continue(after)
-        assert.deepStrictEqual([status, shop.calls.join(", ")], ["done", calls])
-        assert.strictEqual(shop.keys.size, shop.calls.length)
-      })
-  )
+    it.effect.each(isEarlier ? continued : [...continued, ...reordered, ...replaced])(
+      "a run that started with the timers %j fires each timer correctly, under its own key, after the deploy",
+      ([before, after, calls]) =>
+        Effect.gen(function* () {
+          const shop = new Shop()
+          yield* begin(shop, before)
+          const { status } = yield* shop.continue(after)
+          assert.deepStrictEqual([status, shop.calls.join(", ")], ["done", calls])
+          assert.strictEqual(shop.keys.size, shop.calls.length)
+        })
+    )
 
-  it.effect.each<readonly [Array<Timer>, Array<Timer>]>([
-    [
-      ["fee 10", "drop 300"],
-      ["drop 300", "fee 20"]
-    ],
-    [["fee 10", "drop 300"], ["drop 200"]],
-    ...(isEarlier ? [longer] : []),
-    [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
-  ])("%j is blocked until the former timers are back", ([before, after]) =>
-    Effect.gen(function* () {
-      const shop = new Shop()
-      yield* begin(shop, before)
-      assertBlocked(yield* shop.continue(after), /a deploy has moved or replaced it/)
-      const { status } = yield* shop.continue(before, true)
-      assert.deepStrictEqual([status, shop.calls.map((call) => call.split(" ")[0])], ["done", ["fee", "drop"]])
-    })
-  )
-})
-
-it.effect("a deploy that removes the deadline and adds an earlier timer counts as two shorter limits", () =>
-  Effect.gen(function* () {
-    const shop = new Shop()
-    yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
-    const { status } = yield* shop.continue(["mail 10", "fee 20"])
-    assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
-  })
+    it.effect.each<readonly [Array<Timer>, Array<Timer>]>([
+      [
+        ["fee 10", "drop 300"],
+        ["drop 300", "fee 20"]
+      ],
+      [["fee 10", "drop 300"], ["drop 200"]],
+      ...(isEarlier ? [longer] : []),
+      [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
+    ])(
+      "a run with the timers %j is blocked by an ambiguous change until the old timers are restored",
+      ([before, after]) =>
+        Effect.gen(function* () {
+          const shop = new Shop()
+          yield* begin(shop, before)
+          assertBlocked(yield* shop.continue(after), /a deploy has moved or replaced it/)
+          const { status } = yield* shop.continue(before, true)
+          assert.deepStrictEqual([status, shop.calls.map((call) => call.split(" ")[0])], ["done", ["fee", "drop"]])
+        })
+    )
+  }
 )
 
-describe.each(["first", "second"])("a deploy that replaces the %s timer of a wait by two", (place) => {
+it.effect(
+  "a deploy that removes the last timer and adds an earlier one is treated as shortening both existing timers",
+  () =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
+      const { status } = yield* shop.continue(["mail 10", "fee 20"])
+      assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
+    })
+)
+
+describe.each(["first", "second"])("a deploy that replaces the %s timer of a wait with two new timers", (place) => {
   const waiting = Order.wait("Open", { Go: ({ to }) => to.Done() })
   const base = place === "first" ? waiting : waiting.after("1 day", ({ to }) => to.Done())
   const layer = (Open: typeof base) => Durable.layer(Order.implement({ Open }), options)
   const limit = "10 seconds"
 
   const cases: ReadonlyArray<readonly [string, string, typeof base]> = [
-    ["done", "has only stayed", base.after(limit, ({ stay }) => stay())],
+    ["done", "only called `stay`", base.after(limit, ({ stay }) => stay())],
     [
       "done",
-      "has read the id and the store",
+      "only read the run id and the store",
       base.after(limit, ({ run, stay, store }) =>
         Effect.as(Effect.andThen(Effect.log(run.id), store.get("count")), stay())
       )
     ],
     [
       "blocked",
-      "has read its key",
+      "read its idempotency key",
       base.after(limit, ({ run, stay }) => Effect.as(Effect.log(run.idempotencyKey), stay()))
     ],
+    ["blocked", "changed the store", base.after(limit, ({ stay, store }) => Effect.as(store.set("count", 1), stay()))],
+    ["blocked", "fired more than once", base.after(limit, ({ stay }) => stay.after("40 seconds"))],
     [
       "blocked",
-      "has changed the store",
-      base.after(limit, ({ stay, store }) => Effect.as(store.set("count", 1), stay()))
-    ],
-    ["blocked", "was called again", base.after(limit, ({ stay }) => stay.after("40 seconds"))],
-    [
-      "blocked",
-      "is in its second call",
+      "was interrupted in its second call",
       base.after(limit, ({ stay }) =>
         Effect.flatMap(Clock.currentTimeMillis, (now) =>
           now < 20_000 ? Effect.succeed(stay.after(limit)) : Effect.never
@@ -194,11 +203,11 @@ describe.each(["first", "second"])("a deploy that replaces the %s timer of a wai
   ]
 
   for (const [status, what, before] of cases)
-    it.effect(`leaves the run ${status} if its handler ${what}`, () =>
+    it.effect(`the run ends up ${status} if the old timer's handler ${what}`, () =>
       Effect.gen(function* () {
         const office = new Office()
         const after = base.after("3 days", ({ stay }) => stay()).after("7 days", ({ stay }) => stay())
-        // The further timer wakes the run after the call, so that its notes are read and written again.
+        // An extra timer wakes the run after the call, so that its checkpoint is read and written again.
         const woken = (Open: typeof base) => layer(Open.after("30 seconds", ({ stay }) => stay()))
         yield* office.process(woken(before), start)
         const signalled = Effect.andThen(Order.signal("o", "Go"), minute)
@@ -213,7 +222,7 @@ describe("a wait whose handler fails", () => {
   const result = Effect.andThen(minute, Durable.get(Order, "o"))
   const expiring = Order.wait("Open", { Go: ({ to }) => to.Done() }).after("50 seconds", () => Effect.fail("no answer"))
 
-  it.effect("has another period after `.retry` of its deadline", () =>
+  it.effect("the wait gets a full new period when `.retry` follows a failure of its timer handler", () =>
     Effect.gen(function* () {
       const layer = Durable.layer(Order.implement({ Open: expiring.retry({ times: 2 }) }), options)
       const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, minute, go]), result))
@@ -221,7 +230,7 @@ describe("a wait whose handler fails", () => {
     })
   )
 
-  it.effect("has another period after `Durable.retry` of its deadline", () =>
+  it.effect("the wait gets a full new period when `Durable.retry` follows a failure of its timer handler", () =>
     Effect.gen(function* () {
       const layer = Durable.layer(Order.implement({ Open: expiring }), options)
       const acts = Effect.all([start, minute, Durable.retry(Order, "o"), TestClock.adjust("30 seconds"), go])
@@ -230,7 +239,7 @@ describe("a wait whose handler fails", () => {
     })
   )
 
-  it.effect("takes a signal that came in time, though `.retry` comes after the deadline", () =>
+  it.effect("a signal that arrived in time is handled, even if `.retry` repeats its handler after the deadline", () =>
     Effect.gen(function* () {
       const Open = Order.wait("Open", {
         Go: ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
@@ -244,7 +253,7 @@ describe("a wait whose handler fails", () => {
   )
 })
 
-it.effect("a timer follows its new limit while its task waits for the next attempt", () =>
+it.effect("a timer uses the new delay from a deploy while its task is waiting for a retry", () =>
   Effect.gen(function* () {
     const office = new Office()
     const layer = (limit: "100 seconds" | "110 seconds") => {

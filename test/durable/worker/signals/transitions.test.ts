@@ -1,4 +1,4 @@
-/** A sender may see the next state in the journal before the worker has the answer to that write. */
+/** A sender may see a run's next state in the journal before the worker has received confirmation of that write. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -24,12 +24,12 @@ const reviews = {
   })
 }
 
-describe.each(["wait", "task"] as const)("a signal during the write of the transition to a %s", (kind) => {
+describe.each(["wait", "task"] as const)("a signal sent while the transition into a %s is being written", (kind) => {
   it.effect.each([
     [{ signal: "Approve" }, "approved", "Sent"],
     [{ signal: "Skip" }, undefined, "Sent"],
     [{ signal: "Return" }, "NotWaiting", "Review"]
-  ] as const)("is judged by that state: %j", ([sent, answer, last]) => {
+  ] as const)("the new state decides whether the signal is handled or rejected: %j", ([sent, answer, last]) => {
     const order = Order.implement({
       Check: ({ to }) => to.Review(),
       Review: reviews[kind],

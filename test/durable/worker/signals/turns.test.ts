@@ -1,4 +1,7 @@
-/** Turns of signals and times in a durable run: their order, their keys and their changes of the store, where `test/laws` has no axis. */
+/**
+ * The order, idempotency keys and store changes of signal and timer handlers in a durable run, for the cases that
+ * `test/laws` does not cover.
+ */
 
 import { describe, expect, it } from "@effect/vitest"
 import { DateTime, Effect, Latch, Layer, Schedule, Schema, Stream } from "effect"
@@ -11,9 +14,9 @@ import { beside } from "../beside.ts"
 
 const slowly = <A>(items: ReadonlyArray<A>) => Stream.fromIterableEffect(Effect.delay(Effect.succeed(items), 5000))
 
-const stopAtOnce = { shutdownTimeout: 0 }
+const immediateShutdown = { shutdownTimeout: 0 }
 
-describe("work and a function beside it that change one key", () => {
+describe("a task and a concurrent signal handler that change the same store key", () => {
   class Bill extends Workflow.define("Bill")
     .signal("Tip", Schema.Int)
     .store({ total: Schema.Int }, { total: 0 })
@@ -30,7 +33,7 @@ describe("work and a function beside it that change one key", () => {
   const names = ["update", "set"] as const
   const cases = names.flatMap((work) => names.flatMap((tip) => [false, true].map((dies) => ({ work, tip, dies }))))
 
-  it.effect.each(cases)("count once each: %j", ({ dies, tip, work }) =>
+  it.effect.each(cases)("both changes are applied exactly once: %j", ({ dies, tip, work }) =>
     Effect.gen(function* () {
       let starts = 0
       const bill = Bill.implement({
@@ -52,7 +55,7 @@ describe("work and a function beside it that change one key", () => {
         })
       )
       expect(paid?.payload).toBe(1050)
-      // Only two values that were derived from the same one cannot be merged.
+      // The task restarts only if both sides use `set`, because two values derived from the same read cannot be merged.
       expect(starts).toBe(1 + Number(dies) + Number(work === "set" && tip === "set"))
     })
   )
@@ -100,18 +103,18 @@ describe("`Durable.retry` from an earlier state", () => {
     )
   }
 
-  it.effect("keeps what signals have stored since", () =>
+  it.effect("the retry keeps the store changes that signal handlers have made since that state", () =>
     Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
   )
 
-  it.effect("is refused if it would repeat work that has changed the same key", () =>
+  it.effect("the retry is rejected if it would repeat a step that changed the same store key as a later signal", () =>
     Effect.map(retried(1000), (result) =>
       expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
     )
   )
 })
 
-describe("a pause", () => {
+describe("timers while a run is paused", () => {
   class Offer extends Workflow.define("Offer")
     .signal("Accept")
     .state("Open", Schema.Void, ["Closed"])
@@ -127,26 +130,28 @@ describe("a pause", () => {
     ["duration", "second time", 7],
     ["point in time", "wait", 6],
     ["point in time", "second time", 6]
-  ] as const)("from day 1 to day 6 moves only a duration: %j", ([limit, where, closes]) =>
-    Effect.gen(function* () {
-      const wait = Offer.wait("Open", { Accept: close })
-      const Open =
-        where === "wait" ? wait.after(limits[limit], close) : wait.after("30 days", close).after(limits[limit], close)
-      const closed = yield* beside(Durable.client(Offer), Durable.layer(Offer.implement({ Open })), (up) =>
-        Effect.gen(function* () {
-          yield* up
-          const id = yield* Durable.start(Offer, undefined)
-          yield* Effect.delay(Durable.pause(Offer, id), "1 day")
-          yield* Effect.delay(Durable.resume(Offer, id), "5 days")
-          return yield* Durable.wait(Offer, id)
-        })
-      )
-      expect(closed?.payload).toBe(closes)
-    })
+  ] as const)(
+    "a five-day pause postpones a timer given as a duration, but not one given as a date (limit: %j)",
+    ([limit, where, closes]) =>
+      Effect.gen(function* () {
+        const wait = Offer.wait("Open", { Accept: close })
+        const Open =
+          where === "wait" ? wait.after(limits[limit], close) : wait.after("30 days", close).after(limits[limit], close)
+        const closed = yield* beside(Durable.client(Offer), Durable.layer(Offer.implement({ Open })), (up) =>
+          Effect.gen(function* () {
+            yield* up
+            const id = yield* Durable.start(Offer, undefined)
+            yield* Effect.delay(Durable.pause(Offer, id), "1 day")
+            yield* Effect.delay(Durable.resume(Offer, id), "5 days")
+            return yield* Durable.wait(Offer, id)
+          })
+        )
+        expect(closed?.payload).toBe(closes)
+      })
   )
 })
 
-describe("an approval before a change", () => {
+describe("the order of an approval signal and later signals", () => {
   class Payment extends Workflow.define("Payment")
     .failure(CompensationFailed)
     .signal("Approve", Schema.String)
@@ -175,59 +180,64 @@ describe("an approval before a change", () => {
       Workflow.signal("Approve", ({ item, signal }) => signal === item)
     )
 
-  it.effect("stays first while its retry waits in the journal, and the run is not taken again and again", () =>
-    Effect.gen(function* () {
-      const payment = Payment.implement({
-        Decide: Payment.wait("Decide", { Approve: payOnAttempt(3) })
-          .retry(daily)
-          .on(changes)
-          .orDie()
-      })
-      let resumed = 0
-      const counting = Layer.effect(
-        Durable.Journal,
-        Effect.map(
+  it.effect(
+    "a signal whose handler is waiting for a retry stays ahead of later signals, without waking the run repeatedly",
+    () =>
+      Effect.gen(function* () {
+        const payment = Payment.implement({
+          Decide: Payment.wait("Decide", { Approve: payOnAttempt(3) })
+            .retry(daily)
+            .on(changes)
+            .orDie()
+        })
+        let resumed = 0
+        const counting = Layer.effect(
           Durable.Journal,
-          (journal): Durable.Journal => ({
-            ...journal,
-            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (resumed += length)))
+          Effect.map(
+            Durable.Journal,
+            (journal): Durable.Journal => ({
+              ...journal,
+              take: (...args) =>
+                Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (resumed += length)))
+            })
+          )
+        )
+        const paid = yield* beside(Durable.client(Payment), Layer.provide(Durable.layer(payment), counting), (up) =>
+          Effect.gen(function* () {
+            const kill = yield* up
+            const id = yield* Durable.start(Payment, [])
+            yield* Payment.signal(id, "Approve", "Ada")
+            yield* Effect.delay(Payment.signal(id, "Change", 1_000_000), "1 hour")
+            yield* Effect.delay(Effect.sync(kill), "1 hour")
+            return yield* Durable.wait(Payment, id)
           })
         )
-      )
-      const paid = yield* beside(Durable.client(Payment), Layer.provide(Durable.layer(payment), counting), (up) =>
-        Effect.gen(function* () {
-          const kill = yield* up
-          const id = yield* Durable.start(Payment, [])
-          yield* Payment.signal(id, "Approve", "Ada")
-          yield* Effect.delay(Payment.signal(id, "Change", 1_000_000), "1 hour")
-          yield* Effect.delay(Effect.sync(kill), "1 hour")
-          return yield* Durable.wait(Payment, id)
-        })
-      )
-      expect(paid?.payload).toBe(100)
-      expect(resumed).toBeLessThan(8)
-    })
-  )
-
-  it.effect.each([false, true])("counts for the join of its branches (slow items: %s)", (isSlow) =>
-    Effect.gen(function* () {
-      const payment = Payment.implement({
-        Decide: directors(isSlow).join(Join.all, pay).on(changes)
+        expect(paid?.payload).toBe(100)
+        expect(resumed).toBeLessThan(8)
       })
-      const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Payment, ["Ada", "Bob"])
-          for (const by of ["Eve", "Bob", "Ada"]) yield* Payment.signal(id, "Approve", by)
-          yield* Payment.signal(id, "Change", 1_000_000)
-          yield* up
-          return yield* Durable.wait(Payment, id)
-        })
-      )
-      expect(paid?.payload).toBe(100)
-    })
   )
 
-  it.effect("is kept by its branch through an undo, a retry in the journal, a death and `Durable.retry`", () =>
+  it.effect.each([false, true])(
+    "buffered signals complete a join before a later signal changes the store (items load slowly: %s)",
+    (isSlow) =>
+      Effect.gen(function* () {
+        const payment = Payment.implement({
+          Decide: directors(isSlow).join(Join.all, pay).on(changes)
+        })
+        const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Payment, ["Ada", "Bob"])
+            for (const by of ["Eve", "Bob", "Ada"]) yield* Payment.signal(id, "Approve", by)
+            yield* Payment.signal(id, "Change", 1_000_000)
+            yield* up
+            return yield* Durable.wait(Payment, id)
+          })
+        )
+        expect(paid?.payload).toBe(100)
+      })
+  )
+
+  it.effect("a branch keeps its signal across a compensation, a delayed retry, a crash and `Durable.retry`", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       const payment = Payment.implement({
@@ -252,7 +262,7 @@ describe("an approval before a change", () => {
     })
   )
 
-  it.live("comes first if another process has sent it, and this one has not heard of it yet", () =>
+  it.live("a signal sent by another process is handled first, even if the worker has not been notified of it yet", () =>
     Effect.gen(function* () {
       const open = yield* sqliteJournal
       const [here, there] = [yield* open, yield* open]
@@ -276,7 +286,7 @@ describe("an approval before a change", () => {
   )
 })
 
-describe("votes", () => {
+describe("a `forEach` whose items each wait for a signal", () => {
   class Poll extends Workflow.define("Poll")
     .signal("Vote", Schema.Int)
     .state("Collect", Schema.Int, ["Counted"])
@@ -297,29 +307,31 @@ describe("votes", () => {
       )
     })
 
-  it.effect.each([false, true])("count if they were sent in time, while no process was up (slow items: %s)", (isLazy) =>
-    Effect.gen(function* () {
-      const counted = yield* beside(
-        Durable.client(Poll),
-        Durable.layer(
-          pollWith(() => {}, isLazy),
-          stopAtOnce
-        ),
-        (up) =>
-          Effect.gen(function* () {
-            const id = yield* Durable.start(Poll, 4)
-            yield* Effect.scoped(Effect.all([up, Poll.signal(id, "Vote", 3), Effect.sleep("1 day")]))
-            yield* Effect.delay(Poll.signal(id, "Vote", 1), "1 day")
-            yield* Effect.delay(Poll.signal(id, "Vote", 2), "2 days")
-            yield* up
-            return yield* Durable.wait(Poll, id)
-          })
-      )
-      expect(counted?.payload).toEqual([1, 3])
-    })
+  it.effect.each([false, true])(
+    "signals sent before the join's deadline count, even if no process was running (items load slowly: %s)",
+    (isLazy) =>
+      Effect.gen(function* () {
+        const counted = yield* beside(
+          Durable.client(Poll),
+          Durable.layer(
+            pollWith(() => {}, isLazy),
+            immediateShutdown
+          ),
+          (up) =>
+            Effect.gen(function* () {
+              const id = yield* Durable.start(Poll, 4)
+              yield* Effect.scoped(Effect.all([up, Poll.signal(id, "Vote", 3), Effect.sleep("1 day")]))
+              yield* Effect.delay(Poll.signal(id, "Vote", 1), "1 day")
+              yield* Effect.delay(Poll.signal(id, "Vote", 2), "2 days")
+              yield* up
+              return yield* Durable.wait(Poll, id)
+            })
+        )
+        expect(counted?.payload).toEqual([1, 3])
+      })
   )
 
-  it.effect("are counted at the deadline, also if the voters are never read", () =>
+  it.effect("the join completes at its deadline, even if the stream of items never produces anything", () =>
     Effect.gen(function* () {
       const poll = Poll.implement({
         Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
@@ -338,7 +350,7 @@ describe("votes", () => {
     })
   )
 
-  it.effect("cost the same each among many: one call of the function that accepts them, and few restarts", () =>
+  it.effect("1,000 signals for 1,000 items need only one matcher call each, and wake the run only a few times", () =>
     Effect.gen(function* () {
       let [asked, starts] = [0, 0]
       const poll = pollWith(() => asked++)
@@ -366,7 +378,7 @@ describe("votes", () => {
   )
 })
 
-it.effect("the call for a signal that was undone has a new key, also in a later visit", () =>
+it.effect("a signal handler that was compensated gets a new idempotency key each time the run is retried", () =>
   Effect.gen(function* () {
     class Order extends Workflow.define("Order")
       .failure(CompensationFailed)
@@ -403,7 +415,7 @@ it.effect("the call for a signal that was undone has a new key, also in a later 
   })
 )
 
-describe("a ledger", () => {
+describe("side effects of signal and timer handlers", () => {
   class Till extends Workflow.define("Till")
     .failure(CompensationFailed)
     .signal("Deposit", Schema.Int, { reply: Schema.Int })
@@ -415,7 +427,7 @@ describe("a ledger", () => {
     .exit("Done")
     .exit("Stopped", Schema.Void, { rollback: true })
     .start("Register") {}
-  /** No test sends this signal. Its function lets each handler go to all targets. */
+  /** No test sends this signal. Its handler only ensures that every implementation can reach all targets. */
   const anywhere = { Go: ({ signal, to }: Workflow.SignalContext<typeof Till, "Open", "Go">) => to[signal]() }
   const Register = Till.task("Register", ({ to }) => to.Open()).compensate({ Open: () => Effect.void })
   const makeBank = () => {
@@ -434,7 +446,7 @@ describe("a ledger", () => {
   }
   const deposit = (id: string, cents: number) => Effect.delay(Till.signal(id, "Deposit", cents), "1 minute")
 
-  it.effect("keeps what the first function of a wait has charged before it stayed", () =>
+  it.effect("cancelling a wait does not refund the charges of signal handlers that completed with `stay`", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Open = Till.wait("Open", {
@@ -454,7 +466,7 @@ describe("a ledger", () => {
   )
 
   it.effect.each([true, false])(
-    "undoes once the work that has ended beside a function, after a death (it stops: %s)",
+    "a task that finished while a signal handler was running is compensated once after a crash (the handler rolls back: %s)",
     (stops) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -480,7 +492,7 @@ describe("a ledger", () => {
       })
   )
 
-  it.effect("has one fee, although a deploy changes its time", () =>
+  it.effect("a timer that has already fired does not charge again when a deploy changes its delay", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const withFeeAfter = (limit: "1 hour" | "3 hours") =>
@@ -503,7 +515,7 @@ describe("a ledger", () => {
     })
   )
 
-  it.effect("keeps the deposits of transitions through `Durable.retry`", () =>
+  it.effect("store changes by signal handlers that made a transition survive `Durable.retry`", () =>
     Effect.gen(function* () {
       let isDown = true
       const Open = Till.wait("Open", {
@@ -532,7 +544,7 @@ describe("a ledger", () => {
     })
   )
 
-  it.effect("does not count the time until a retried run continues toward `.after`", () =>
+  it.effect("the time between a run's failure and its restart by `Durable.retry` does not count toward `.after`", () =>
     Effect.gen(function* () {
       let calls = 0
       const till = Till.implement({
@@ -558,7 +570,7 @@ describe("a ledger", () => {
 })
 
 it.effect(
-  "a request that has come before its wait is due gets no reply, and does not wake the run again and again",
+  "a request that arrives during the delayed transition into its wait is discarded, without waking the run repeatedly",
   () =>
     Effect.gen(function* () {
       class Deal extends Workflow.define("Deal")
@@ -586,7 +598,7 @@ it.effect(
         Effect.gen(function* () {
           const id = yield* Durable.start(Deal, undefined)
           yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 minute")))
-          // A sender has seen the run while it was still running.
+          // Simulates a sender that checked the run before it was parked.
           const journal = make(memory)
           yield* journal.send(
             { workflow: "Deal", id },

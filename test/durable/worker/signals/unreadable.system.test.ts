@@ -1,4 +1,4 @@
-/** Signals that the code of a process cannot read, in each kind of journal. */
+/** Signals whose payloads the running code cannot decode, in each kind of journal. */
 import { describe, expect, it } from "@effect/vitest"
 import { DateTime, Effect, Latch, Layer, Logger, Schema, SchemaTransformation } from "effect"
 import { Workflow } from "sluice"
@@ -27,7 +27,7 @@ const close = Effect.andThen(
   Effect.map(Durable.wait(Invoice, "i"), ({ payload }) => payload)
 )
 
-/** Returns the means to use the invoice `i` from a process of its own, which has the lenient definition. */
+/** Starts the run `i`, and returns helpers that use it from a separate client with the lenient definition. */
 const setUp = (kind: (typeof kinds)[keyof typeof kinds]) =>
   Effect.gen(function* () {
     const open = yield* kind
@@ -36,7 +36,7 @@ const setUp = (kind: (typeof kinds)[keyof typeof kinds]) =>
     yield* outside(Durable.start(Invoice, [], { id: "i" }))
     const logged: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
-    /** Executes an Effect while a process with some code executes the runs. */
+    /** Runs `effect` as a client while a worker with the given code executes the runs. */
     const beside = <A, E>(
       code: Pick<typeof strict, "worker">,
       effect: Effect.Effect<A, E, Effect.Services<typeof get>>,
@@ -49,41 +49,45 @@ const setUp = (kind: (typeof kinds)[keyof typeof kinds]) =>
     return { beside, journal, logged, outside }
   })
 
-describe.each(Object.entries(kinds))("in %s", (name, kind) => {
-  it.live("a signal is set aside and shown, and code that can read it gets it once, in its place", () =>
-    Effect.gen(function* () {
-      const { beside, logged, outside } = yield* setUp(kind)
-      yield* outside(pay(20))
-      const run = yield* beside(
-        strict,
-        Effect.andThen(Effect.forEach([1, 30, 2], pay), Effect.andThen(hasPaid(2), hasAside(2)))
-      )
-      const reason = "Expected a value less than or equal to 10"
-      expect(run.setAside).toEqual(
-        [20, 30].map((payload) => ({ signal: "Pay", payload, reason, at: expect.toSatisfy(DateTime.isDateTime) }))
-      )
-      yield* beside(strict, Effect.andThen(pay(3), hasPaid(3)))
-      const warning = `Signal 'Pay' to run 'i' of workflow 'Invoice' is set aside: ${reason}. The run continues without it. Send a correct one, or deploy code that can read it`
-      expect(logged.filter((line) => line.includes("set aside"))).toEqual([warning, warning])
-      // The sender repeats a signal, and sends one while no process executes runs.
-      yield* outside(Effect.forEach([20, 4], pay))
-      expect(yield* beside(lenient, hasPaid(6))).not.toHaveProperty("setAside")
-      expect(yield* beside(lenient, close)).toEqual([1, 2, 3, 20, 30, 4])
-    })
+describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name, kind) => {
+  it.live(
+    "an undecodable signal is set aside and reported, then delivered once and in order after compatible code is deployed",
+    () =>
+      Effect.gen(function* () {
+        const { beside, logged, outside } = yield* setUp(kind)
+        yield* outside(pay(20))
+        const run = yield* beside(
+          strict,
+          Effect.andThen(Effect.forEach([1, 30, 2], pay), Effect.andThen(hasPaid(2), hasAside(2)))
+        )
+        const reason = "Expected a value less than or equal to 10"
+        expect(run.setAside).toEqual(
+          [20, 30].map((payload) => ({ signal: "Pay", payload, reason, at: expect.toSatisfy(DateTime.isDateTime) }))
+        )
+        yield* beside(strict, Effect.andThen(pay(3), hasPaid(3)))
+        const warning = `Signal 'Pay' to run 'i' of workflow 'Invoice' is set aside: ${reason}. The run continues without it. Send a correct one, or deploy code that can read it`
+        expect(logged.filter((line) => line.includes("set aside"))).toEqual([warning, warning])
+        // The sender repeats one signal and sends a new one while no worker is running.
+        yield* outside(Effect.forEach([20, 4], pay))
+        expect(yield* beside(lenient, hasPaid(6))).not.toHaveProperty("setAside")
+        expect(yield* beside(lenient, close)).toEqual([1, 2, 3, 20, 30, 4])
+      })
   )
 
-  it.live("a process that starts wakes the run, also after its old visits were deleted", () =>
-    Effect.gen(function* () {
-      const { beside, journal } = yield* setUp(kind)
-      yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
-      yield* beside(strict, Effect.andThen(Effect.forEach([1, 2], pay), hasPaid(2)))
-      const { key } = (yield* journal.find("Invoice", "i"))!
-      expect(yield* journal.trim(key, 2, 10)).toBe(2)
-      expect(yield* beside(lenient, Effect.andThen(hasPaid(3), close))).toEqual([1, 2, 20])
-    })
+  it.live(
+    "a new process that can decode a set-aside signal wakes the run, even if the run's old steps were deleted",
+    () =>
+      Effect.gen(function* () {
+        const { beside, journal } = yield* setUp(kind)
+        yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
+        yield* beside(strict, Effect.andThen(Effect.forEach([1, 2], pay), hasPaid(2)))
+        const { key } = (yield* journal.find("Invoice", "i"))!
+        expect(yield* journal.trim(key, 2, 10)).toBe(2)
+        expect(yield* beside(lenient, Effect.andThen(hasPaid(3), close))).toEqual([1, 2, 20])
+      })
   )
 
-  it.live("a run that was cancelled keeps the signal, and takes it after a retry", () =>
+  it.live("a cancelled run keeps its set-aside signal, and handles it after a retry", () =>
     Effect.gen(function* () {
       const { beside } = yield* setUp(kind)
       yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
@@ -98,23 +102,25 @@ describe.each(Object.entries(kinds))("in %s", (name, kind) => {
     })
   )
 
-  it.live("a request gets NotWaiting, and a dropped signal does not return in a later visit", () =>
-    Effect.gen(function* () {
-      const { beside } = yield* setUp(kind)
-      const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
-      const sending = Effect.gen(function* () {
-        const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
-        expect(error._tag).toBe("NotWaiting")
-        yield* Effect.andThen(tip(20), hasAside(1))
-        yield* Effect.andThen(pay(1), hasPaid(1))
-        yield* Effect.andThen(tip(30), hasAside(2))
+  it.live(
+    'an undecodable request gets `NotWaiting`, and a set-aside `early: "drop"` signal is not delivered in a later step',
+    () =>
+      Effect.gen(function* () {
+        const { beside } = yield* setUp(kind)
+        const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
+        const sending = Effect.gen(function* () {
+          const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
+          expect(error._tag).toBe("NotWaiting")
+          yield* Effect.andThen(tip(20), hasAside(1))
+          yield* Effect.andThen(pay(1), hasPaid(1))
+          yield* Effect.andThen(tip(30), hasAside(2))
+        })
+        yield* beside(strict, sending)
+        expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
       })
-      yield* beside(strict, sending)
-      expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
-    })
   )
 
-  it.live("a signal with an unknown name stays in the inbox, also beside a migration", () =>
+  it.live("a signal with an unknown name stays in the inbox, even across a migration", () =>
     Effect.gen(function* () {
       const { beside, journal } = yield* setUp(kind)
       class Next extends Workflow.define("Invoice", { version: 2 })
@@ -137,7 +143,7 @@ describe.each(Object.entries(kinds))("in %s", (name, kind) => {
     })
   )
 
-  it.live("a state that works sets a signal aside at once, and hears the next one", () =>
+  it.live("a running task sets an undecodable signal aside immediately, and handles the next valid one", () =>
     Effect.gen(function* () {
       const { beside, journal } = yield* setUp(kind)
       const [begun, heard] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
@@ -157,33 +163,35 @@ describe.each(Object.entries(kinds))("in %s", (name, kind) => {
     })
   )
 
-  it.live("the payload and the reason pass through the codec, and a process with a newer key reads the signal", () =>
-    Effect.gen(function* () {
-      const { beside, journal, outside } = yield* setUp(kind)
-      const codecOf = (key: string) => ({
-        key,
-        encode: (text: string) => btoa(key + text),
-        decode: (text: string) => atob(text).slice(key.length)
+  it.live(
+    "a set-aside payload and its reason are encoded by the journal's codec, and a process with the newer key delivers the signal",
+    () =>
+      Effect.gen(function* () {
+        const { beside, journal, outside } = yield* setUp(kind)
+        const codecOf = (key: string) => ({
+          key,
+          encode: (text: string) => btoa(key + text),
+          decode: (text: string) => atob(text).slice(key.length)
+        })
+        const [old, current] = [codecOf("old"), codecOf("present")]
+        yield* sendJson(encodedJournal(journal, current), "Pay", 5)
+        yield* sendJson(encodedJournal(journal, old), "Pay", "ten")
+        yield* beside(lenient, hasAside(2), (own) => encodedJournal(own, old))
+        const hiddenSignal = { signal: "Pay", payload: "<redacted>", reason: "<redacted>" }
+        expect((yield* outside(get)).setAside).toMatchObject([hiddenSignal, hiddenSignal])
+        yield* beside(
+          lenient,
+          until(get, ({ seq }) => seq === 1),
+          (own) => encodedJournal(own, [current, old])
+        )
+        const run = yield* Effect.provide(get, lenient.client(encodedJournal(journal, [current, old])))
+        expect(run).toMatchObject({ payload: [5], setAside: [{ payload: "ten", reason: "Expected number" }] })
       })
-      const [old, present] = [codecOf("old"), codecOf("present")]
-      yield* sendJson(encodedJournal(journal, present), "Pay", 5)
-      yield* sendJson(encodedJournal(journal, old), "Pay", "ten")
-      yield* beside(lenient, hasAside(2), (own) => encodedJournal(own, old))
-      const hiddenSignal = { signal: "Pay", payload: "<redacted>", reason: "<redacted>" }
-      expect((yield* outside(get)).setAside).toMatchObject([hiddenSignal, hiddenSignal])
-      yield* beside(
-        lenient,
-        until(get, ({ seq }) => seq === 1),
-        (own) => encodedJournal(own, [present, old])
-      )
-      const run = yield* Effect.provide(get, lenient.client(encodedJournal(journal, [present, old])))
-      expect(run).toMatchObject({ payload: [5], setAside: [{ payload: "ten", reason: "Expected number" }] })
-    })
   )
 
-  // A storage writes all its runs with each change.
+  // Skipped for `TextStorage`, which rewrites all of its runs on every change.
   if (name !== "a storage")
-    it.live("a full inbox of such signals is emptied, and no step reads them again", () =>
+    it.live("an inbox full of undecodable signals is emptied, and later steps do not read those signals again", () =>
       Effect.gen(function* () {
         const { beside, journal } = yield* setUp(kind)
         for (let n = 0; n < maxSignals; n++) yield* sendJson(journal, "Pay", "ten")
@@ -213,31 +221,33 @@ describe.each(Object.entries(kinds))("in %s", (name, kind) => {
     )
 })
 
-it.live("in a server, a newer process that is already there gets what an older one sets aside", () =>
-  Effect.gen(function* () {
-    const { beside } = yield* setUp(inServer)
-    // The newer process takes no run until the signal is set aside, and starts only once.
-    let isAside = false
-    const newer = (own: Journal): Journal => ({
-      ...own,
-      take: (...given) => Effect.suspend(() => (isAside ? own.take(...given) : Effect.succeed([]))),
-      nextDue: (served) => Effect.suspend(() => (isAside ? own.nextDue(served) : Effect.undefined))
+it.live(
+  "in PostgreSQL, a newer process that is already running handles a signal that an older process sets aside",
+  () =>
+    Effect.gen(function* () {
+      const { beside } = yield* setUp(inServer)
+      // The newer process starts only once, and claims no run until the signal has been set aside.
+      let isAside = false
+      const newer = (own: Journal): Journal => ({
+        ...own,
+        take: (...given) => Effect.suspend(() => (isAside ? own.take(...given) : Effect.succeed([]))),
+        nextDue: (served) => Effect.suspend(() => (isAside ? own.nextDue(served) : Effect.undefined))
+      })
+      const older = (own: Journal): Journal => ({
+        ...own,
+        take: (...given) => Effect.suspend(() => (isAside ? Effect.succeed([]) : own.take(...given))),
+        commit: (change) => {
+          isAside ||= change.parts?.[0]?.kind === "aside"
+          return own.commit(change)
+        }
+      })
+      const paying = beside(strict, Effect.andThen(Effect.andThen(hasPaid(0), pay(20)), hasPaid(1)), older)
+      expect(yield* beside(lenient, Effect.andThen(paying, close), newer)).toEqual([20])
+      expect(isAside).toBe(true)
     })
-    const older = (own: Journal): Journal => ({
-      ...own,
-      take: (...given) => Effect.suspend(() => (isAside ? Effect.succeed([]) : own.take(...given))),
-      commit: (change) => {
-        isAside ||= change.parts?.[0]?.kind === "aside"
-        return own.commit(change)
-      }
-    })
-    const paying = beside(strict, Effect.andThen(Effect.andThen(hasPaid(0), pay(20)), hasPaid(1)), older)
-    expect(yield* beside(lenient, Effect.andThen(paying, close), newer)).toEqual([20])
-    expect(isAside).toBe(true)
-  })
 )
 
-it.live("a client rejects a payload that its schema writes, but cannot read", () =>
+it.live("a client rejects a signal payload that its schema can encode but cannot decode again", () =>
   Effect.gen(function* () {
     const Halved = Schema.Int.pipe(
       Schema.decodeTo(Schema.Int, SchemaTransformation.transform({ decode: (n) => n / 2, encode: (n) => n }))

@@ -36,7 +36,7 @@ it.live.each([
   { signal: "Accept", searches: ["take"] },
   { signal: "Pay", searches: ["take", "nextDue"] }
 ] as const)(
-  "after $signal the worker calls $searches, and the other run's timer still fires on time",
+  "after the signal $signal, the worker's only journal queries are $searches, and another run's timer still fires on time",
   ({ searches, signal }) => {
     const { calls, offers } = setUp()
     return Effect.gen(function* () {

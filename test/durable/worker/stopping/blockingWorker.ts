@@ -1,4 +1,7 @@
-/** A process whose step blocks the event loop until another process has taken its run. Arguments: a file of marks, the journal, its schema. */
+/**
+ * A worker whose step blocks the event loop until another process has taken over the run. Its arguments are a file in
+ * which each attempt appends a marker, the journal's address and, for PostgreSQL, the schema.
+ */
 import { appendFileSync, statSync } from "node:fs"
 import { Schema } from "effect"
 import { Workflow } from "sluice"

@@ -1,4 +1,4 @@
-/** A cancellation that comes while its run waits for the journal. */
+/** Cancelling a run while the run is waiting for a slow journal. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
@@ -16,7 +16,7 @@ class Order extends Workflow.define("Order")
 
 const order = Order.implement({ Plan: ({ to }) => to.Ship.after("1 hour"), Ship: ({ to }) => to.Shipped() })
 
-it.effect("ends a run whose pause is being written", () =>
+it.effect("a run is cancelled even if the cancellation arrives while its pause is still being written", () =>
   Effect.gen(function* () {
     const journal = make()
     const slow: Durable.Journal = {
@@ -49,7 +49,7 @@ class Tab extends Workflow.define("Tab")
   .exit("Closed")
   .start("Charge") {}
 
-it.effect("undoes a run whose many signals are being read", () =>
+it.effect("a run that is cancelled while a large backlog of its signals is being read is rolled back", () =>
   Effect.gen(function* () {
     const bank = new Bank()
     const journal = make()

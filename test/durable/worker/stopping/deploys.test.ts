@@ -1,4 +1,4 @@
-/** Runs that an old process parks during a deploy get the new handlers, however that process ends. */
+/** Runs that an old process parks during a rolling deploy get the new handlers, no matter how the old process ends. */
 import { expect, it } from "@effect/vitest"
 import { Clock, Effect, Exit, Layer, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -15,41 +15,43 @@ const [plain, timed] = [Job.implement({ Wait }), Job.implement({ Wait: Wait.afte
 
 const minutes = (count: number) => Effect.repeat(TestClock.adjust("30 seconds"), { times: 2 * count - 1 })
 
-it.effect.each(["before", "after"])("an old process that has started %s the new one is killed", (when) =>
-  Effect.gen(function* () {
-    const real = yield* Effect.flatten(memoryJournal)
-    const connect = manyOwners(real)
-    // Under a clock that can be adjusted, an idle process does not look at its journal.
-    const { adjust: _, ...clock } = yield* TestClock.testClockWith(Effect.succeed)
-    let searches = 0
-    const start = Effect.fnUntraced(function* (job: typeof plain) {
-      let isAlive = true
-      const journal: Durable.Journal = {
-        ...connect(),
-        note: (name, text) => (isAlive ? real.note(name, text) : Effect.die("killed")),
-        wakeWaiting: (...given) => Effect.tap(real.wakeWaiting(...given), () => Effect.sync(() => searches++))
-      }
-      const scope = yield* Scope.fork(yield* Effect.scope)
-      const layer = Layer.provide(Durable.layer(job), Layer.succeed(Durable.Journal, journal))
-      const services = yield* Effect.provideService(Layer.buildWithScope(layer, scope), Clock.Clock, clock)
-      yield* minutes(1)
-      const kill = Effect.suspend(() => {
-        isAlive = false
-        return Scope.close(scope, Exit.void)
+it.effect.each(["before", "after"])(
+  "a run parked by an old-version process that started %s the new one gets the new timer once the old process is killed",
+  (when) =>
+    Effect.gen(function* () {
+      const real = yield* Effect.flatten(memoryJournal)
+      const connect = manyOwners(real)
+      // An idle process does not poll its journal under an adjustable clock, so hide `adjust`.
+      const { adjust: _, ...clock } = yield* TestClock.testClockWith(Effect.succeed)
+      let searches = 0
+      const start = Effect.fnUntraced(function* (job: typeof plain) {
+        let isAlive = true
+        const journal: Durable.Journal = {
+          ...connect(),
+          note: (name, text) => (isAlive ? real.note(name, text) : Effect.die("killed")),
+          wakeWaiting: (...given) => Effect.tap(real.wakeWaiting(...given), () => Effect.sync(() => searches++))
+        }
+        const scope = yield* Scope.fork(yield* Effect.scope)
+        const layer = Layer.provide(Durable.layer(job), Layer.succeed(Durable.Journal, journal))
+        const services = yield* Effect.provideService(Layer.buildWithScope(layer, scope), Clock.Clock, clock)
+        yield* minutes(1)
+        const kill = Effect.suspend(() => {
+          isAlive = false
+          return Scope.close(scope, Exit.void)
+        })
+        return { services, kill }
       })
-      return { services, kill }
+      const first = yield* start(when === "before" ? plain : timed)
+      const second = yield* start(when === "before" ? timed : plain)
+      const old = when === "before" ? first : second
+      yield* minutes(10)
+      yield* Effect.provide(Durable.start(Job, undefined, { id: "j" }), old.services)
+      yield* minutes(1)
+      expect((yield* real.find("Job", "j"))?.status).toBe("waiting")
+      yield* old.kill
+      yield* minutes(20)
+      expect((yield* real.find("Job", "j"))?.status).toBe("done")
+      expect(yield* real.note(handlersNoteName("Job"))).toContain("limit")
+      expect(searches).toBe(2)
     })
-    const first = yield* start(when === "before" ? plain : timed)
-    const second = yield* start(when === "before" ? timed : plain)
-    const old = when === "before" ? first : second
-    yield* minutes(10)
-    yield* Effect.provide(Durable.start(Job, undefined, { id: "j" }), old.services)
-    yield* minutes(1)
-    expect((yield* real.find("Job", "j"))?.status).toBe("waiting")
-    yield* old.kill
-    yield* minutes(20)
-    expect((yield* real.find("Job", "j"))?.status).toBe("done")
-    expect(yield* real.note(handlersNoteName("Job"))).toContain("limit")
-    expect(searches).toBe(2)
-  })
 )

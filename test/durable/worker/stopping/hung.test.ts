@@ -1,4 +1,4 @@
-/** A Promise that never settles is reported, and keeps no process from stopping. */
+/** A Promise that never settles is reported, and does not prevent its process from shutting down. */
 import { setImmediate } from "node:timers/promises"
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Logger, Schema, Scope } from "effect"
@@ -43,7 +43,7 @@ class Order extends Workflow.define("Order")
   .failure(CompensationFailed)
   .start("Choose") {}
 
-/** Lets time pass, and Promises settle. */
+/** Advances the test clock in small steps, letting Promises settle in between. */
 const pass = Effect.fnUntraced(function* (seconds: number) {
   for (let n = 0; n < 4 * seconds; n++) {
     yield* Effect.promise(() => setImmediate())
@@ -51,7 +51,7 @@ const pass = Effect.fnUntraced(function* (seconds: number) {
   }
 })
 
-/** A program whose requests hang until `answer` is called. */
+/** Builds workflows whose requests hang until `answer` is called. */
 const program = (hasUnfinished = false) => {
   const seen = { keys: [] as Array<string>, warnings: [] as Array<string>, refunds: 0 }
   let answer = () => {}
@@ -60,42 +60,44 @@ const program = (hasUnfinished = false) => {
     seen.keys.push(run.idempotencyKey)
     return answered
   }
-  /** Rejects the first repetition. */
+  /** Like `ask`, but rejects the second request. */
   const askBusy: typeof ask = (_) => {
     const asked = ask(_)
     return seen.keys.length === 2 ? Promise.reject(new Error("The key is in use")) : asked
   }
   const refund = async () => void seen.refunds++
-  const firm = { uninterruptible: true } as const
-  const [ofState, ofBranch] = hasUnfinished ? ([{ unfinished: refund }, { unfinished: true }] as const) : [{}, {}]
+  const uninterruptible = { uninterruptible: true } as const
+  const [stateOptions, branchOptions] = hasUnfinished
+    ? ([{ unfinished: refund }, { unfinished: true }] as const)
+    : [{}, {}]
   const payment = Payment.implement({
     Pay: Payment.task("Pay", async (_) => (_.payload ? _.to.Undone() : ask(_).then(() => _.to.Paid()))).compensate(
       {
         Paid: refund,
         Undone: ask
       },
-      ofState
+      stateOptions
     )
   })
   const order = Order.implement({
     Choose: ({ payload, to }) => to[payload](),
-    Task: Order.task("Task", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, ofState),
-    Firm: Order.task("Firm", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, firm),
+    Task: Order.task("Task", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, stateOptions),
+    Firm: Order.task("Firm", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, uninterruptible),
     Branch: Order.split("Branch", { card: ask })
       .journal({ card: Schema.Void })
-      .compensate({ card: refund }, ofBranch)
+      .compensate({ card: refund }, branchOptions)
       .join(Join.all, ({ to }) => to.Done()),
     FirmBranch: Order.split("FirmBranch", { card: ask })
       .journal({ card: Schema.Void })
-      .compensate({ card: refund }, firm)
+      .compensate({ card: refund }, uninterruptible)
       .join(Join.all, ({ to }) => to.Done()),
     Items: Order.forEach("Items", () => ["a", "b"], ask, { concurrency: 2 })
       .journal(Schema.Void)
-      .compensate(refund, ofBranch)
+      .compensate(refund, branchOptions)
       .join(Join.all, ({ to }) => to.Done()),
     Handler: Order.wait("Handler", { Card: (_) => ask(_).then(() => _.to.Done()) }).compensate(
       { Done: refund },
-      ofState
+      stateOptions
     ),
     Child: Workflow.call(Payment, () => false, { Paid: ({ to }) => to.Done(), Undone: ({ to }) => to.Done() }),
     ChildUndo: Workflow.call(Payment, () => true, {
@@ -104,22 +106,22 @@ const program = (hasUnfinished = false) => {
     }),
     Limited: Order.task("Limited", (_) => ask(_).then(() => _.to.Done()))
       .timeout("1 second")
-      .compensate({ Done: refund }, ofState)
+      .compensate({ Done: refund }, stateOptions)
       .catch(({ to }) => to.Done()),
     Left: Order.task("Left", (_) => ask(_).then(() => _.to.Done()))
-      .compensate({ Done: refund }, ofState)
+      .compensate({ Done: refund }, stateOptions)
       .on({ Card: ({ to }) => to.Done() }),
     Race: Order.split("Race", { cash: () => Effect.sleep(100), card: ask })
       .journal({ cash: Schema.Void, card: Schema.Void })
-      .compensate({ card: refund }, ofBranch)
+      .compensate({ card: refund }, branchOptions)
       .join(Join.any, ({ to }) => to.Done())
       .catch(({ to }) => to.Done()),
     Busy: Order.task("Busy", (_) => askBusy(_).then(() => _.to.Done()))
-      .compensate({ Done: refund }, ofState)
+      .compensate({ Done: refund }, stateOptions)
       .retry({ times: 1 }),
     Caught: Order.task("Caught", (_) => askBusy(_).then(() => _.to.Done()))
       .catch(async ({ to }) => to.Done())
-      .compensate({ Done: refund }, ofState),
+      .compensate({ Done: refund }, stateOptions),
     Undo: Order.task("Undo", ({ to }) => to.Undone()).compensate({ Undone: ask }),
     Finalizer: ({ to }) => Effect.as(Effect.ensuring(Effect.never, Effect.sleep("6 seconds")), to.Done())
   })
@@ -135,7 +137,7 @@ const program = (hasUnfinished = false) => {
 const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", hasUnfinished = false) {
   const { answer, order, seen, services } = program(hasUnfinished)
   const journal = make(new MemoryDatabase())
-  // Another workflow keeps the process an owner, so no run is freed by the end of its turn.
+  // Another workflow keeps the process registered as an owner. Otherwise, giving up ownership would release every run.
   yield* journal.own(() => {})
   const below = Layer.merge(Layer.succeed(Durable.Journal, journal), services)
   const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: "1 second", maxRecoveries: 0 }), below)
@@ -157,9 +159,9 @@ const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", h
 
 const waits = expect.stringContaining("waits for the Promise of")
 
-describe.each(kinds)("a hung %s", (kind) => {
+describe.each(kinds)("a hung Promise in the state '%s'", (kind) => {
   it.effect.each(["cancelled", "failed"] as const)(
-    "is shown until it settles, and is undone in a run that ends as %s",
+    "the run is reported as stalled until the Promise settles, then is compensated and ends as %s",
     (status) =>
       Effect.gen(function* () {
         const { answer, boot, get, seen } = yield* started(kind, status === "failed" ? "1 second" : undefined)
@@ -177,7 +179,7 @@ describe.each(kinds)("a hung %s", (kind) => {
       })
   )
 
-  it.effect("is given up by a cancellation without compensations", () =>
+  it.effect("cancelling with `compensate: false` ends the run without waiting for the Promise", () =>
     Effect.gen(function* () {
       const { boot, get, seen } = yield* started(kind)
       yield* (yield* boot).cancel(false)
@@ -188,31 +190,33 @@ describe.each(kinds)("a hung %s", (kind) => {
 })
 
 describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
-  "the next process repeats a hung %s with its key",
+  "shutting down during a hung Promise in the state '%s'",
   (kind) => {
-    it.effect.each(["close", "work"] as const)("after %s has returned in time", (how) =>
-      Effect.gen(function* () {
-        const { answer, boot, get, seen, work } = yield* started(kind)
-        const ending = how === "work" ? yield* work : yield* (yield* boot).close
-        yield* pass(2)
-        expect(ending.pollUnsafe()?._tag).toBe("Success")
-        if (kind !== "Undo")
-          expect(seen.warnings).toContainEqual(expect.stringMatching(/^Run 'o-1' .* is left to the next/))
-        const first = seen.keys.splice(0)
-        answer()
-        yield* pass(1)
-        expect((yield* get).status).toBe(kind === "Undo" ? "undoing" : "running")
-        yield* Effect.andThen(boot, pass(1))
-        expect((yield* get).status).toBe(kind === "Undo" ? "undone" : "done")
-        expect([seen.keys[0], seen.refunds]).toEqual([first[0], 0])
-      })
+    it.effect.each(["close", "work"] as const)(
+      "`%s` returns on time, and the next process repeats the call with the same idempotency key",
+      (how) =>
+        Effect.gen(function* () {
+          const { answer, boot, get, seen, work } = yield* started(kind)
+          const ending = how === "work" ? yield* work : yield* (yield* boot).close
+          yield* pass(2)
+          expect(ending.pollUnsafe()?._tag).toBe("Success")
+          if (kind !== "Undo")
+            expect(seen.warnings).toContainEqual(expect.stringMatching(/^Run 'o-1' .* is left to the next/))
+          const first = seen.keys.splice(0)
+          answer()
+          yield* pass(1)
+          expect((yield* get).status).toBe(kind === "Undo" ? "undoing" : "running")
+          yield* Effect.andThen(boot, pass(1))
+          expect((yield* get).status).toBe(kind === "Undo" ? "undone" : "done")
+          expect([seen.keys[0], seen.refunds]).toEqual([first[0], 0])
+        })
     )
   }
 )
 
-describe.each(kinds)("a hung %s that its process has left", (kind) => {
+describe.each(kinds)("a hung Promise in the state '%s' that a shutdown has abandoned", (kind) => {
   it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
-    "is owed until `resolve`, if its run is %s",
+    "the run fails, and `toUndo` lists the abandoned call until `resolve` is called (the run was %s)",
     (how) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
@@ -233,7 +237,7 @@ describe.each(kinds)("a hung %s that its process has left", (kind) => {
       })
   )
 
-  it.effect("is undone by its compensation, if the repetition succeeds after a cancellation", () =>
+  it.effect("the step is compensated if the next process repeats the call and it succeeds after a cancellation", () =>
     Effect.gen(function* () {
       const { answer, boot, get, seen } = yield* started(kind)
       yield* Effect.andThen((yield* boot).close, pass(2))
@@ -245,7 +249,7 @@ describe.each(kinds)("a hung %s that its process has left", (kind) => {
   )
 })
 
-it.effect("a signal does not lead a run past the work that its last process has left", () =>
+it.effect("a run fails rather than let a signal move it past a Promise that the previous process abandoned", () =>
   Effect.gen(function* () {
     const { answer, asClient, boot, get, seen } = yield* started("Left")
     yield* Effect.andThen((yield* boot).close, pass(2))
@@ -258,10 +262,10 @@ it.effect("a signal does not lead a run past the work that its last process has 
 )
 
 it.effect.each([
-  ["the loser of a race stays owed", "Race", "failed"],
-  ["a retry keeps the key, and settles the work", "Busy", "done"],
-  ["a catch does not settle the work", "Caught", "failed"]
-] as const)("after a stop, %s", ([, kind, status]) =>
+  ["the run fails if that branch then loses a `Join.any`", "Race", "failed"],
+  ["a successful retry with the same key completes the run", "Busy", "done"],
+  ["the run fails even if a `catch` handles the repeated call's error", "Caught", "failed"]
+] as const)("after a shutdown abandons a hung Promise, %s", ([, kind, status]) =>
   Effect.gen(function* () {
     const { answer, boot, get, seen } = yield* started(kind)
     yield* Effect.andThen((yield* boot).close, pass(2))
@@ -272,7 +276,7 @@ it.effect.each([
   })
 )
 
-it.effect("the next process does not show what the last one has waited for", () =>
+it.effect("a run's `stalled` message is cleared when the next process takes over the run", () =>
   Effect.gen(function* () {
     const { boot, get } = yield* started("Limited")
     const { close } = yield* boot
@@ -283,7 +287,7 @@ it.effect("the next process does not show what the last one has waited for", () 
   })
 )
 
-it.effect("a process that waits for a finalizer says so", () =>
+it.effect("a process whose shutdown is held up by a slow finalizer logs a warning that names the run", () =>
   Effect.gen(function* () {
     const { boot, seen } = yield* started("Finalizer")
     const closing = yield* (yield* boot).close
@@ -297,7 +301,7 @@ it.effect("a process that waits for a finalizer says so", () =>
   })
 )
 
-it.effect("a run in memory warns, and undoes the late success", () =>
+it.effect("an in-memory run warns about a Promise that outlives its timeout, and compensates the late success", () =>
   Effect.gen(function* () {
     const { answer, order, seen, services } = program()
     const running = yield* Effect.forkChild(Effect.provide(order.run("Limited"), services))
@@ -308,26 +312,28 @@ it.effect("a run in memory warns, and undoes the late success", () =>
   })
 )
 
-describe("a stop during a Promise with `unfinished`", () => {
+describe("shutting down during a hung Promise whose step has `unfinished`", () => {
   const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
 
-  it.effect.each(covered)("keeps a cancelled %s in `toUndo` until `resolve`, and names its key", (kind) =>
-    Effect.gen(function* () {
-      const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
-      const { cancel, close } = yield* boot
-      yield* Effect.all([cancel(true), close, pass(2), boot])
-      expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", seen.keys.length])
-      expect(checks(seen).sort()).toEqual(seen.keys)
-      const toUndo = asClient(Durable.toUndo(Order, "o-1"))
-      expect(yield* toUndo).toMatchObject(seen.keys.map(() => ({ kind: "unfinished", state: kind })))
-      yield* asClient(Durable.resolve(Order, "o-1", "refunded"))
-      expect(yield* toUndo).toEqual([])
-    })
+  it.effect.each(covered)(
+    "a run cancelled in the state '%s' logs the abandoned call's key, and lists the call in `toUndo` until `resolve`",
+    (kind) =>
+      Effect.gen(function* () {
+        const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
+        const { cancel, close } = yield* boot
+        yield* Effect.all([cancel(true), close, pass(2), boot])
+        expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", seen.keys.length])
+        expect(checks(seen).sort()).toEqual(seen.keys)
+        const toUndo = asClient(Durable.toUndo(Order, "o-1"))
+        expect(yield* toUndo).toMatchObject(seen.keys.map(() => ({ kind: "unfinished", state: kind })))
+        yield* asClient(Durable.resolve(Order, "o-1", "refunded"))
+        expect(yield* toUndo).toEqual([])
+      })
   )
 
-  it.effect.each(covered)("leaves nothing of a %s whose repetition succeeds", (kind) =>
+  it.effect.each(covered)("nothing is left in `toUndo` if the repeated call in the state '%s' succeeds", (kind) =>
     Effect.gen(function* () {
       const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
       yield* Effect.andThen((yield* boot).close, pass(2))
@@ -342,20 +348,22 @@ describe("a stop during a Promise with `unfinished`", () => {
     })
   )
 
-  it.effect.each(["Race", "Busy"] as const)("lets a run continue after %s, and lists the first request", (kind) =>
-    Effect.gen(function* () {
-      const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
-      yield* Effect.andThen((yield* boot).close, pass(2))
-      answer()
-      yield* Effect.andThen(boot, pass(1))
-      expect([(yield* get).status, checks(seen)]).toEqual(["done", [seen.keys[0]]])
-      expect(yield* asClient(Durable.toUndo(Order, "o-1"))).toContainEqual(
-        expect.objectContaining({ kind: "unfinished" })
-      )
-    })
+  it.effect.each(["Race", "Busy"] as const)(
+    "the run gets past the state '%s' and completes, but `toUndo` still lists the abandoned call",
+    (kind) =>
+      Effect.gen(function* () {
+        const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
+        yield* Effect.andThen((yield* boot).close, pass(2))
+        answer()
+        yield* Effect.andThen(boot, pass(1))
+        expect([(yield* get).status, checks(seen)]).toEqual(["done", [seen.keys[0]]])
+        expect(yield* asClient(Durable.toUndo(Order, "o-1"))).toContainEqual(
+          expect.objectContaining({ kind: "unfinished" })
+        )
+      })
   )
 
-  it.effect("does not keep `retry` from repeating the cancelled step under a new key", () =>
+  it.effect("`Durable.retry` can still repeat the cancelled step, under a new idempotency key", () =>
     Effect.gen(function* () {
       const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
       const { cancel, close } = yield* boot

@@ -1,4 +1,7 @@
-/** Poison runs in a file and in a server, which count the deaths of processes themselves. */
+/**
+ * Poison runs in SQLite and PostgreSQL, where the journal itself counts process crashes. A run that was executing
+ * during repeated crashes is a suspect, because it may have caused them.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Schema, Semaphore } from "effect"
 import { TestClock } from "effect/testing"
@@ -17,13 +20,17 @@ const runs = 11
 
 const server = serverOfTests()
 
-/** Executes runs until the poison run kills the process. In the first two lives, all runs are in their step then, and become suspects. */
+/**
+ * Executes runs until the poison run kills the process. In the first two processes, every run is in the middle of its
+ * step at that moment, so all of them become suspects.
+ */
 const live = (open: Open, life: number) =>
   Effect.gen(function* () {
     const real = yield* open
     const [allBegun, died] = [Latch.makeUnsafe(life > 2), Latch.makeUnsafe()]
     let begun = 0
-    // A dead process writes nothing. A write takes some time, in which a run that has started may kill its process.
+    // A crashed process writes nothing. Writes take some time, during which a run that has started may kill the
+    // process.
     const journal: Journal = {
       ...real,
       commit: (change) => (died.isOpen() ? Effect.succeed("Lost") : real.commit(change)),
@@ -45,9 +52,9 @@ const live = (open: Open, life: number) =>
   }).pipe(Effect.scoped)
 
 it.live.each([
-  ["a file", sqliteJournal],
-  ["a server", postgresJournal(() => server().url)]
-] as const)("a poison run in %s is blocked, and the runs beside it end", ([, make]) =>
+  ["SQLite", sqliteJournal],
+  ["PostgreSQL", postgresJournal(() => server().url)]
+] as const)("in %s, a run that keeps crashing its process is blocked, while the other runs complete", ([, make]) =>
   Effect.gen(function* () {
     const open = yield* make
     const client = Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, yield* open))
@@ -62,7 +69,7 @@ it.live.each([
   }).pipe(Effect.scoped)
 )
 
-describe("harmless suspects", () => {
+describe("healthy runs that are suspected of having crashed their process", () => {
   class Mail extends Workflow.define("Mail")
     .state("Send", Schema.Void, ["Sent"])
     .exit("Sent", Schema.Void)
@@ -78,7 +85,7 @@ describe("harmless suspects", () => {
 
   const on = (journal: Journal) => Layer.succeed(Durable.Journal, journal)
 
-  /** Lets two processes in turn take all runs of a workflow, and die. */
+  /** Simulates two processes that, one after the other, claim all runs of a workflow and crash. */
   const dieTwice = (open: Open, workflow: string) =>
     Effect.gen(function* () {
       const journal = yield* open
@@ -86,8 +93,8 @@ describe("harmless suspects", () => {
       assert.lengthOf(yield* journal.take({ [workflow]: [1] }, 0, runs), runs)
     }).pipe(Effect.scoped, Effect.replicateEffect(2))
 
-  // The clock stands still, so no suspect becomes due by a pause.
-  it.effect("follow each other without a pause, even if another process takes one of them", () =>
+  // The clock is frozen, so no suspect can become due just because time has passed.
+  it.effect("the runs execute one after another without delay, even if another process claims one of them", () =>
     Effect.gen(function* () {
       const open = yield* postgresJournal(() => server().url)
       const [real, other] = [yield* open, yield* open]
@@ -116,9 +123,9 @@ describe("harmless suspects", () => {
   )
 
   it.effect.each([
-    ["a file", sqliteJournal],
-    ["a server", postgresJournal(() => server().url)]
-  ] as const)("in %s return to their queue at once, if they have no slot yet", ([, make]) =>
+    ["SQLite", sqliteJournal],
+    ["PostgreSQL", postgresJournal(() => server().url)]
+  ] as const)("in %s, runs that have no concurrency slot yet return to their queue without being delayed", ([, make]) =>
     Effect.gen(function* () {
       const open = yield* make
       yield* Effect.gen(function* () {

@@ -1,4 +1,7 @@
-/** Runs whose branches or compensations only wait: `work` parks them, and a process that stays writes where they are. */
+/**
+ * Runs whose branches or compensations are only waiting. `Durable.work` parks them, and a long-lived process
+ * checkpoints their progress so that the next process can continue.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Data, DateTime, Duration, Effect, Fiber, Layer, Logger, Schedule, Schema, type Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -22,7 +25,7 @@ class Order extends Workflow.define("Order")
   .exit("SoldOut", Schema.Void, { rollback: true })
   .start("Pay") {}
 
-/** Takes as many hours as its input says, and fails then if that is negative. */
+/** A child workflow that takes as many hours as its input says. A negative input makes it fail after that time. */
 class Parcel extends Workflow.define("Parcel")
   .failure(Schema.Union([Schema.String, CompensationFailed]))
   .state("Send", Schema.Finite, ["Arrive"])
@@ -35,13 +38,13 @@ class Declined extends Data.TaggedError("Declined")<{ readonly code: number }> {
 const keep = { done: Duration.infinity, undone: Duration.infinity, cancelled: Duration.infinity }
 const hourly = { times: 2, schedule: Schedule.spaced("1 hour") }
 
-/** Notes what happens at which hour. */
+/** Records events together with the hour at which they happen. */
 const diary = () => {
   const lines: Array<string> = []
   const note = (what: string) =>
     Effect.map(Clock.currentTimeMillis, (now) => void lines.push(`${what} ${Math.round((10 * now) / hour) / 10}`))
   const counts = new Map<string, number>()
-  /** Fails the first calls with a key. */
+  /** Fails the first `failures` calls for each key. */
   const flaky = (what: string, failures: number, key = what) =>
     Effect.flatMap(note(what), () => {
       counts.set(key, (counts.get(key) ?? 0) + 1)
@@ -66,7 +69,10 @@ type Orders = Layer.Layer<Layer.Success<ReturnType<typeof clients>>, unknown, Jo
 const clients = () => Durable.client(Order)
 const asClient = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.provide(effect, clients())
 
-/** Calls `work` at each time that it returns. Returns these hours, and the end of the run. `at` has what happens at other hours. */
+/**
+ * Calls `Durable.work` at each wake-up time that it returns. Returns the hours of those calls and the run's result.
+ * `at` maps further hours to actions to perform then.
+ */
 const play = (
   layer: Orders,
   at: Record<number, (id: string) => Effect.Effect<unknown, unknown, Layer.Success<Orders>>> = {},
@@ -90,7 +96,7 @@ const play = (
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("work with a journal in %s", (_, kind) => {
+] as const)("`Durable.work` on a %s journal", (_, kind) => {
   const test = (name: string, body: () => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
     it.effect(name, () =>
       Effect.flatMap(kind, (open) =>
@@ -98,8 +104,8 @@ describe.each([
       )
     )
 
-  describe("parks a rollback", () => {
-    test("between the retries of its compensations, and does not try one again that has given up", () =>
+  describe("parking during a rollback", () => {
+    test("the run is parked between compensation retries, and a compensation that has run out of retries is not tried again", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -115,7 +121,7 @@ describe.each([
         expect(reason).toContain("the compensations of 'Ship' failed")
       }))
 
-    test("of a cancelled run, which ends as cancelled", () =>
+    test("a cancelled run is parked between compensation retries, and still ends as cancelled", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const order = Order.implement({
@@ -130,7 +136,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 1", "refund 2"], [0, 1, 1.5, 2], "cancelled"])
       }))
 
-    test("until its `compensationTimeout`", () =>
+    test("a parked rollback wakes up and fails when its `compensationTimeout` expires", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -144,7 +150,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 0", "refund 1"], [0, 1, 1.5], "failed"])
       }))
 
-    test("while a callee waits for its own compensation", () =>
+    test("a parent is parked while its child waits to retry a compensation", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const order = Order.implement({
@@ -156,8 +162,8 @@ describe.each([
       }))
   })
 
-  describe("parks an undo within a state, and does not repeat", () => {
-    test("the attempt that has failed", () =>
+  describe("parking while a compensation inside a state waits to retry", () => {
+    test("the failed attempt is not executed again when the run wakes up", () =>
       Effect.gen(function* () {
         const { lines, note, refund } = diary()
         const Pay = Order.task("Pay", ({ attempt, to }) =>
@@ -174,7 +180,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2], "code 2"])
       }))
 
-    test("a split that has timed out at a waking, whose stored branch is undone in each attempt", () =>
+    test("a split that times out while parked compensates its journaled branch once per attempt", () =>
       Effect.gen(function* () {
         const { lines, note, parcels, refund } = diary()
         const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
@@ -188,7 +194,7 @@ describe.each([
         expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
       }))
 
-    test("the start of a hedge that has lost", () =>
+    test("the losing attempt of a racing guard is compensated, and is not executed again when the run wakes up", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const keys = new Set<string>()
@@ -207,7 +213,7 @@ describe.each([
         expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
       }))
 
-    test("work that a deadline has ended, although an earlier signal of a branch is left", () =>
+    test("a split that a timer has ended is not restarted, even if a signal for one of its branches is still buffered", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
@@ -219,7 +225,7 @@ describe.each([
         expect([lines, end]).toEqual([["send 24: 0", "refund 3", "refund 4"], "late"])
       }))
 
-    test("a branch whose undo outlasts the decision of the join", () =>
+    test("`Join.any` keeps its winner if another branch's compensation is still retrying when the join is decided", () =>
       Effect.gen(function* () {
         const { flaky, refund } = diary()
         const Pay = Order.split("Pay", { card: () => Effect.as(flaky("card", 9), "card"), bank: () => "bank" })
@@ -231,7 +237,7 @@ describe.each([
         expect((yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
       }))
 
-    test("the branch that has lost", () =>
+    test("the losing branch of `Join.any` does not call its child again when the run wakes up", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { slow: parcelOf(9), quick: parcelOf(1) })
@@ -245,8 +251,8 @@ describe.each([
       }))
   })
 
-  describe("parks a split", () => {
-    test("between the retries of its branches, and counts each change of the store and each attempt once", () =>
+  describe("parking during a split", () => {
+    test("the run is parked between branch retries, and each store change and attempt is counted only once", () =>
       Effect.gen(function* () {
         const { flaky, lines, note } = diary()
         const Pay = Order.split("Pay", {
@@ -265,7 +271,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["stored 0", "card 1: 0", "card 2: 1", "card 3: 2"], [0, 1, 2], "11"])
       }))
 
-    test("until the retries or the timeout of a branch run out", () =>
+    test("the run wakes up for each branch retry until the branch runs out of retries or times out", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const Pay = Order.split("Pay", { card: () => flaky("card", 9), bank: () => flaky("bank", 9) })
@@ -279,7 +285,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 1.5, 2], "2 failures"])
       }))
 
-    test("without executing a branch again that has failed", () =>
+    test("a branch that has already failed is not executed again when the run wakes up", () =>
       Effect.gen(function* () {
         const { flaky, lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(1), card: () => flaky("card", 1) }).join(
@@ -290,7 +296,7 @@ describe.each([
         expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
-    test("while its items call workflows, and calls a failed one again only for a retry", () =>
+    test("the run is parked while its items wait for children, and calls a failed child again only for a retry", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.forEach(
@@ -313,7 +319,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3, 4, 5, 7, 8], "2 arrived"])
       }))
 
-    test("until the timeout of its state, and hears signals meanwhile", () =>
+    test("a parked split still handles signals, and wakes up when its state times out", () =>
       Effect.gen(function* () {
         const { lines, note, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24) })
@@ -326,7 +332,7 @@ describe.each([
         expect(reason).toContain("JoinTimeout")
       }))
 
-    test("until the deadline of its join, which counts the branches that had ended", () =>
+    test("a parked split wakes up at its join's deadline, and the join counts the branches that ended in time", () =>
       Effect.gen(function* () {
         const { parcels } = diary()
         const later = Effect.promise(() => new Promise((resolve) => setImmediate(resolve)))
@@ -343,7 +349,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3], "2 in time"])
       }))
 
-    test("that waits for a signal beside a branch without a stored value", () =>
+    test("the run is parked while one branch waits for a signal, even if another branch's result is not journaled", () =>
       Effect.gen(function* () {
         const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(
           Join.all,
@@ -355,7 +361,7 @@ describe.each([
       }))
   })
 
-  test("parks a call within a guard", () =>
+  test("a run is parked while it waits for a child inside a guard", () =>
     Effect.gen(function* () {
       const { lines, parcels } = diary()
       const Pay = Order.task(
@@ -368,7 +374,7 @@ describe.each([
       expect([lines, calls, end]).toEqual([["send 1: 0"], [0, 1], "lamp"])
     }))
 
-  test("lets a branch finish that works beside one that waits", () =>
+  test("a branch that is still working is allowed to finish before the run is parked for another branch", () =>
     Effect.gen(function* () {
       const { lines, note, parcels } = diary()
       const Pay = Order.split("Pay", { parcel: parcelOf(1), pack: () => Effect.delay(note("packed"), "9 seconds") })
@@ -388,7 +394,7 @@ it.effect.each([
   ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
   ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
 ] as const)(
-  "a guard that %s ends under calls of work that are shorter than the back-off of each refund",
+  "a run whose guard %s still ends, although each `Durable.work` call is shorter than the compensation's retry delay",
   ([, charges, guard, answer]) =>
     Effect.gen(function* () {
       const { lines, note, refund } = diary()
@@ -410,7 +416,7 @@ it.effect.each([
     })
 )
 
-describe.each(["deaths", "deploys"])("a process that stays continues through many %s", (disturbance) => {
+describe.each(["deaths", "deploys"])("a long-lived worker that goes through many %s", (disturbance) => {
   const through = (layer: Orders, other: Layer.Layer<never> = Layer.empty) =>
     beside(clients(), layer, (up, memory) =>
       Effect.gen(function* () {
@@ -423,7 +429,7 @@ describe.each(["deaths", "deploys"])("a process that stays continues through man
       })
     )
 
-  it.effect("the retries of a compensation", () =>
+  it.effect("a compensation's retries stay on schedule, and the rollback completes", () =>
     Effect.gen(function* () {
       const { flaky, lines } = diary()
       const Pay = Order.task("Pay", ({ to }) => to.Ship("sold out")).compensate(
@@ -435,52 +441,59 @@ describe.each(["deaths", "deploys"])("a process that stays continues through man
     })
   )
 
-  it.effect.each(["the same", "another"])("the wait for a callee in %s journal, and the timeout around it", (where) =>
-    Effect.gen(function* () {
-      const { lines, parcels } = diary()
-      const elsewhere = Layer.effect(Journal, yield* memoryJournal)
-      const Pay = Order.split("Pay", { parcel: parcelOf(24) })
-        .join(Join.all, ({ to }) => to.Ship("lamp"))
-        .timeout("1 hour")
-      const layer = Layer.provide(
-        Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }),
-        where === "another" ? Layer.provide(Durable.client(Parcel), elsewhere) : parcels
-      )
-      const other = where === "another" ? Layer.provide(parcels, elsewhere) : undefined
-      expect(yield* through(layer, other)).toBe("failed")
-      expect(lines).toEqual(["send 24: 0", "refund 1", "refund 2"])
-    })
+  it.effect.each(["the same", "another"])(
+    "a parent keeps waiting for its child in %s journal, and still times out on schedule",
+    (where) =>
+      Effect.gen(function* () {
+        const { lines, parcels } = diary()
+        const elsewhere = Layer.effect(Journal, yield* memoryJournal)
+        const Pay = Order.split("Pay", { parcel: parcelOf(24) })
+          .join(Join.all, ({ to }) => to.Ship("lamp"))
+          .timeout("1 hour")
+        const layer = Layer.provide(
+          Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }),
+          where === "another" ? Layer.provide(Durable.client(Parcel), elsewhere) : parcels
+        )
+        const other = where === "another" ? Layer.provide(parcels, elsewhere) : undefined
+        expect(yield* through(layer, other)).toBe("failed")
+        expect(lines).toEqual(["send 24: 0", "refund 1", "refund 2"])
+      })
   )
 
-  it.effect("the wait for a signal beside a branch without a stored value", () =>
-    Effect.gen(function* () {
-      const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
-        to.Ship("")
-      )
-      const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
-      expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
-    })
+  it.effect(
+    "a split keeps waiting for a signal without being blocked, even if another branch's result is not journaled",
+    () =>
+      Effect.gen(function* () {
+        const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
+          to.Ship("")
+        )
+        const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
+        expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
+      })
   )
 })
 
-it.effect("a suspect that only waits for its callee lets that callee start at once", () => {
-  const { lines, note } = diary()
-  const parcel = Parcel.implement({
-    Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
-    Arrive: ({ to }) => to.Arrived()
-  })
-  const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
-  const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
-  return beside(clients(), layer, (up) =>
-    Effect.gen(function* () {
-      yield* Durable.start(Order, undefined)
-      for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
-      return lines.length
+it.effect(
+  "a parent that is recovered after repeated crashes does not delay the restart of the child it is waiting for",
+  () => {
+    const { lines, note } = diary()
+    const parcel = Parcel.implement({
+      Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
+      Arrive: ({ to }) => to.Arrived()
     })
-  ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
-})
+    const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
+    const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
+    return beside(clients(), layer, (up) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, undefined)
+        for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
+        return lines.length
+      })
+    ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
+  }
+)
 
-it.effect("the failures of a parked run pass the codec of its journal", () =>
+it.effect("branch errors in a parked run's checkpoint are encoded with the journal's codec", () =>
   Effect.gen(function* () {
     const stored = yield* yield* memoryJournal
     const reversed = (text: string) => [...text].reverse().join("")
@@ -501,41 +514,43 @@ it.effect("the failures of a parked run pass the codec of its journal", () =>
 
 it.effect.each(
   (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
-)("work gets past slow refunds that fail in $why, with $times retries, and undoAgain repeats them", ({ times, why }) =>
-  Effect.gen(function* () {
-    const [refunded, failed]: [Array<number>, Array<number>] = [[], []]
-    let isDown = true
-    const order = Order.implement({
-      Pay: Order.forEach(
-        "Pay",
-        () => [0, 1, 2, 3, 4],
-        ({ item }) => item,
-        { concurrency: 1 }
-      )
-        .journal(Schema.Int)
-        .compensate(
-          function* ({ value }) {
-            if (value === 0 || !isDown) return void refunded.push(value)
-            yield* Effect.sleep("20 seconds")
-            failed.push(value)
-            yield* Effect.fail("down")
-          },
-          { retry: { times } }
+)(
+  "`Durable.work` gets past slow, failing compensations after $why, with $times retries, and `undoAgain` repeats them",
+  ({ times, why }) =>
+    Effect.gen(function* () {
+      const [refunded, failed]: [Array<number>, Array<number>] = [[], []]
+      let isDown = true
+      const order = Order.implement({
+        Pay: Order.forEach(
+          "Pay",
+          () => [0, 1, 2, 3, 4],
+          ({ item }) => item,
+          { concurrency: 1 }
         )
-        .join(Join.all, ({ to }) => (why === "a failed join" ? Effect.fail("no") : Effect.succeed(to.Ship("")))),
-      Ship: ({ to }) => (why === "an exit" ? Effect.succeed(to.SoldOut()) : Effect.as(Effect.fail("no"), to.Done("")))
-    })
-    const call = Effect.gen(function* () {
-      const working = yield* Effect.forkChild(Durable.work(Durable.layer(order, { keep }), { timeout: "50 seconds" }))
-      yield* TestClock.adjust("1 minute")
-      yield* Fiber.join(working)
-    })
-    const id = yield* asClient(Durable.start(Order, undefined))
-    yield* Effect.repeat(call, { times: 12 })
-    expect([refunded, failed.length]).toEqual([[0], 4 * (times + 1)])
-    expect((yield* asClient(Durable.get(Order, id))).status).toBe("failed")
-    isDown = false
-    yield* Effect.andThen(asClient(Durable.undoAgain(Order, id)), call)
-    expect(refunded).toEqual([0, 4, 3, 2, 1])
-  }).pipe(Effect.provideService(Journal, make()), Effect.provide(Logger.layer([])))
+          .journal(Schema.Int)
+          .compensate(
+            function* ({ value }) {
+              if (value === 0 || !isDown) return void refunded.push(value)
+              yield* Effect.sleep("20 seconds")
+              failed.push(value)
+              yield* Effect.fail("down")
+            },
+            { retry: { times } }
+          )
+          .join(Join.all, ({ to }) => (why === "a failed join" ? Effect.fail("no") : Effect.succeed(to.Ship("")))),
+        Ship: ({ to }) => (why === "an exit" ? Effect.succeed(to.SoldOut()) : Effect.as(Effect.fail("no"), to.Done("")))
+      })
+      const call = Effect.gen(function* () {
+        const working = yield* Effect.forkChild(Durable.work(Durable.layer(order, { keep }), { timeout: "50 seconds" }))
+        yield* TestClock.adjust("1 minute")
+        yield* Fiber.join(working)
+      })
+      const id = yield* asClient(Durable.start(Order, undefined))
+      yield* Effect.repeat(call, { times: 12 })
+      expect([refunded, failed.length]).toEqual([[0], 4 * (times + 1)])
+      expect((yield* asClient(Durable.get(Order, id))).status).toBe("failed")
+      isDown = false
+      yield* Effect.andThen(asClient(Durable.undoAgain(Order, id)), call)
+      expect(refunded).toEqual([0, 4, 3, 2, 1])
+    }).pipe(Effect.provideService(Journal, make()), Effect.provide(Logger.layer([])))
 )

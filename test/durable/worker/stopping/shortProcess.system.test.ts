@@ -1,4 +1,4 @@
-/** What a process leaves behind that stops soon after its start. */
+/** What a short-lived process leaves behind for the processes that follow it. */
 import { expect, it } from "@effect/vitest"
 import { Context, Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
@@ -15,38 +15,43 @@ const server = serverOfTests()
 
 class Job extends Workflow.define("Job").signal("Go").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
 
-it.live("a deploy wakes the runs of a first process, however slowly that stores its code", () =>
-  Effect.gen(function* () {
-    const journal = yield* Effect.flatten(memoryJournal)
-    const note: typeof journal.note = (name, text) =>
-      Effect.andThen(name === fingerprintNoteName("Job", 1) ? Effect.sleep(200) : Effect.void, journal.note(name, text))
-    const slow = Layer.succeed(Durable.Journal, { ...journal, note })
-    const Wait = Job.wait("Wait", { Go: ({ to }) => to.Done() })
-    const parked = until(Durable.get(Job, "j"), ({ status }) => status === "waiting")
-    yield* Effect.andThen(Durable.start(Job, undefined, { id: "j" }), parked).pipe(
-      Effect.provide(Layer.provide(Durable.layer(Job.implement({ Wait })), slow))
-    )
-    const withTimer = Durable.layer(Job.implement({ Wait: Wait.after(1, ({ to }) => to.Done()) }))
-    const ended = yield* Durable.wait(Job, "j").pipe(
-      Effect.provide(Layer.provide(withTimer, slow)),
-      Effect.timeout("20 seconds")
-    )
-    expect(ended._tag).toBe("Done")
-  })
+it.live(
+  "a deploy wakes the runs that the first process parked, even if that process was slow to store its fingerprint",
+  () =>
+    Effect.gen(function* () {
+      const journal = yield* Effect.flatten(memoryJournal)
+      const note: typeof journal.note = (name, text) =>
+        Effect.andThen(
+          name === fingerprintNoteName("Job", 1) ? Effect.sleep(200) : Effect.void,
+          journal.note(name, text)
+        )
+      const slow = Layer.succeed(Durable.Journal, { ...journal, note })
+      const Wait = Job.wait("Wait", { Go: ({ to }) => to.Done() })
+      const parked = until(Durable.get(Job, "j"), ({ status }) => status === "waiting")
+      yield* Effect.andThen(Durable.start(Job, undefined, { id: "j" }), parked).pipe(
+        Effect.provide(Layer.provide(Durable.layer(Job.implement({ Wait })), slow))
+      )
+      const withTimer = Durable.layer(Job.implement({ Wait: Wait.after(1, ({ to }) => to.Done()) }))
+      const ended = yield* Durable.wait(Job, "j").pipe(
+        Effect.provide(Layer.provide(withTimer, slow)),
+        Effect.timeout("20 seconds")
+      )
+      expect(ended._tag).toBe("Done")
+    })
 )
 
 it.live.each([
   { name: "memory", kind: Effect.succeed(Effect.map(Layer.build(MemoryJournal.layer), Context.get(Durable.Journal))) },
-  { name: "a storage", kind: storedJournal },
+  { name: "a `TextStorage`", kind: storedJournal },
   { name: "SQLite", kind: sqliteJournal },
   { name: "PostgreSQL", kind: postgresJournal(() => server().url) }
-])("a wait for the end of a run does not outlast its journal in $name", ({ kind }) =>
+])("`awaitEnd` fails instead of hanging when its journal in $name is closed", ({ kind }) =>
   Effect.gen(function* () {
     const scope = yield* Scope.make()
     const journal = yield* Scope.provide(yield* kind, scope)
     const { key } = yield* journal.create(newRun("o"))
     const waiting = yield* Effect.forkChild(journal.awaitEnd(key), { startImmediately: true })
-    // No run has this key. When this wait ends, the first one has had its answer, too.
+    // No run has this key. Once this call returns, the first call has made its initial query too.
     yield* journal.awaitEnd(key + 1)
     yield* Scope.close(scope, Exit.void)
     expect((yield* Effect.timeout(Effect.flip(waiting.pipe(Fiber.join)), "20 seconds")).reason).toContain("closed")
@@ -71,61 +76,67 @@ const park = (id: string) =>
 const ends = (id: string) =>
   Effect.map(Effect.timeout(Durable.wait(Job, id), "20 seconds"), ({ _tag }) => expect(_tag).toBe("Done"))
 
-it.live("a deploy that is taken back before it has woken any run leaves none of its own unwoken", () =>
-  Effect.gen(function* () {
-    const journal = yield* Effect.flatten(memoryJournal)
-    yield* Effect.provide(Job.run(undefined), processOf(timed, journal))
-    yield* Effect.provide(park("j"), processOf(plain, { ...journal, wakeWaiting: () => Effect.never }))
-    yield* Effect.provide(ends("j"), processOf(timed, journal))
-  })
+it.live(
+  "runs parked by a short-lived deploy are woken when that deploy is reverted, even if it never woke any runs itself",
+  () =>
+    Effect.gen(function* () {
+      const journal = yield* Effect.flatten(memoryJournal)
+      yield* Effect.provide(Job.run(undefined), processOf(timed, journal))
+      yield* Effect.provide(park("j"), processOf(plain, { ...journal, wakeWaiting: () => Effect.never }))
+      yield* Effect.provide(ends("j"), processOf(timed, journal))
+    })
 )
 
-it.live("a run that an old process parks beside a new one gets the new timer", () =>
+it.live("a run that an old process parks while a new process is already running gets the new version's timer", () =>
   Effect.gen(function* () {
     const open = yield* postgresJournal(() => server().url)
     const scope = yield* Scope.fork(yield* Effect.scope)
     const old = yield* Layer.buildWithScope(processOf(plain, yield* Scope.provide(open, scope)), scope)
     yield* Effect.provide(park("before"), old)
     const journal = yield* open
-    const present = yield* Layer.build(processOf(timed, journal))
+    const current = yield* Layer.build(processOf(timed, journal))
     yield* until(journal.note(statesToWakeNoteName("Job")), (text) => text?.includes("[]") === true)
     yield* Effect.provide(park("beside"), old)
     yield* Scope.close(scope, Exit.void)
-    yield* Effect.provide(Effect.all([ends("before"), ends("beside")]), present)
+    yield* Effect.provide(Effect.all([ends("before"), ends("beside")]), current)
   })
 )
 
-it.live.each([true, false])("processes that end within a lease replace a frozen one, with `sessions: %s`", (sessions) =>
-  Effect.gen(function* () {
-    const [{ url }, schema] = [server(), newSchema()]
-    const frozen = yield* begin({ url, schema, lease: "2 seconds" })
-    yield* frozen.journal.own(() => {})
-    const { key } = yield* frozen.journal.create(newRun("o"))
-    yield* frozen.kill("SIGSTOP")
-    const call = Effect.gen(function* () {
-      const journal = yield* openIn(url, { schema, sessions })
-      yield* journal.own(() => {})
-      return yield* journal.take({ Order: [1] }, 9000, 9)
+it.live.each([true, false])(
+  "processes that live for less than a lease still take over the runs of a frozen process, with `sessions: %s`",
+  (sessions) =>
+    Effect.gen(function* () {
+      const [{ url }, schema] = [server(), newSchema()]
+      const frozen = yield* begin({ url, schema, lease: "2 seconds" })
+      yield* frozen.journal.own(() => {})
+      const { key } = yield* frozen.journal.create(newRun("o"))
+      yield* frozen.kill("SIGSTOP")
+      const call = Effect.gen(function* () {
+        const journal = yield* openIn(url, { schema, sessions })
+        yield* journal.own(() => {})
+        return yield* journal.take({ Order: [1] }, 9000, 9)
+      })
+      expect(yield* until(Effect.scoped(call), ({ length }) => length > 0)).toMatchObject([{ key }])
     })
-    expect(yield* until(Effect.scoped(call), ({ length }) => length > 0)).toMatchObject([{ key }])
-  })
 )
 
-it.live.each([true, false])("the first process after an outage spares living ones, with `sessions: %s`", (sessions) =>
-  Effect.gen(function* () {
-    const [{ url }, schema] = [server(), newSchema()]
-    const living = yield* openIn(url, { schema, lease: "10 hours" })
-    yield* living.own(() => {})
-    yield* living.create(newRun("o"))
-    const client = yield* connect(url)
-    // It has come back from an earlier outage, too.
-    for (const times of ["beaten = now() - interval '1 day'", "missed = now() - interval '2 days'"]) {
-      yield* client.unsafe(
-        `update ${quoteIdentifier(schema)}.sluice_process set ${times} where n = (select owner from ${quoteIdentifier(schema)}.sluice_run)`
-      )
-      const next = yield* openIn(url, { schema, sessions })
-      yield* next.own(() => {})
-      expect(yield* next.take({ Order: [1] }, 9000, 9)).toEqual([])
-    }
-  })
+it.live.each([true, false])(
+  "the first process to start after a database outage does not take runs from a live process, with `sessions: %s`",
+  (sessions) =>
+    Effect.gen(function* () {
+      const [{ url }, schema] = [server(), newSchema()]
+      const living = yield* openIn(url, { schema, lease: "10 hours" })
+      yield* living.own(() => {})
+      yield* living.create(newRun("o"))
+      const client = yield* connect(url)
+      // The second case is a live process that has also recovered from an earlier outage.
+      for (const times of ["beaten = now() - interval '1 day'", "missed = now() - interval '2 days'"]) {
+        yield* client.unsafe(
+          `update ${quoteIdentifier(schema)}.sluice_process set ${times} where n = (select owner from ${quoteIdentifier(schema)}.sluice_run)`
+        )
+        const next = yield* openIn(url, { schema, sessions })
+        yield* next.own(() => {})
+        expect(yield* next.take({ Order: [1] }, 9000, 9)).toEqual([])
+      }
+    })
 )

@@ -1,4 +1,4 @@
-/** Processes that stop or die while they work on a run, and what the next one finds. */
+/** Processes that shut down or crash while executing a run, and how the next process continues. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Option, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
@@ -19,7 +19,7 @@ class Report extends Workflow.define("Report")
 const log: Array<string> = []
 const note = (what: string) => Effect.sync(() => void log.push(what))
 
-/** A report that is written in this way, and sent at once. */
+/** Returns a workflow that runs `writing` in its first state, and then sends the report immediately. */
 const reportOf = (writing: Effect.Effect<void>) =>
   Report.implement({
     Write: Report.task("Write", ({ run, to }) =>
@@ -28,39 +28,45 @@ const reportOf = (writing: Effect.Effect<void>) =>
     Send: ({ run, to }) => Effect.as(note(`send ${short(run.idempotencyKey)}`), to.Sent())
   })
 
-describe("a process that stops", () => {
+describe("graceful shutdown", () => {
   it.effect.each([
-    { does: "lets a state end that does so in time", stopWithin: "1 minute", later: ["send r/1"] },
-    { does: "leaves a state that takes longer", stopWithin: "5 seconds", later: ["write r/0", "send r/1"] }
-  ] as const)("$does, and the rest to the next one; it undoes nothing", ({ later, stopWithin }) =>
-    Effect.gen(function* () {
-      log.length = 0
-      const memory = new MemoryDatabase()
-      const layer = Durable.layer(reportOf(Effect.sleep("20 seconds")), { shutdownTimeout: stopWithin })
-      const live = Layer.fresh(
-        Layer.provide(
-          layer,
-          Layer.sync(Durable.Journal, () => make(memory))
+    { does: "finishes a step that ends within `shutdownTimeout`", stopWithin: "1 minute", later: ["send r/1"] },
+    {
+      does: "interrupts a step that exceeds `shutdownTimeout`",
+      stopWithin: "5 seconds",
+      later: ["write r/0", "send r/1"]
+    }
+  ] as const)(
+    "the process $does, compensates nothing, and leaves the rest to the next process",
+    ({ later, stopWithin }) =>
+      Effect.gen(function* () {
+        log.length = 0
+        const memory = new MemoryDatabase()
+        const layer = Durable.layer(reportOf(Effect.sleep("20 seconds")), { shutdownTimeout: stopWithin })
+        const live = Layer.fresh(
+          Layer.provide(
+            layer,
+            Layer.sync(Durable.Journal, () => make(memory))
+          )
         )
-      )
 
-      const process = yield* Scope.make()
-      yield* Effect.provide(Durable.start(Report, undefined, { id: "r" }), yield* Layer.buildWithScope(live, process))
-      yield* TestClock.adjust("1 second")
-      const stopping = yield* Effect.forkChild(Scope.close(process, Exit.void))
-      yield* TestClock.adjust("1 hour")
-      yield* Fiber.join(stopping)
-      assert.deepStrictEqual(log, ["write r/0"])
+        const process = yield* Scope.make()
+        yield* Effect.provide(Durable.start(Report, undefined, { id: "r" }), yield* Layer.buildWithScope(live, process))
+        yield* TestClock.adjust("1 second")
+        const stopping = yield* Effect.forkChild(Scope.close(process, Exit.void))
+        yield* TestClock.adjust("1 hour")
+        yield* Fiber.join(stopping)
+        assert.deepStrictEqual(log, ["write r/0"])
 
-      const next = yield* Effect.forkChild(Effect.provide(Durable.wait(Report, "r"), live))
-      yield* TestClock.adjust("1 minute")
-      yield* Fiber.join(next)
-      assert.deepStrictEqual(log, ["write r/0", ...later])
-    })
+        const next = yield* Effect.forkChild(Effect.provide(Durable.wait(Report, "r"), live))
+        yield* TestClock.adjust("1 minute")
+        yield* Fiber.join(next)
+        assert.deepStrictEqual(log, ["write r/0", ...later])
+      })
   )
 })
 
-describe("a change of the store counts once after a stop", () => {
+describe("store changes across a shutdown", () => {
   class Sum extends Workflow.define("Sum")
     .store({ total: Schema.Int }, { total: 0 })
     .state("Add", Schema.Void, ["Done"])
@@ -84,9 +90,9 @@ describe("a change of the store counts once after a stop", () => {
   })
 
   it.effect.each([
-    { by: "work that is repeated", layer: Durable.layer(task, { shutdownTimeout: 0 }) },
+    { by: "a task that is repeated", layer: Durable.layer(task, { shutdownTimeout: 0 }) },
     { by: "a branch that is not repeated", layer: Durable.layer(split, { shutdownTimeout: 0 }) }
-  ])("by $by", ({ layer }) =>
+  ])("a change made by $by is applied only once", ({ layer }) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const live = Layer.fresh(
@@ -104,32 +110,34 @@ describe("a change of the store counts once after a stop", () => {
   )
 })
 
-it.effect("a process that stops leaves an attempt that has waited for its turn to the next one, as that attempt", () =>
-  Effect.gen(function* () {
-    const attempts: Array<number> = []
-    const memory = new MemoryDatabase()
-    const report = Report.implement({
-      Write: Report.task("Write", ({ attempt, to }) => {
-        attempts.push(attempt)
-        return attempt === 1 ? Effect.fail("busy") : Effect.as(Effect.never, to.Send())
+it.effect(
+  "a retry attempt that a shutdown interrupts is repeated by the next process with the same attempt number",
+  () =>
+    Effect.gen(function* () {
+      const attempts: Array<number> = []
+      const memory = new MemoryDatabase()
+      const report = Report.implement({
+        Write: Report.task("Write", ({ attempt, to }) => {
+          attempts.push(attempt)
+          return attempt === 1 ? Effect.fail("busy") : Effect.as(Effect.never, to.Send())
+        })
+          .retry({ times: 1, schedule: Schedule.spaced("1 hour") })
+          .timeout("3 hours")
+          .catch(({ to }) => to.Send()),
+        Send: ({ to }) => to.Sent()
       })
-        .retry({ times: 1, schedule: Schedule.spaced("1 hour") })
-        .timeout("3 hours")
-        .catch(({ to }) => to.Send()),
-      Send: ({ to }) => to.Sent()
-    })
-    const journal = Layer.sync(Durable.Journal, () => make(memory))
-    const live = Layer.fresh(Layer.provide(Durable.layer(report, { shutdownTimeout: 0 }), journal))
-    const start = Durable.start(Report, undefined, { id: "r" })
-    yield* Effect.provide(Effect.andThen(start, Effect.sleep("2 hours")), live)
-    assert.deepStrictEqual(attempts, [1, 2])
-    const ended = yield* Effect.provide(Effect.timeoutOption(Durable.wait(Report, "r"), "61 minutes"), live)
-    assert.isTrue(Option.isSome(ended))
-    assert.deepStrictEqual(attempts, [1, 2, 2])
-  }).pipe(passing)
+      const journal = Layer.sync(Durable.Journal, () => make(memory))
+      const live = Layer.fresh(Layer.provide(Durable.layer(report, { shutdownTimeout: 0 }), journal))
+      const start = Durable.start(Report, undefined, { id: "r" })
+      yield* Effect.provide(Effect.andThen(start, Effect.sleep("2 hours")), live)
+      assert.deepStrictEqual(attempts, [1, 2])
+      const ended = yield* Effect.provide(Effect.timeoutOption(Durable.wait(Report, "r"), "61 minutes"), live)
+      assert.isTrue(Option.isSome(ended))
+      assert.deepStrictEqual(attempts, [1, 2, 2])
+    }).pipe(passing)
 )
 
-it.effect("a process that stops interrupts what undoes a step, and the next one does it again", () =>
+it.effect("a shutdown interrupts a running compensation, and the next process repeats it with the same key", () =>
   Effect.gen(function* () {
     log.length = 0
     const memory = new MemoryDatabase()
@@ -160,32 +168,34 @@ it.effect("a process that stops interrupts what undoes a step, and the next one 
   })
 )
 
-it.effect("a process that was taken for dead interrupts its states at once, and writes and undoes nothing", () =>
-  Effect.gen(function* () {
-    log.length = 0
-    const journal = make(new MemoryDatabase())
-    let lose = () => {}
-    const own: typeof journal.own = (changed, lost = lose) => {
-      lose = lost
-      return journal.own(changed)
-    }
-    const endless = Effect.onInterrupt(Effect.never, () => note("interrupted"))
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Report, undefined, { id: "r" })
-      yield* TestClock.adjust("1 second")
-      lose()
-      yield* TestClock.adjust("1 second")
-      assert.deepStrictEqual(log, ["write r/0", "interrupted"])
-      assert.strictEqual((yield* Durable.get(Report, "r")).status, "running")
-    }).pipe(
-      Effect.provide(Durable.layer(reportOf(endless))),
-      Effect.provideService(Durable.Journal, { ...journal, own })
-    )
-  })
+it.effect(
+  "a process that has lost its lease interrupts its steps immediately, and neither writes nor compensates anything",
+  () =>
+    Effect.gen(function* () {
+      log.length = 0
+      const journal = make(new MemoryDatabase())
+      let lose = () => {}
+      const own: typeof journal.own = (changed, lost = lose) => {
+        lose = lost
+        return journal.own(changed)
+      }
+      const endless = Effect.onInterrupt(Effect.never, () => note("interrupted"))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Report, undefined, { id: "r" })
+        yield* TestClock.adjust("1 second")
+        lose()
+        yield* TestClock.adjust("1 second")
+        assert.deepStrictEqual(log, ["write r/0", "interrupted"])
+        assert.strictEqual((yield* Durable.get(Report, "r")).status, "running")
+      }).pipe(
+        Effect.provide(Durable.layer(reportOf(endless))),
+        Effect.provideService(Durable.Journal, { ...journal, own })
+      )
+    })
 )
 
 it.effect.each([0, 5, 10])(
-  "a run that ends its process is blocked, and not those beside it, whatever its place is (%s)",
+  "only the run that crashes its process is blocked, wherever it is in the queue (position %s)",
   (at) =>
     Effect.gen(function* () {
       class Job extends Workflow.define("Job")
@@ -220,7 +230,7 @@ it.effect.each([0, 5, 10])(
     })
 )
 
-it.effect("a run whose process dies of it again and again is blocked, until somebody lets it go on", () =>
+it.effect("a run that keeps crashing its process is blocked until an operator retries it", () =>
   Effect.gen(function* () {
     log.length = 0
     const memory = new MemoryDatabase()

@@ -31,8 +31,8 @@ const parent = Parent.implement({
   Call: Workflow.call(Task, ({ payload }) => payload, { Done: ({ to }) => to.Done() })
 })
 
-/** A task that notes its payload, and ends after a time. */
-const noting = (seen: Array<number>, after = 0) =>
+/** Returns a workflow that records its payload in `seen`, and ends `after` milliseconds later. */
+const recordingTask = (seen: Array<number>, after = 0) =>
   Task.implement({
     Do: ({ payload, to }) =>
       Effect.sync(() => {
@@ -54,29 +54,29 @@ const forEver = { keep: { done: Duration.infinity, cancelled: Duration.infinity 
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("work with a journal in %s", (_, kind) => {
+] as const)("`Durable.work` on a %s journal", (_, kind) => {
   const test = (name: string, body: (open: Open) => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
     it.effect(name, () => Effect.flatMap(kind, (open) => Effect.provideServiceEffect(body(open), Journal, open)))
 
-  test("executes callers and callees until nothing is due, and returns the next time", (another) =>
+  test("a call executes parents and children until nothing is due, and returns the next wake-up time", (another) =>
     Effect.gen(function* () {
       const seen: Array<number> = []
-      const callee = Durable.layer(noting(seen, minute), { ...forEver, concurrency: 2 })
-      const layer = Layer.provide(Durable.layer(parent, forEver), callee)
+      const child = Durable.layer(recordingTask(seen, minute), { ...forEver, concurrency: 2 })
+      const layer = Layer.provide(Durable.layer(parent, forEver), child)
       expect(yield* call(layer)).toBeUndefined()
       const parents = yield* Layer.build(Durable.client(Parent))
       for (const n of [1, 2, 3, 4, 5]) yield* Effect.provide(Durable.start(Parent, n), parents)
       expect(yield* call(layer)).toBe(minute)
       expect(seen.toSorted()).toEqual([1, 2, 3, 4, 5])
-      // The first journal stays open. Another one gets its turn only if the first one owns nothing.
+      // The first journal stays open, so a second journal can take the runs only if the first has released them all.
       expect(yield* Effect.provideServiceEffect(callAt(minute, layer), Journal, another)).toBeUndefined()
       expect(yield* Effect.provide(Durable.counts(Parent), parents)).toEqual({ done: 5 })
     }))
 
-  test("writes no note and deletes nothing if nothing is due", () =>
+  test("a call writes and deletes nothing when nothing is due", () =>
     Effect.gen(function* () {
       const journal = yield* Journal
-      const layer = Durable.layer(noting([]), { keep: { visits: 5 } })
+      const layer = Durable.layer(recordingTask([]), { keep: { visits: 5 } })
       yield* tasks(Durable.start(Task, 1))
       yield* call(layer)
       const refused = () => Effect.die("written")
@@ -85,10 +85,10 @@ describe.each([
       expect(yield* Effect.provideService(call(layer), Journal, watched)).toBe(30 * 24 * hour + hour)
     }))
 
-  test("deletes old runs with their callees, and then asks for no call", () =>
+  test("expired runs are deleted together with their children, after which no wake-up time is returned", () =>
     Effect.gen(function* () {
-      const callee = Durable.layer(noting([]), { keep: { done: "1 hour" } })
-      const layer = Layer.provide(Durable.layer(parent, { keep: { done: "5 hours" } }), callee)
+      const child = Durable.layer(recordingTask([]), { keep: { done: "1 hour" } })
+      const layer = Layer.provide(Durable.layer(parent, { keep: { done: "5 hours" } }), child)
       yield* Effect.provide(Durable.start(Parent, 1), Durable.client(Parent))
       yield* tasks(Durable.start(Task, 2))
       expect(yield* call(layer)).toBe(2 * hour)
@@ -98,7 +98,7 @@ describe.each([
       expect(yield* (yield* Journal).list({}, undefined, 10)).toEqual([])
     }))
 
-  test("deletes old visits in a later call, when their replies have been read", () =>
+  test("old steps are deleted from the history by a later call, so that their replies can be read first", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -119,7 +119,7 @@ describe.each([
       expect(yield* history).toHaveLength(3)
     }))
 
-  test("deletes old runs and visits in a call that never rests, before a deploy ends it", () =>
+  test("a call that is never idle still deletes expired runs and old steps while it is running", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -149,7 +149,7 @@ describe.each([
       yield* Fiber.interrupt(calling)
     }))
 
-  test("writes nothing for a run that stays blocked, and continues it with code that can read it", () =>
+  test("nothing is written for a run that stays blocked, and the run continues once new code can decode its payload", () =>
     Effect.gen(function* () {
       const journal = yield* Journal
       const taking = (payload: Schema.Codec<number>) =>
@@ -176,7 +176,7 @@ describe.each([
       expect(yield* run).toMatchObject({ status: "done" })
     }))
 
-  test("interrupts a step at nine tenths of the timeout, warns, and counts no death", () =>
+  test("a step still running at 90% of the timeout is interrupted with a warning, which does not count as a crash", () =>
     Effect.gen(function* () {
       const begun = Latch.makeUnsafe()
       const endless = Task.implement({ Do: ({ to }) => Effect.as(Effect.andThen(begun.open, Effect.never), to.Done()) })
@@ -195,7 +195,7 @@ describe.each([
       expect(warnings).toEqual([warning, warning])
     }))
 
-  test("lets a step end in the second half of the timeout, and begins no other", () =>
+  test("in the second half of the timeout, a running step may finish but no new step starts", () =>
     Effect.gen(function* () {
       const begun = Latch.makeUnsafe()
       const slow = Task.implement({
@@ -209,7 +209,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1, running: 1 })
     }))
 
-  test("hands back a short retry that would begin in the second half of the timeout, with its attempts", () =>
+  test("a retry that would start in the second half of the timeout is left to the next call, keeping its attempt count", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const failing = Task.implement({
@@ -226,7 +226,7 @@ describe.each([
       expect(yield* Effect.flip(tasks(Durable.wait(Task, id)))).toBe("attempt 3")
     }))
 
-  test("hands back a wait within a guard with its time", () =>
+  test("a retry delay inside a guard parks the run, and the call returns the time of the retry", () =>
     Effect.gen(function* () {
       let attempts = 0
       const guarded = Task.implement({
@@ -252,8 +252,10 @@ describe.each([
     return Layer.provide(Jobs.layer(), Durable.layer(workflow, forEver))
   }
 
-  /** Calls `work` whenever it asks for that, up to a minute. Returns the minutes of the calls. */
-  const obey = <A, E>(layer: Layer.Layer<A, E, Journal>, last: number) =>
+  /**
+   * Calls `Durable.work` at each wake-up time that it returns, up to minute `last`. Returns the minutes of the calls.
+   */
+  const followWakeUps = <A, E>(layer: Layer.Layer<A, E, Journal>, last: number) =>
     Effect.gen(function* () {
       const calls: Array<number> = []
       for (let next: number | undefined = 0; next !== undefined && next <= last * minute && calls.length < 20; ) {
@@ -263,11 +265,11 @@ describe.each([
       return calls
     })
 
-  test("takes each tick once, also in calls at the same time and in late ones", () =>
+  test("each tick of a scheduled job runs only once, even when calls are concurrent or late", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
-      const layer = scheduled(noting(seen, minute), {})
-      expect(yield* obey(layer, 11)).toEqual([0, 10, 11])
+      const layer = scheduled(recordingTask(seen, minute), {})
+      expect(yield* followWakeUps(layer, 11)).toEqual([0, 10, 11])
       yield* TestClock.setTime(20 * minute)
       yield* Effect.all([call(layer), call(layer), call(layer)], { concurrency: 3 })
       expect(seen).toEqual([10, 20])
@@ -280,10 +282,10 @@ describe.each([
     ["queue", [10, 20, 30], [0, 10, 20, 30, 35, 40, 50, 60]],
     ["cancel", [10, 20, 30, 40, 50, 60], [0, 10, 20, 30, 40, 50, 60]]
   ] as const)
-    test(`keeps the overlap policy '${overlap}' from call to call`, () =>
+    test(`a scheduled job's overlap policy '${overlap}' is enforced across separate calls`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
-        expect(yield* obey(scheduled(noting(seen, 25 * minute), { overlap }), 60)).toEqual(calls)
+        expect(yield* followWakeUps(scheduled(recordingTask(seen, 25 * minute), { overlap }), 60)).toEqual(calls)
         expect(seen).toEqual(ticks)
       }))
 
@@ -292,16 +294,16 @@ describe.each([
     ["last", [30]],
     ["none", []]
   ] as const)
-    test(`takes '${missed}' of the missed ticks`, () =>
+    test(`a late call runs '${missed}' of a job's missed ticks, as the \`missed\` option says`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
-        const layer = scheduled(noting(seen), { missed, overlap: "queue" })
+        const layer = scheduled(recordingTask(seen), { missed, overlap: "queue" })
         yield* call(layer)
         expect(yield* callAt(35 * minute, layer)).toBe(40 * minute)
         expect(seen).toEqual(ticks)
       }))
 
-  test("takes a tick while a long step keeps the call busy", () =>
+  test("a scheduled tick still runs while a long step keeps the call busy", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const waiting = Task.implement({
@@ -316,18 +318,18 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 2 })
     }))
 
-  test("holds a tick back after a failure, and trips the job", () =>
+  test("a failing job's next tick is delayed by `backoff`, and the job stops once it reaches `trip` failures", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const failing = Task.implement({
         Do: ({ payload, to }) => Effect.as(Effect.fail(`run ${seen.push(payload)}`), to.Done())
       })
       const layer = scheduled(failing, { backoff: Schedule.spaced("15 minutes"), trip: 2 })
-      expect(yield* Effect.provide(obey(layer, 50), Logger.layer([]))).toEqual([0, 10, 20, 25])
+      expect(yield* Effect.provide(followWakeUps(layer, 50), Logger.layer([]))).toEqual([0, 10, 20, 25])
       expect(seen).toEqual([10, 20])
     }))
 
-  /** A job that trips at once, and an operator that has no worker. */
+  /** Sets up a job that trips on its first failure, and an operator's client that executes no runs. */
   const steered = (step: (payload: number) => Effect.Effect<unknown, string>) => {
     const input = ({ time }: { readonly time: DateTime.DateTime }) => DateTime.toEpochMillis(time) / minute
     class Jobs extends Scheduler.define("Jobs", {
@@ -339,13 +341,13 @@ describe.each([
     return { Jobs, layer, operator }
   }
 
-  test("asks for no call while a job has tripped or is paused, and takes none of those ticks later", () =>
+  test("no wake-up time is returned while a job is tripped or paused, and the ticks from that period never run", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const { Jobs, layer, operator } = steered((payload) =>
         seen.push(payload) === 1 ? Effect.fail("broken") : Effect.void
       )
-      expect(yield* Effect.provide(obey(layer, 50), Logger.layer([]))).toEqual([0, 10])
+      expect(yield* Effect.provide(followWakeUps(layer, 50), Logger.layer([]))).toEqual([0, 10])
       yield* TestClock.setTime(55 * minute)
       yield* operator(Jobs.reset("task"))
       expect([yield* call(layer), yield* callAt(60 * minute, layer)]).toEqual([60 * minute, 70 * minute])
@@ -360,7 +362,7 @@ describe.each([
       expect(seen).toEqual([10, 60, 95, 130])
     }))
 
-  test("takes ticks again if a job is resumed while a long step keeps the call busy", () =>
+  test("a job that is resumed while a long step keeps the call busy starts running its ticks again", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const { Jobs, layer, operator } = steered((payload) =>
@@ -376,32 +378,32 @@ describe.each([
     }))
 })
 
-describe("work", () => {
-  const refusal = <A, E>(calling: Effect.Effect<A, E, Journal>) =>
+describe("calling `work`", () => {
+  const defectMessage = <A, E>(calling: Effect.Effect<A, E, Journal>) =>
     Effect.map(Effect.exit(Effect.provide(calling, MemoryJournal.layer)), (exit) => String(defectsOf(exit)))
 
-  it.effect("refuses what cannot work", () =>
+  it.effect("invalid uses, such as a client-only Layer, a zero timeout or a nested call, die with an explanation", () =>
     Effect.gen(function* () {
-      const layer = Durable.layer(noting([]))
-      expect(yield* refusal(call(Durable.client(Task)))).toContain("its Layer executes no runs")
-      expect(yield* refusal(call(layer, 0))).toContain("`timeout` must be")
+      const layer = Durable.layer(recordingTask([]))
+      expect(yield* defectMessage(call(Durable.client(Task)))).toContain("its Layer executes no runs")
+      expect(yield* defectMessage(call(layer, 0))).toContain("`timeout` must be")
 
       class Jobs extends Scheduler.define("Jobs", { task: Scheduler.job(Task, { every: "1 hour", input: 1 }) }) {}
-      const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(noting([])))
-      expect(yield* refusal(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
+      const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(recordingTask([])))
+      expect(yield* defectMessage(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
       const triggering = Layer.effectDiscard(Jobs.trigger("task")).pipe(
         Layer.provide(Jobs.layer()),
         Layer.provide(layer)
       )
-      expect(yield* refusal(call(triggering))).toContain("its operations are not available")
+      expect(yield* defectMessage(call(triggering))).toContain("its operations are not available")
 
       const nested = Task.implement({ Do: ({ to }) => Effect.as(Effect.orDie(call(layer)), to.Done()) })
       const running = Effect.provide(Task.run(1), Durable.layer(nested))
-      expect(yield* refusal(running)).toContain("within a run of workflow 'Task'")
+      expect(yield* defectMessage(running)).toContain("within a run of workflow 'Task'")
     })
   )
 
-  it("works for async functions, in the journal of an open client", async () => {
+  it("the Promise version of `work` executes a run that an open client started, and returns the next wake-up as a `Date`", async () => {
     const journal = MemoryJournal.layer
     const seen: Array<number> = []
     const task = Task.implement({

@@ -1,6 +1,6 @@
 /**
- * One of several processes that start runs with limits and work on them. It ends when its own have ended, and may be killed: the next one
- * goes on with its share.
+ * One of several processes that start and execute runs with tag limits. It logs `finished` once its own runs have
+ * ended. If it is killed, its replacement continues with the same share of the runs.
  */
 import { appendFileSync, readFileSync } from "node:fs"
 import { PgClient } from "@effect/sql-pg"
@@ -8,7 +8,7 @@ import { Effect, Fiber, Layer, Redacted, Schema } from "effect"
 import * as PostgresJournal from "../../../../../src/durable/backends/postgres/PostgresJournal.ts"
 import * as SqliteJournal from "../../../../../src/durable/backends/sqlite/SqliteJournal.ts"
 import * as Durable from "../../../../../src/durable/index.ts"
-// From the sources: in a process of its own, "sluice" is what was built last.
+// Import from the sources, because in a separate process "sluice" resolves to the last build.
 import { Workflow } from "../../../../../src/index.ts"
 import type { Share } from "./share.ts"
 
@@ -26,7 +26,10 @@ const readLog = () =>
     .split("\n")
     .map((line) => line.split(" "))
 
-/** Customers of whom three runs have begun. The first runs wait for that, so that they reach the limit on a machine of any speed. */
+/**
+ * Customers for whom three runs have started. The first runs wait for this, so that the limit is reached on a machine
+ * of any speed.
+ */
 const filled = new Set<string>()
 
 const isFilled = (customer: string): boolean => {
@@ -81,7 +84,7 @@ const live = Layer.mergeAll(
   Durable.layer(sync, { tags: ({ input: { shop } }) => ({ shop }) })
 ).pipe(Layer.provide(journal))
 
-/** The number of the last change that the process before this one has started. */
+/** The number of the last `Sync` run that this process's predecessor started. */
 const last = Math.max(-1, ...readLog().flatMap(([what, by, n]) => (what === "started" && by === name ? Number(n) : [])))
 const own = Array.from({ length: starts }, (_, n) => n)
 
@@ -103,7 +106,7 @@ const program = Effect.gen(function* () {
       ),
     { concurrency: 50 }
   )
-  // One after the other, so that it is known which one is newer.
+  // Start these runs one at a time, so that it is clear which input is newer.
   const syncing = Effect.forEach(own.slice(last + 1), (n) =>
     Effect.gen(function* () {
       const id = yield* Durable.start(Sync, { shop: "s-1", by: name, n })
@@ -116,7 +119,7 @@ const program = Effect.gen(function* () {
   ).pipe(Effect.flatMap(Fiber.joinAll))
   yield* Effect.all([serving, calling, syncing], { concurrency: "unbounded" })
   write("finished", name)
-  // The others may need it.
+  // Stay alive, because this process may be executing the runs of the others.
   yield* Effect.sleep("1 hour")
 })
 

@@ -1,11 +1,11 @@
-/** What one of several processes has to do, and where. */
+/** The assignment of one process in the limits test. */
 export interface Share {
   readonly name: string
-  /** Number of runs of each workflow that it starts. */
+  /** How many runs of each workflow the process starts. */
   readonly starts: number
-  /** File that all processes write to, a line for each thing that happens. */
+  /** The file to which all processes append one line per event. */
   readonly log: string
-  /** The journal: a file, or a server. */
+  /** The journal is either the SQLite file `file` or the PostgreSQL server at `url`. */
   readonly file?: string | undefined
   readonly url?: string | undefined
 }
