@@ -211,22 +211,24 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
       })
     )
 
-    it.live("a new start does not replace the input of a run that is queued ahead of a forked run", () =>
-      Effect.gen(function* () {
-        const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
-        yield* working(
-          Effect.gen(function* () {
-            yield* Effect.andThen(start(0), hasBegun(1))
-            yield* start(1)
-            yield* Copy.fork({ shop: "s-1", n: 2 })
-            const last = yield* start(3)
-            expect(yield* start(4)).toBe(last)
-            yield* gate.open
-            yield* reaches(last, "done")
-            expect(begun).toEqual([0, 1, 2, 4])
-          })
-        )
-      })
+    it.live(
+      "a new start does not replace the input of a queued run if a run created by `fork` is queued behind it",
+      () =>
+        Effect.gen(function* () {
+          const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
+          yield* working(
+            Effect.gen(function* () {
+              yield* Effect.andThen(start(0), hasBegun(1))
+              yield* start(1)
+              yield* Copy.fork({ shop: "s-1", n: 2 })
+              const last = yield* start(3)
+              expect(yield* start(4)).toBe(last)
+              yield* gate.open
+              yield* reaches(last, "done")
+              expect(begun).toEqual([0, 1, 2, 4])
+            })
+          )
+        })
     )
 
     it.live("a new run does not start ahead of an older run that is paused", () =>

@@ -1,3 +1,7 @@
+/**
+ * `Durable.work` executes whatever is due and then returns, as a serverless function needs. These tests cover its runs,
+ * retention, timeout and scheduled jobs.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, DateTime, Duration, Effect, Fiber, Latch, Layer, Logger, Schedule, Schema, type Scope } from "effect"
 import { TestClock } from "effect/testing"
