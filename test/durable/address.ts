@@ -1,4 +1,4 @@
-/** An address that leads to one server after another, as the host name of a hosted database does. */
+/** A TCP relay that can be pointed at a different server, as the host name of a hosted database is after a failover. */
 import { once } from "node:events"
 import { connect, createServer, type Socket } from "node:net"
 import { freePort } from "../support/ports.ts"
@@ -9,15 +9,15 @@ export const startAddress = async (url: string) => {
   const silent = new WeakSet<Socket>()
   const relay = createServer({ noDelay: true }, (client) => {
     const server = connect({ port: Number(new URL(target).port), host: "127.0.0.1", noDelay: true })
-    for (const [one, other] of [
+    for (const [source, destination] of [
       [client, server],
       [server, client]
     ] as const) {
-      sockets.add(one)
-      one.on("error", () => {}).pipe(other)
-      one.on("close", () => {
-        sockets.delete(one)
-        if (!silent.has(one)) other.end()
+      sockets.add(source)
+      source.on("error", () => {}).pipe(destination)
+      source.on("close", () => {
+        sockets.delete(source)
+        if (!silent.has(source)) destination.end()
       })
     }
   })
@@ -25,11 +25,11 @@ export const startAddress = async (url: string) => {
   await once(relay.listen(port, "127.0.0.1"), "listening")
   return {
     url: Object.assign(new URL(url), { port }).href,
-    /** Changes where new connections go. Open ones stay where they are. */
+    /** Sends new connections to another server. Open connections are not affected. */
     pointTo: (url: string) => {
       target = url
     },
-    /** Lets nothing more pass on the open connections, and tells neither side. */
+    /** Stops forwarding data on the open connections, without notifying either side. */
     silence: () => {
       for (const socket of sockets) silent.add(socket.unpipe().pause())
     },

@@ -1,4 +1,4 @@
-/** Files for journals, in folders that are deleted with the scope. */
+/** Temporary files for journals. Their folders are deleted when the scope closes. */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -9,5 +9,5 @@ export const newFolder = Effect.acquireRelease(
   (folder) => Effect.sync(() => rmSync(folder, { recursive: true }))
 )
 
-/** The name of a file in a folder of its own. */
+/** The path of a database file in a new temporary folder. */
 export const newFile = Effect.map(newFolder, (folder) => join(folder, "runs.db"))

@@ -1,4 +1,7 @@
-/** Places in which the same workflows run: in memory, in one process, and in processes that die at each write. */
+/**
+ * Runs the same durable workflows either in a single process, or in simulated processes that crash at every journal
+ * write.
+ */
 import { Effect, Layer, type Scope } from "effect"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
@@ -7,7 +10,7 @@ import { everywhere, keepUp } from "../support/processes.ts"
 export const durableHosts = ["one process", "dying processes"] as const
 export type DurableHost = (typeof durableHosts)[number]
 
-/** Executes the runs of a Layer until the scope closes. Returns the journal for their clients. */
+/** Executes the runs of `workers` until the scope closes. Returns a journal Layer for clients of those runs. */
 export const serve = <A, E>(
   host: DurableHost,
   workers: Layer.Layer<A, E, Durable.Journal>

@@ -1,4 +1,4 @@
-/** Imports that say how far they are. */
+/** A test workflow that imports rows and reports its progress through events. */
 import { Effect, Redacted, Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,4 +1,4 @@
-/** A process that has a journal, and does with it what `processes.ts` says. */
+/** A child process that opens a journal and executes the method calls that `processes.ts` sends to it. */
 import { PgClient } from "@effect/sql-pg"
 import { Cause, Context, Effect, Exit, Layer, Redacted, Scope } from "effect"
 import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
@@ -19,17 +19,17 @@ const services = await Effect.runPromise(Layer.buildWithScope(open(JSON.parse(pr
 const journal = Context.get(services, Journal)
 
 process.on("message", async ({ args, method, n }: Call) => {
-  // The arguments are those that the method has been given in the other process.
+  // The cast is sound because the parent process passed these arguments to the same method.
   const call = journal[method] as (...args: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknown, Scope.Scope>
-  const told = [() => reply({ _tag: "Changed" }), () => reply({ _tag: "Lost" })]
-  const given = method === "own" ? told : args
-  const exit = await Effect.runPromiseExit(Scope.provide(call(...given), scope))
+  const ownerCallbacks = [() => reply({ _tag: "Changed" }), () => reply({ _tag: "Lost" })]
+  const callArgs = method === "own" ? ownerCallbacks : args
+  const exit = await Effect.runPromiseExit(Scope.provide(call(...callArgs), scope))
   if (Exit.isSuccess(exit)) return reply({ _tag: "Done", n, value: exit.value })
   const error = Cause.squash(exit.cause)
   reply({ _tag: "Failed", n, reason: error instanceof JournalUnavailable ? error.reason : `Defect: ${error}` })
 })
 
-// The process that has begun this one may be killed, and ends nothing then.
+// If the parent process is killed, it cannot clean up, so this process has to exit by itself.
 process.on("disconnect", () => process.exit())
 
 reply({ _tag: "Ready" })

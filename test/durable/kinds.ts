@@ -1,4 +1,4 @@
-/** The kinds of journals, each with runs of its own. */
+/** Creates an empty journal for each backend: memory, browser storage and SQLite. */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -8,7 +8,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
 
-/** Opens a journal as another process would: over the runs of those that were opened before. */
+/** Opens the journal as another process would, so that it shares its runs with the instances opened before. */
 export type Open = Effect.Effect<Journal, never, Scope.Scope>
 
 export const memoryJournal = Effect.sync((): Open => {

@@ -9,7 +9,7 @@ import { freePort } from "../support/ports.ts"
 import { findProgram } from "../support/programs.ts"
 import { findUser, script } from "./server.ts"
 
-/** Starts a pooler for all databases of a server. `settings` are those of its file. */
+/** Starts a pooler for all databases of a server. `settings` are written to `pgbouncer.ini`. */
 export const startPooler = async (url: string, settings: Readonly<Record<string, string | number>> = {}) => {
   const port = await freePort()
   const folder = mkdtempSync(join(tmpdir(), "sluice-pooler-"))
@@ -24,7 +24,7 @@ export const startPooler = async (url: string, settings: Readonly<Record<string,
     pool_mode: "transaction",
     default_pool_size: 4,
     max_client_conn: 500,
-    // By default, it refuses all clients for 15 seconds after the server was away.
+    // By default, PgBouncer rejects all clients for 15 seconds after it fails to reach the server.
     server_login_retry: 0.1,
     ...settings
   }
@@ -46,7 +46,7 @@ export const startPooler = async (url: string, settings: Readonly<Record<string,
     })
   })
   const end = async () => {
-    // Since version 1.23, the signals INT and TERM wait for clients.
+    // Since PgBouncer 1.23, SIGINT and SIGTERM wait for clients to disconnect.
     pooler.stdin.end("KILL")
     await ended
     rmSync(folder, { recursive: true })

@@ -1,4 +1,4 @@
-/** A server of PostgreSQL for a file of tests, and journals in it. */
+/** Helpers for tests that need a PostgreSQL server and journals on that server. */
 import { once } from "node:events"
 import { type AddressInfo, connect as connectTo, createServer, type Socket } from "node:net"
 import { PgClient } from "@effect/sql-pg"
@@ -11,7 +11,7 @@ import { Journal } from "../../src/durable/journal/Journal.ts"
 import type { Open } from "./kinds.ts"
 import { startServer } from "./server.ts"
 
-/** The server of a file of tests, which it ends with. */
+/** Starts a server before the tests of the current file, and stops it after them. */
 export const serverOfTests = () => {
   let running: Awaited<ReturnType<typeof startServer>> | undefined
   beforeAll(async () => {
@@ -21,7 +21,7 @@ export const serverOfTests = () => {
   return () => running!
 }
 
-/** A client of the server, as the program has one. */
+/** Creates a PostgreSQL client, as an application would. */
 export const connect = (url: string) =>
   Effect.map(Layer.build(PgClient.layer({ url: Redacted.make(url) })), (services) =>
     Context.get(services, PgClient.PgClient)
@@ -34,23 +34,25 @@ export const openWith = (client: PgClient.PgClient, options: PostgresOptions) =>
     Effect.provideService(PgClient.PgClient, client)
   )
 
-/** Opens it as another process would. */
+/** Opens the journal with a client of its own, as another process would. */
 export const openIn = (url: string, options: PostgresOptions) =>
   Effect.flatMap(connect(url), (client) => openWith(client, options))
 
 let schemas = 0
 
-/** The name of a schema that is not there yet. It has to be quoted wherever it is used. */
+/**
+ * Returns an unused schema name. The name contains special characters, so any statement that forgets to quote it fails.
+ */
 export const newSchema = (): string => `Sluice's "runs".${process.pid}-${++schemas}`
 
-/** A kind of journal, as `kinds.ts` has the others. */
+/** Creates an empty PostgreSQL journal. See `kinds.ts` for the other backends. */
 export const postgresJournal = (url: () => string) =>
   Effect.sync((): Open => {
     const schema = newSchema()
     return Effect.suspend(() => Effect.orDie(openIn(url(), { schema })))
   })
 
-/** Waits until a condition holds, for a minute at most. */
+/** Polls until a condition holds, for at most one minute. */
 export const until = <A, E, R>(look: Effect.Effect<A, E, R>, holds: (found: A) => boolean) =>
   Effect.gen(function* () {
     while (true) {
@@ -60,7 +62,10 @@ export const until = <A, E, R>(look: Effect.Effect<A, E, R>, holds: (found: A) =
     }
   }).pipe(Effect.timeout("1 minute"))
 
-/** The process of the server that holds a lock of a process that works on runs, as soon as that is another one than `before`. */
+/**
+ * Waits until a server process other than `before` holds a worker's advisory lock, and returns the pid of that server
+ * process.
+ */
 export const holderOf = (client: PgClient.PgClient, schema: string, lock: number, before?: number) => {
   const processes = quoteLiteral(`${quoteIdentifier(schema)}.sluice_process`)
   const holders = client.unsafe<{ pid: number }>(
@@ -74,8 +79,11 @@ export const holderOf = (client: PgClient.PgClient, schema: string, lock: number
 }
 
 /**
- * A network between a process and the server. It can `forget` all connections, of which only the process is told; or `drop` them, of which
- * nobody is. New ones work. It can also lose the answers to those who send a text next: the server has done then what it was asked for.
+ * A proxy that simulates network faults between a client and the server. `forget` closes all connections on the
+ * client's side only, and `drop` silences them without notifying either side. New connections still work.
+ *
+ * `loseAnswerTo` discards the response to the next message that contains a given string, after the server has executed
+ * that message.
  */
 export const forgetfulNetwork = (url: string) =>
   Effect.gen(function* () {
@@ -123,7 +131,7 @@ export const forgetfulNetwork = (url: string) =>
       })
     )
     const through = new URL(url)
-    // A server that listens on a port has such an address.
+    // The cast is sound because a server that listens on a TCP port always has an `AddressInfo`.
     through.port = String((network.address() as AddressInfo).port)
     const forget = Effect.sync(() => {
       for (const client of clients) client.destroy()
@@ -135,17 +143,17 @@ export const forgetfulNetwork = (url: string) =>
       Effect.sync(() => {
         fatal = { text, left: times }
       })
-    /** Drops the next connection that sends a text, before the answer. */
+    /** Silences the next connection that sends `text`, before the response arrives. */
     const dropAt = (text: string) =>
       Effect.sync(() => {
         unanswered = text
       })
-    /** Waits until a text is sent, and continues before its answer. */
+    /** Waits until a client sends `text`, and resumes before the response arrives. */
     const whenSent = (text: string) =>
       Effect.callback<void>((resume) => {
         awaited = { text, sent: () => resume(Effect.void) }
       })
-    /** Delays the next message with a text by a number of milliseconds. */
+    /** Delays the next message that contains `text` by the given number of milliseconds. */
     const delay = (text: string, by: number) =>
       Effect.sync(() => {
         late = { text, by }

@@ -1,4 +1,4 @@
-/** Journals as other processes have them: real ones, which can be stopped and killed. */
+/** Opens journals in real child processes, so that tests can suspend and kill them. */
 import { fork } from "node:child_process"
 import { once } from "node:events"
 import { join } from "node:path"
@@ -7,17 +7,17 @@ import { JournalUnavailable } from "sluice/durable"
 import type { PostgresOptions, SqliteOptions } from "sluice/types"
 import type { Journal } from "../../src/durable/journal/Journal.ts"
 
-/** The journal that a process opens: one in a file, or in the server of a URL. */
+/** Selects the journal that the child process opens: a SQLite file, or the PostgreSQL server at `url`. */
 export type Options = SqliteOptions | (PostgresOptions & { readonly url: string })
 
-/** What a process is to do with its journal. */
+/** Asks the child process to call a method of its journal. */
 export interface Call {
   readonly n: number
   readonly method: keyof Journal
   readonly args: ReadonlyArray<unknown>
 }
 
-/** What it says. */
+/** A message from the child process. */
 export type Reply =
   | { readonly _tag: "Ready" }
   | { readonly _tag: "Changed" }
@@ -25,19 +25,19 @@ export type Reply =
   | { readonly _tag: "Done"; readonly n: number; readonly value: unknown }
   | { readonly _tag: "Failed"; readonly n: number; readonly reason: string }
 
-/** Another process. */
+/** A handle to a child process. */
 export interface Other {
   readonly pid: number
   readonly journal: Journal
-  /** Open when something has changed for it as the owner of the runs. */
+  /** Opens when the journal notifies the process, as the owner of runs, of a change. */
   readonly changed: Latch.Latch
-  /** Open when it was taken for dead, and knows it. */
+  /** Opens when the process learns that it was presumed dead. */
   readonly lost: Latch.Latch
-  /** Sends it a signal, and waits for its end if that is what it is for. */
+  /** Sends a signal to the process. For SIGKILL, also waits until the process has exited. */
   readonly kill: (signal: "SIGKILL" | "SIGSTOP" | "SIGCONT") => Effect.Effect<void>
 }
 
-/** Begins a process, which ends with the scope. */
+/** Starts a child process, which is killed when the scope closes. */
 export const begin = (options: Options): Effect.Effect<Other, never, Scope.Scope> =>
   Effect.gen(function* () {
     const child = fork(join(import.meta.dirname, "journalProcess.ts"), [JSON.stringify(options)], {
@@ -67,7 +67,7 @@ export const begin = (options: Options): Effect.Effect<Other, never, Scope.Scope
     })
     const ending = new JournalUnavailable({ reason: "The process has ended" })
     child.once("exit", () => {
-      // Nothing else would end what still waits for an answer.
+      // Fail the pending calls, which would otherwise wait forever.
       for (const resume of waiting.values()) resume(ending)
     })
     const ended = Effect.andThen(
@@ -78,18 +78,18 @@ export const begin = (options: Options): Effect.Effect<Other, never, Scope.Scope
 
     const call =
       (method: keyof Journal) =>
-      (...given: ReadonlyArray<unknown>) =>
+      (...allArgs: ReadonlyArray<unknown>) =>
         Effect.callback<unknown, JournalUnavailable>((resume) => {
           const n = waiting.size
           waiting.set(n, resume)
-          // A function stays here: that of `own` is the latch.
-          const args = given.filter((argument) => typeof argument !== "function")
+          // Functions cannot be sent to another process. The callbacks of `own` are replaced by the latches.
+          const args = allArgs.filter((argument) => typeof argument !== "function")
           // The process may have died before its end is reported. Without a callback, Node would report that as an error of the child.
           child.send({ n, method, args } satisfies Call, (error) => {
             if (error !== null) resume(ending)
           })
         })
-    // Each method is that of the journal over there, which gives what its type says.
+    // The cast is sound because every call is forwarded to the same method of the child's real journal.
     const journal = new Proxy({}, { get: (_, method) => call(method as keyof Journal) }) as Journal
     return { pid: child.pid!, journal, changed, lost, kill }
   })

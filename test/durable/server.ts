@@ -1,4 +1,4 @@
-/** A server of PostgreSQL on this machine. */
+/** Starts a local PostgreSQL server for tests. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { chownSync, existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync } from "node:fs"
@@ -10,15 +10,15 @@ import { freePort } from "../support/ports.ts"
 import { findProgram } from "../support/programs.ts"
 
 /**
- * Starts a server, and stops it when the input ends: it does not outlive this process, not even one that is killed. The input may name the
- * signal.
+ * A shell script that starts a server and stops it when stdin closes, so that the server never outlives this process,
+ * even after a kill. A line on stdin may name the signal to send.
  */
 export const script = `"$@" & exec 2>&-; read -r signal; [ "$signal" ] || signal=INT; kill -$signal $!; wait $!`
 
-/** Where the files of new servers are kept. */
+/** Caches freshly initialized data directories. */
 const cache = join(import.meta.dirname, "../../node_modules/.cache/sluice")
 
-/** As whom the server runs, if not as we do: it refuses to be root. */
+/** Returns the user `nobody` if this process is root, because PostgreSQL refuses to run as root. */
 export const findUser = () => {
   if (process.getuid?.() !== 0) return undefined
   const idOf = (kind: "-u" | "-g") => Number(executeSync("id", [kind, "nobody"]))
@@ -27,7 +27,7 @@ export const findUser = () => {
 
 interface Options {
   readonly safe?: boolean
-  /** URL of a server of which this one is a streaming replica. */
+  /** Makes the new server a streaming replica of the server at this URL. */
   readonly follows?: string
   /** Each has the form `name=value`. */
   readonly settings?: ReadonlyArray<string>
@@ -36,11 +36,11 @@ interface Options {
 export type Server = Awaited<ReturnType<typeof startServer>>
 
 /**
- * Starts a server that can be stopped and started again. Unless it is `safe`, what it has written is lost when the machine is cut off:
- * that is no matter in a test.
+ * Starts a server that can be stopped and restarted. Unless `safe` is set, fsync is off, because tests need not survive
+ * a power failure.
  */
 export const startServer = async ({ follows, safe = false, settings = [] }: Options = {}) => {
-  // The other programs are beside it, and not beside a link to it.
+  // Resolve symlinks, because the other PostgreSQL tools are next to the real binary.
   const postgres = realpathSync(findProgram("postgresql"))
   const port = await freePort()
   const folder = mkdtempSync(join(tmpdir(), "sluice-postgres-"))
@@ -53,7 +53,7 @@ export const startServer = async ({ follows, safe = false, settings = [] }: Opti
     tool("pg_basebackup", "-d", url, "-D", to, "--checkpoint=fast", "--no-sync", "--no-manifest", ...args)
   const initial = ["--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync"]
   const version = await execute(postgres, ["--version"])
-  // Made once for each version and user, it is copied in a tenth of the time.
+  // The data directory is initialized once per version and user, because copying it is ten times faster.
   const template = join(cache, `${version.trim()} of ${process.getuid?.()}`.replace(/[^\w.]+/g, "-"))
   if (follows !== undefined) await copyOf(follows, data, "--write-recovery-conf")
   else if (existsSync(template)) await execute("cp", ["-a", template, data])
@@ -65,7 +65,7 @@ export const startServer = async ({ follows, safe = false, settings = [] }: Opti
     try {
       renameSync(copy, template)
     } catch {
-      // Another process was faster.
+      // Another process has created the template first.
       rmSync(copy, { recursive: true })
     }
   }
@@ -73,7 +73,7 @@ export const startServer = async ({ follows, safe = false, settings = [] }: Opti
   /** The lines that the server has logged. */
   const log: Array<string> = []
 
-  /** Starts it; gives what stops it. */
+  /** Starts the server, and returns a function that stops it. */
   const run = async () => {
     const command = [postgres, "-D", data, "-p", `${port}`, "-k", folder, ...(safe ? [] : ["-F"])]
     command.push(...settings.map((setting) => `--${setting}`))
@@ -95,17 +95,20 @@ export const startServer = async ({ follows, safe = false, settings = [] }: Opti
   }
 
   let halt = await run()
-  /** It has a password because those of users have one: the server lets everybody in. */
+  /** The server needs no password. The URL includes one only because real URLs do. */
   const url = `postgres://postgres:password@localhost:${port}/postgres`
   return {
     url,
     log,
     /** Executes a program that comes with PostgreSQL, in the folder of the server. */
     tool,
-    /** Ends it at once. What it has only in memory is lost. */
+    /** Stops the server immediately, losing whatever it holds only in memory. */
     crash: () => halt("QUIT"),
     promote: () => tool("pg_ctl", "-D", data, "--wait", "promote"),
-    /** Copies its files. Returns a function that stops it, puts the copy back, and starts it. */
+    /**
+     * Backs up the server's files. Returns a function that stops the server, restores the backup and restarts the
+     * server.
+     */
     backUp: async () => {
       const backup = join(folder, "backup")
       await copyOf(url, backup)
@@ -120,7 +123,7 @@ export const startServer = async ({ follows, safe = false, settings = [] }: Opti
     start: async () => {
       halt = await run()
     },
-    /** Stops it for good. */
+    /** Stops the server and deletes its files. */
     end: async () => {
       await halt()
       rmSync(folder, { recursive: true })

@@ -1,10 +1,10 @@
-/** A client without the definition of its workflow, as the command has one. */
+/** Creates a client that has no access to the workflow's source, like the client that the CLI uses. */
 import { Effect } from "effect"
 import * as Durable from "sluice/durable"
 import { Client } from "../../src/durable/client/Client.ts"
 import { loadStoredGraph } from "../../src/operate/cli/storedGraphs.ts"
 
-/** Makes a client for version 1 of a workflow, with the definition that a service has left in the journal. */
+/** Creates a client for version 1 of a workflow, from the definition that a worker has stored in the journal. */
 export const storedClient = (workflow: string) =>
   Effect.gen(function* () {
     const journal = yield* Durable.Journal

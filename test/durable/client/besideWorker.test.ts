@@ -1,4 +1,7 @@
-/** A `Durable.client` that shares its journal with the worker of its workflow. No journal notifies a process of its own writes. */
+/**
+ * Tests a `Durable.client` that shares one journal instance with the workflow's worker. This needs special care,
+ * because a journal does not notify a process of its own writes.
+ */
 import { describe, expect, it, vi } from "@effect/vitest"
 import { Effect, Fiber, Latch, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -12,38 +15,42 @@ class Job extends Workflow.define("Job")
   .exit("Done")
   .start("Wait") {}
 
-it.live("the worker's own `wait` needs no journal while the run executes, and follows it when it parks", () =>
-  Effect.gen(function* () {
-    const [working, done] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-    const job = Job.implement({
-      Wait: Job.wait("Wait", { Go: ({ to }) => to.Work() }),
-      Work: ({ to }) => Effect.as(Effect.andThen(working.open, done.await), to.Done())
+it.live(
+  "in a worker, `Durable.wait` sees a parked run finish, and does not query the journal while the run executes locally",
+  () =>
+    Effect.gen(function* () {
+      const [working, done] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const job = Job.implement({
+        Wait: Job.wait("Wait", { Go: ({ to }) => to.Work() }),
+        Work: ({ to }) => Effect.as(Effect.andThen(working.open, done.await), to.Done())
+      })
+      const journal = yield* Effect.flatten(memoryJournal)
+      const [find, awaitEnd] = [vi.fn(journal.find), vi.fn(journal.awaitEnd)]
+      const wait = Effect.forkChild(Durable.wait(Job, "j"), { startImmediately: true })
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Job, undefined, { id: "j" })
+        const early = yield* wait
+        yield* Effect.promise(() => vi.waitFor(() => expect(awaitEnd).toHaveBeenCalled(), 20_000))
+        yield* Job.signal("j", "Go")
+        yield* working.await
+        for (const asked of [find, awaitEnd]) asked.mockClear()
+        const late = yield* wait
+        yield* done.open
+        expect(yield* Fiber.joinAll([early, late])).toMatchObject([{ _tag: "Done" }, { _tag: "Done" }])
+        expect([...find.mock.calls, ...awaitEnd.mock.calls]).toEqual([])
+      }).pipe(
+        Effect.provide(
+          Layer.provide(Durable.layer(job), Layer.succeed(Durable.Journal, { ...journal, find, awaitEnd }))
+        )
+      )
     })
-    const journal = yield* Effect.flatten(memoryJournal)
-    const [find, awaitEnd] = [vi.fn(journal.find), vi.fn(journal.awaitEnd)]
-    const wait = Effect.forkChild(Durable.wait(Job, "j"), { startImmediately: true })
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Job, undefined, { id: "j" })
-      const early = yield* wait
-      yield* Effect.promise(() => vi.waitFor(() => expect(awaitEnd).toHaveBeenCalled(), 20_000))
-      yield* Job.signal("j", "Go")
-      yield* working.await
-      for (const asked of [find, awaitEnd]) asked.mockClear()
-      const late = yield* wait
-      yield* done.open
-      expect(yield* Fiber.joinAll([early, late])).toMatchObject([{ _tag: "Done" }, { _tag: "Done" }])
-      expect([...find.mock.calls, ...awaitEnd.mock.calls]).toEqual([])
-    }).pipe(
-      Effect.provide(Layer.provide(Durable.layer(job), Layer.succeed(Durable.Journal, { ...journal, find, awaitEnd })))
-    )
-  })
 )
 
-describe("a client beside a worker", () => {
+describe("a client that shares its journal instance with a worker", () => {
   it.live.each([
     { name: "memory", journal: memoryJournal },
     { name: "SQLite", journal: sqliteJournal }
-  ])("has its starts, signals and retries taken up at once in $name", ({ journal }) =>
+  ])("the worker promptly picks up the client's starts, signals and retries (journal: $name)", ({ journal }) =>
     Effect.gen(function* () {
       const working = Latch.makeUnsafe()
       let attempts = 0

@@ -1,4 +1,6 @@
-/** A durable run that is cancelled while it is worked on: it is undone, and whoever waits for it is told. */
+/**
+ * Tests cancelling a durable run while a step is executing. The run is rolled back, and `Durable.wait` is interrupted.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -16,36 +18,38 @@ class Order extends Workflow.define("Order")
 
 const cancel = Effect.orDie(Durable.cancel(Order, "o-1"))
 
-/** Orders that cancel themselves in a state. */
+/** Implements an order workflow that cancels its own run in the state `where`. */
 const orderOf = (where: string, undone: Array<string>) =>
   Order.implement({
     Charge: Order.task("Charge", ({ payload, state, to }) =>
       Effect.as(state === where ? cancel : Effect.void, to.Ship(payload))
     ).compensate(
       { Ship: ({ payload }) => void undone.push(payload) },
-      // It goes on although it is cancelled.
+      // The step finishes even though the run is cancelled.
       { uninterruptible: true }
     ),
     Ship: ({ payload, state, to }) => Effect.as(state === where ? cancel : Effect.void, to.Shipped(payload))
   })
 
-describe.each(["Charge", "Ship"])("in state '%s'", (where) => {
-  it.effect.each([0, 1])("by a process that dies %s times", (deaths) =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      const undone: Array<string> = []
-      let commits = 0
-      const diesAt = ({ call, isWritten }: { readonly call: string; readonly isWritten: boolean }) =>
-        call === "commit" && isWritten && ++commits <= deaths
-      const exit = Effect.gen(function* () {
-        yield* keepUp(memory, Durable.layer(orderOf(where, undone)), new Deeds(), diesAt)
-        yield* Durable.start(Order, "card", { id: "o-1" })
-        return yield* Effect.exit(Durable.wait(Order, "o-1"))
+describe.each(["Charge", "Ship"])("cancelling a run while state '%s' is executing", (where) => {
+  it.effect.each([0, 1])(
+    "the run is compensated exactly once and `wait` is interrupted, when the process crashes %s times",
+    (deaths) =>
+      Effect.gen(function* () {
+        const memory = new MemoryDatabase()
+        const undone: Array<string> = []
+        let commits = 0
+        const diesAt = ({ call, isWritten }: { readonly call: string; readonly isWritten: boolean }) =>
+          call === "commit" && isWritten && ++commits <= deaths
+        const exit = Effect.gen(function* () {
+          yield* keepUp(memory, Durable.layer(orderOf(where, undone)), new Deeds(), diesAt)
+          yield* Durable.start(Order, "card", { id: "o-1" })
+          return yield* Effect.exit(Durable.wait(Order, "o-1"))
+        })
+        const outside = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
+        const ended = yield* passing(Effect.provide(exit, outside))
+        assert.isTrue(ended !== undefined && Exit.isFailure(ended) && Cause.hasInterruptsOnly(ended.cause))
+        assert.deepStrictEqual(undone, ["card"])
       })
-      const outside = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
-      const ended = yield* passing(Effect.provide(exit, outside))
-      assert.isTrue(ended !== undefined && Exit.isFailure(ended) && Cause.hasInterruptsOnly(ended.cause))
-      assert.deepStrictEqual(undone, ["card"])
-    })
   )
 })

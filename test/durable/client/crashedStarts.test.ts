@@ -1,4 +1,7 @@
-/** A process crashes in a state that takes signals with a `start`, and the state has timed out before the next one begins. */
+/**
+ * A process crashes in a state that handles signals sent with the `start` option, and the state times out before the
+ * next process starts.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -50,6 +53,8 @@ it.effect.each([
   ["before the crash", "timer", { runs: 1, leftOver: 0 }],
   ["after the timeout", "timeout", { runs: 2, leftOver: 0 }],
   ["after the timeout", "timer", { runs: 2, leftOver: 0 }]
-] as const)("a signal is handled under one key: sent %s, with a %s", ([sent, ending, expected]) =>
-  Effect.map(play(sent, ending), (result) => expect(result).toEqual({ keys: 1, ...expected }))
+] as const)(
+  "after a crash, a signal with `start` is handled under only one idempotency key (sent %s, state ended by a %s)",
+  ([sent, ending, expected]) =>
+    Effect.map(play(sent, ending), (result) => expect(result).toEqual({ keys: 1, ...expected }))
 )

@@ -1,4 +1,4 @@
-/** Retention deletes a run while its stream is read. */
+/** Tests what a stream's reader sees when retention deletes the run during the read. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema, Stream } from "effect"
 import { Workflow } from "sluice"
@@ -21,12 +21,17 @@ const exporting = Export.implement({
   }
 })
 
-it.effect("a reader that has missed entries gets no normal end", () =>
-  Effect.gen(function* () {
-    // Runs are deleted each hour.
-    yield* Effect.sleep("3597 seconds")
-    const rows = Durable.stream(Export, yield* Durable.start(Export, undefined))
-    const error = yield* Effect.flip(Stream.runForEach(rows, () => Effect.sleep("5 seconds")))
-    expect(error._tag).toBe("RunNotFound")
-  }).pipe(Effect.provide(Layer.provide(Durable.layer(exporting, { keep: { done: 0 } }), MemoryJournal.layer)), passing)
+it.effect(
+  "a stream fails with `RunNotFound` if retention deletes the run before a slow reader has read every entry",
+  () =>
+    Effect.gen(function* () {
+      // Retention deletes runs once an hour, so start just before the hour.
+      yield* Effect.sleep("3597 seconds")
+      const rows = Durable.stream(Export, yield* Durable.start(Export, undefined))
+      const error = yield* Effect.flip(Stream.runForEach(rows, () => Effect.sleep("5 seconds")))
+      expect(error._tag).toBe("RunNotFound")
+    }).pipe(
+      Effect.provide(Layer.provide(Durable.layer(exporting, { keep: { done: 0 } }), MemoryJournal.layer)),
+      passing
+    )
 )

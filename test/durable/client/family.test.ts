@@ -1,4 +1,4 @@
-/** An operator steers a parent and its children, one after the other. */
+/** Tests sequences of operator actions (retry, cancel, fork, `undoAgain`) on a parent run and its child runs. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -29,18 +29,21 @@ const each = Order.forEach("Ship", () => ["a"], Workflow.call(Parcel, nothing))
 const all = each.join(Join.all, ({ to }) => to.Done())
 const indirect = Order.task("Ship", Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done() }))
 const calls: ReadonlyArray<readonly [what: string, once: Ship, twice: Ship]> = [
-  ["a child", call, call.retry({ times: 1 })],
-  ["an item", all, all.retry({ times: 1 })],
-  ["a grandchild", indirect, indirect.retry({ times: 1 })]
+  ["a child run", call, call.retry({ times: 1 })],
+  ["a `forEach` item's child run", all, all.retry({ times: 1 })],
+  ["a grandchild run", indirect, indirect.retry({ times: 1 })]
 ]
 
-/** Starts the order "o", and begins a scenario after a minute. A parcel pays, and after an hour fails if the bank is down. */
+/**
+ * Starts the parent run "o", and plays `scenario` a minute later. The child workflow `Parcel` makes a payment, and
+ * fails an hour later if the bank is down.
+ */
 const play = (
   host: DurableHost,
   Ship: Ship,
   scenario: (bank: Bank, logs: ReadonlyArray<string>, keys: ReadonlyArray<string>) => Generator<Operation, void, never>,
   rollback = true,
-  ofOrder?: { readonly rollback: () => boolean }
+  orderOptions?: { readonly rollback: () => boolean }
 ) =>
   Effect.gen(function* () {
     const bank = new Bank()
@@ -64,7 +67,10 @@ const play = (
       Ship: bank.refund
     })
     const children = Layer.provideMerge(Durable.layer(agent), Durable.layer(parcel))
-    const journal = yield* serve(host, Layer.provide(Durable.layer(Order.implement({ Pay, Ship }, ofOrder)), children))
+    const journal = yield* serve(
+      host,
+      Layer.provide(Durable.layer(Order.implement({ Pay, Ship }, orderOptions)), children)
+    )
     const logger = Logger.layer([Logger.make(({ message }) => logs.push(String(message)))])
     yield* Durable.start(Order, undefined, { id: "o" }).pipe(
       Effect.andThen(Effect.sleep("1 minute")),
@@ -82,8 +88,8 @@ const isRefused = Effect.gen(function* () {
   assert.include(message, "run 'o' of workflow 'Order' has repeated")
 })
 
-describe.each(durableHosts)("an order that was cancelled without compensation, in %s", (host) => {
-  it.effect.each(calls)("continues %s after a retry", ([, Ship]) =>
+describe.each(durableHosts)("a parent run that was cancelled without compensation (in %s)", (host) => {
+  it.effect.each(calls)("retrying the parent resumes %s without paying twice", ([, Ship]) =>
     play(host, Ship, function* (bank) {
       bank.isDown = false
       yield* terminated
@@ -96,7 +102,7 @@ describe.each(durableHosts)("an order that was cancelled without compensation, i
     })
   )
 
-  it.effect.each(calls)("undoes %s in a later rollback", ([, Ship]) =>
+  it.effect.each(calls)("when the parent is retried and then fails, its rollback also compensates %s", ([, Ship]) =>
     play(host, Ship, function* (bank) {
       yield* terminated
       yield* Durable.retry(Order, "o", { visit: 1 })
@@ -105,7 +111,7 @@ describe.each(durableHosts)("an order that was cancelled without compensation, i
     })
   )
 
-  it.effect("does not continue a child that the operator has cancelled", () =>
+  it.effect("retrying the parent does not resume a child that an operator cancelled directly", () =>
     play(host, call, function* () {
       yield* Durable.pause(Order, "o")
       yield* Durable.cancel(Parcel, yield* firstParcel, { compensate: false })
@@ -116,12 +122,12 @@ describe.each(durableHosts)("an order that was cancelled without compensation, i
   )
 })
 
-describe.each(calls)("the retry of %s", (_, Ship, twice) => {
+describe.each(calls)("retrying %s directly", (_, Ship, twice) => {
   it.effect.each<readonly [string, Operation]>([
-    ["no option", Durable.retry(Order, "o")],
+    ["no options", Durable.retry(Order, "o")],
     ["`visit`", Durable.retry(Order, "o", { visit: 0 })],
     ["`from`", Durable.retry(Order, "o", { from: { Ship: undefined } })]
-  ])("is refused after that of the order with %s", ([, retry]) =>
+  ])("the retry is rejected if the parent has already been retried with %s", ([, retry]) =>
     play("one process", Ship, function* (bank) {
       yield* ended
       bank.isDown = false
@@ -131,7 +137,7 @@ describe.each(calls)("the retry of %s", (_, Ship, twice) => {
     })
   )
 
-  it.effect("is refused during and after a further attempt", () =>
+  it.effect("the retry is rejected both during and after the parent's next automatic attempt", () =>
     play("one process", twice, function* () {
       yield* Effect.delay(isRefused, "1 hour")
       yield* ended
@@ -139,28 +145,38 @@ describe.each(calls)("the retry of %s", (_, Ship, twice) => {
     })
   )
 
-  it.effect("warns before that of the order, which then pays once", () =>
-    play("one process", Ship, function* (bank, logs) {
-      yield* ended
-      bank.isDown = false
-      yield* Durable.retry(Parcel, yield* firstParcel)
-      assert.include(logs.join(), "continues without its parent")
-      yield* retried
-      bank.check("goods", "postage")
-    })
+  it.effect(
+    "the retry warns that the child continues without its parent, and retrying the parent afterwards pays only once",
+    () =>
+      play("one process", Ship, function* (bank, logs) {
+        yield* ended
+        bank.isDown = false
+        yield* Durable.retry(Parcel, yield* firstParcel)
+        assert.include(logs.join(), "continues without its parent")
+        yield* retried
+        bank.check("goods", "postage")
+      })
   )
 })
 
 it.effect.each<readonly [string, Operation, boolean]>([
-  ["`from` after it", Durable.retry(Order, "o", { from: { Ship: undefined } }), true],
-  ["`visit` after it", Durable.retry(Order, "o", { visit: 1 }), true],
-  ["a fork after it", Durable.fork(Order, "o", { from: 1 }), true],
-  ["`visit` after it, and after a retry", Effect.andThen(retried, Durable.retry(Order, "o", { visit: 1 })), true],
-  ["a fork after it, and after a retry", Effect.andThen(retried, Durable.fork(Order, "o", { from: 1 })), true],
-  ["a fork from its repetition", Effect.andThen(retried, Durable.fork(Order, "o", { from: 2 })), false],
-  ["`from` with it", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
+  ["`from` skips the step", Durable.retry(Order, "o", { from: { Ship: undefined } }), true],
+  ["`visit` skips the step", Durable.retry(Order, "o", { visit: 1 }), true],
+  ["a fork skips the step", Durable.fork(Order, "o", { from: 1 }), true],
+  [
+    "`visit` skips the step after an earlier retry",
+    Effect.andThen(retried, Durable.retry(Order, "o", { visit: 1 })),
+    true
+  ],
+  [
+    "a fork skips the step after an earlier retry",
+    Effect.andThen(retried, Durable.fork(Order, "o", { from: 1 })),
+    true
+  ],
+  ["a fork starts where the step was repeated", Effect.andThen(retried, Durable.fork(Order, "o", { from: 2 })), false],
+  ["`from` repeats the step", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
-])("a warning names an undone step only if it is skipped: %s", ([, operation, warns]) =>
+])("a retry or fork warns about a compensated step only if it skips that step (%s)", ([, operation, warns]) =>
   play("one process", call, function* (_, logs) {
     yield* ended
     yield* operation
@@ -168,24 +184,26 @@ it.effect.each<readonly [string, Operation, boolean]>([
   })
 )
 
-it.effect.each(calls)("an order is done after the retry of %s, and then its own", ([, Ship]) =>
-  play("one process", Ship, function* (bank) {
-    yield* ended
-    bank.isDown = false
-    yield* Durable.retry(Parcel, yield* firstParcel)
-    yield* Durable.retry(Order, "o")
-    yield* Effect.sleep("3 hours")
-    assert.strictEqual((yield* Durable.get(Order, "o")).status, "done")
-    bank.check("goods", "postage")
-  })
+it.effect.each(calls)(
+  "a failed parent completes, paying only once, when an operator retries %s and then the parent",
+  ([, Ship]) =>
+    play("one process", Ship, function* (bank) {
+      yield* ended
+      bank.isDown = false
+      yield* Durable.retry(Parcel, yield* firstParcel)
+      yield* Durable.retry(Order, "o")
+      yield* Effect.sleep("3 hours")
+      assert.strictEqual((yield* Durable.get(Order, "o")).status, "done")
+      bank.check("goods", "postage")
+    })
 )
 
 const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)
 const orderStatus = Effect.map(Durable.get(Order, "o"), ({ status }) => status)
 const caught = call.catch(({ to }) => to.Done.after("1 day"))
 
-describe.each(durableHosts)("in %s", (host) => {
-  it.effect("a rollback leaves what a fork needs to `undoAgain`", () =>
+describe.each(durableHosts)("rolling back a run that has forks or children (in %s)", (host) => {
+  it.effect("a rollback skips a step that a fork depends on, until an operator calls `undoAgain`", () =>
     play(host, call, function* (bank) {
       bank.isDown = false
       yield* Durable.pause(Order, "o")
@@ -199,7 +217,7 @@ describe.each(durableHosts)("in %s", (host) => {
     })
   )
 
-  it.effect("a rollback leaves what the fork of a fork needs", () =>
+  it.effect("a rollback skips a step that a fork of a fork depends on", () =>
     play(host, call, function* (bank) {
       yield* Durable.pause(Order, "o")
       const fork = yield* Durable.fork(Order, "o", { from: 1 })
@@ -212,7 +230,7 @@ describe.each(durableHosts)("in %s", (host) => {
     })
   )
 
-  it.effect("a rollback keeps nothing for a fork that was cancelled", () =>
+  it.effect("a rollback compensates every step if the run's only fork was cancelled", () =>
     play(host, call, function* (bank) {
       yield* Durable.cancel(Order, yield* Durable.fork(Order, "o", { from: 1 }))
       yield* ended
@@ -221,74 +239,81 @@ describe.each(durableHosts)("in %s", (host) => {
   )
 
   it.effect.each([
-    ["at work", caught, "1 minute"],
-    ["done", caught, "2 hours"],
-    ["an item", each.join(Join.allSettled, ({ to }) => to.Done.after("1 day")), "2 hours"],
-    ["awaiting a further attempt", call.retry({ schedule: Schedule.spaced("1 day") }), "2 hours"],
-    ["repeated since", all.retry({ schedule: Schedule.spaced("4 hours") }), "210 minutes"]
-  ] as const)("a child that was retried alone is undone once with its parent: %s", ([, Ship, later]) =>
-    play(host, Ship, function* (bank) {
-      yield* Effect.sleep("2 hours")
-      bank.isDown = false
-      yield* Durable.retry(Parcel, yield* firstParcel)
-      yield* Effect.delay(cancelled, later)
-      bank.check()
-      yield* retried
-      assert.strictEqual(yield* orderStatus, "done")
-      bank.check("goods", "postage")
-    })
-  )
-
-  it.effect.each(calls)("a cancellation that the option `rollback` spares ends %s until a retry", ([, Ship]) =>
-    play(
-      host,
-      Ship,
-      function* (bank) {
+    ["child still running", caught, "1 minute"],
+    ["child finished", caught, "2 hours"],
+    ["child of a `forEach` item", each.join(Join.allSettled, ({ to }) => to.Done.after("1 day")), "2 hours"],
+    ["parent waiting to retry", call.retry({ schedule: Schedule.spaced("1 day") }), "2 hours"],
+    ["parent has called the child again", all.retry({ schedule: Schedule.spaced("4 hours") }), "210 minutes"]
+  ] as const)(
+    "a child that was retried directly is compensated exactly once when its parent is cancelled (%s)",
+    ([, Ship, later]) =>
+      play(host, Ship, function* (bank) {
+        yield* Effect.sleep("2 hours")
         bank.isDown = false
-        yield* Effect.andThen(cancelled, Effect.sleep("2 hours"))
-        assert.strictEqual((yield* Durable.get(Parcel, yield* firstParcel)).status, "cancelled")
-        bank.check("goods", "postage")
+        yield* Durable.retry(Parcel, yield* firstParcel)
+        yield* Effect.delay(cancelled, later)
+        bank.check()
         yield* retried
         assert.strictEqual(yield* orderStatus, "done")
         bank.check("goods", "postage")
-      },
-      true,
-      { rollback: () => false }
-    )
+      })
+  )
+
+  it.effect.each(calls)(
+    "cancelling a parent whose `rollback` option returns false stops %s without compensation, and a retry resumes both",
+    ([, Ship]) =>
+      play(
+        host,
+        Ship,
+        function* (bank) {
+          bank.isDown = false
+          yield* Effect.andThen(cancelled, Effect.sleep("2 hours"))
+          assert.strictEqual((yield* Durable.get(Parcel, yield* firstParcel)).status, "cancelled")
+          bank.check("goods", "postage")
+          yield* retried
+          assert.strictEqual(yield* orderStatus, "done")
+          bank.check("goods", "postage")
+        },
+        true,
+        { rollback: () => false }
+      )
   )
 })
 
-it.effect("a rollback refunds nothing under a fork that has failed after a final state", () => {
-  class Sale extends Workflow.define("Sale")
-    .failure(Schema.Unknown)
-    .state("Pay", Schema.Void, ["Ship"])
-    .state("Ship", Schema.Void, ["Thank"])
-    .state("Thank", Schema.Void, ["Done"], { final: true })
-    .exit("Done")
-    .start("Pay") {}
-  const bank = new Bank()
-  const sale = Sale.implement({
-    Pay: Sale.task("Pay", (context) =>
-      Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
-    ).compensate({
-      Ship: bank.refund
-    }),
-    Ship: ({ to }) => to.Thank(),
-    Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
-  })
-  return Effect.gen(function* () {
-    yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
-    yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
-    yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
-    bank.check("goods")
-  }).pipe(
-    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
-    passing
-  )
-})
+it.effect(
+  "a rollback does not compensate a step that a fork depends on, if the fork failed after reaching a `final` state",
+  () => {
+    class Sale extends Workflow.define("Sale")
+      .failure(Schema.Unknown)
+      .state("Pay", Schema.Void, ["Ship"])
+      .state("Ship", Schema.Void, ["Thank"])
+      .state("Thank", Schema.Void, ["Done"], { final: true })
+      .exit("Done")
+      .start("Pay") {}
+    const bank = new Bank()
+    const sale = Sale.implement({
+      Pay: Sale.task("Pay", (context) =>
+        Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
+      ).compensate({
+        Ship: bank.refund
+      }),
+      Ship: ({ to }) => to.Thank(),
+      Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
+    })
+    return Effect.gen(function* () {
+      yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
+      yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
+      yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
+      bank.check("goods")
+    }).pipe(
+      Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
+      passing
+    )
+  }
+)
 
 it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
-  "a parent owes the failed refund of a grandchild that declares any failure, until one `undoAgain`: %#",
+  "one `undoAgain` on the top-level run repeats a grandchild's failed compensation, when the grandchild's failure schema accepts anything (case %#)",
   (failure) => {
     class Letter extends Workflow.define("Letter")
       .failure(failure)
@@ -334,109 +359,124 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
   ["`from` without a rollback", terminated, fromPay, "'Pay', 'Ship'"],
   ["`visit`", terminated, Durable.retry(Order, "o", { visit: 1 }), "'Ship'"],
   ["a plain retry", ended, retried, undefined],
-  ["`from` after all work", ended, Durable.retry(Order, "o", { from: { Done: undefined } }), undefined]
-])("a warning names the work that may take effect twice: %s", ([, before, operation, states]) =>
-  play("one process", call, function* (_, logs) {
-    yield* before
-    yield* operation
-    assert.strictEqual(/may have work in (.*) that was not undone/.exec(logs.join())?.[1], states)
-  })
+  ["`from` past the last step", ended, Durable.retry(Order, "o", { from: { Done: undefined } }), undefined]
+])(
+  "a retry warns about exactly those states whose uncompensated work may take effect twice (%s)",
+  ([, before, operation, states]) =>
+    play("one process", call, function* (_, logs) {
+      yield* before
+      yield* operation
+      assert.strictEqual(/may have work in (.*) that was not undone/.exec(logs.join())?.[1], states)
+    })
 )
 
-it.effect.each([0, 1])("a fork from step %i warns only of earlier steps that the first run can undo", (from) =>
-  play("one process", call, function* (_, logs) {
-    yield* Durable.fork(Order, "o", { from })
-    assert.strictEqual(logs.join().includes("keeps its step in state 'Pay'"), from === 1)
-  })
+it.effect.each([0, 1])(
+  "forking from step %i warns only about earlier steps that the original run could still compensate",
+  (from) =>
+    play("one process", call, function* (_, logs) {
+      yield* Durable.fork(Order, "o", { from })
+      assert.strictEqual(logs.join().includes("keeps its step in state 'Pay'"), from === 1)
+    })
 )
 
-it.effect("a step of a child that a person has undone gets a new key", () =>
-  play(
-    "one process",
-    call,
-    function* (bank, _, [workKey]) {
-      yield* ended
-      yield* bank.refund({ run: { workKey: workKey!, idempotencyKey: "by hand" } })
-      yield* Durable.resolve(Parcel, yield* firstParcel, "Refunded by hand")
-      yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
-      bank.isDown = false
+it.effect(
+  "a child's step that an operator compensated by hand gets a new idempotency key when the parent is retried",
+  () =>
+    play(
+      "one process",
+      call,
+      function* (bank, _, [workKey]) {
+        yield* ended
+        yield* bank.refund({ run: { workKey: workKey!, idempotencyKey: "by hand" } })
+        yield* Durable.resolve(Parcel, yield* firstParcel, "Refunded by hand")
+        yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+        bank.isDown = false
+        yield* retried
+        bank.check("goods", "postage")
+      },
+      false
+    )
+)
+
+it.effect(
+  "a step that succeeds while its run is being cancelled without compensation is still compensated by a later rollback",
+  () => {
+    const bank = new Bank()
+    const Ship = Order.task("Ship", (context) =>
+      bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
+    ).compensate({ Done: bank.refund }, { uninterruptible: true })
+    bank.isDown = false
+    return play("one process", Ship, function* () {
+      yield* terminated
+      bank.check("van")
+      bank.isDown = true
       yield* retried
-      bank.check("goods", "postage")
-    },
-    false
-  )
+      bank.check()
+    })
+  }
 )
 
-it.effect("a success during a cancellation without compensation is undone by a later rollback", () => {
-  const bank = new Bank()
-  const Ship = Order.task("Ship", (context) =>
-    bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
-  ).compensate({ Done: bank.refund }, { uninterruptible: true })
-  bank.isDown = false
-  return play("one process", Ship, function* () {
-    yield* terminated
-    bank.check("van")
-    bank.isDown = true
-    yield* retried
-    bank.check()
-  })
-})
+it.effect(
+  "retrying a cancelled parent resumes its child, even if no worker could decode the child at the time of the cancellation",
+  () => {
+    const memory = new MemoryDatabase()
+    const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
+      class Letter extends Workflow.define("Letter")
+        .state("Pay", Schema.Void, ["Ship"])
+        .state("Ship", Schema.Literal(stamp), ["Done"])
+        .exit("Done")
+        .start("Pay") {}
+      const letter = Letter.implement({ Pay: ({ to }) => to.Ship.after("1 hour", stamp), Ship: ({ to }) => to.Done() })
+      const order = Order.implement({
+        Pay: ({ to }) => to.Ship(),
+        Ship: Workflow.call(Letter, nothing, { Done: ({ to }) => to.Done() })
+      })
+      const workers = Layer.provide(Durable.layer(order), Durable.layer(letter))
+      return Effect.provide(
+        Effect.andThen(effect, Effect.delay(Durable.get(Order, "o"), "2 minutes")),
+        Layer.provide(workers, Layer.succeed(Durable.Journal, make(memory)))
+      )
+    }
+    return Effect.gen(function* () {
+      yield* inProcess(1, Durable.start(Order, undefined, { id: "o" }))
+      yield* inProcess("one", Effect.delay(terminated, "2 hours"))
+      assert.strictEqual((yield* inProcess(1, retried)).status, "done")
+    }).pipe(passing)
+  }
+)
 
-it.effect("a child that no code could read when its parent was cancelled continues with that parent", () => {
-  const memory = new MemoryDatabase()
-  const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
-    class Letter extends Workflow.define("Letter")
-      .state("Pay", Schema.Void, ["Ship"])
-      .state("Ship", Schema.Literal(stamp), ["Done"])
-      .exit("Done")
-      .start("Pay") {}
-    const letter = Letter.implement({ Pay: ({ to }) => to.Ship.after("1 hour", stamp), Ship: ({ to }) => to.Done() })
+it.effect(
+  "cancelling a run compensates a directly retried grandchild, even if the child between them finished with nothing to compensate",
+  () => {
+    const bank = new Bank()
+    const parcel = Parcel.implement({
+      Pay: Parcel.task("Pay", (context) => Effect.as(bank.pay("postage", context), context.to.Ship())).compensate({
+        Ship: bank.refund
+      }),
+      Ship: ({ to }) => (bank.isDown ? Effect.fail("down") : Effect.succeed(to.Done()))
+    })
+    const agent = Agent.implement({
+      Pay: ({ to }) => to.Ship(),
+      Ship: Agent.task("Ship", Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() })).catch(({ to }) =>
+        to.Done.after("2 minutes")
+      )
+    })
     const order = Order.implement({
       Pay: ({ to }) => to.Ship(),
-      Ship: Workflow.call(Letter, nothing, { Done: ({ to }) => to.Done() })
+      Ship: Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done.after("1 day") })
     })
-    const workers = Layer.provide(Durable.layer(order), Durable.layer(letter))
-    return Effect.provide(
-      Effect.andThen(effect, Effect.delay(Durable.get(Order, "o"), "2 minutes")),
-      Layer.provide(workers, Layer.succeed(Durable.Journal, make(memory)))
+    const children = Layer.provideMerge(Durable.layer(agent), Durable.layer(parcel))
+    return Effect.gen(function* () {
+      yield* Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.sleep("1 minute"))
+      bank.isDown = false
+      yield* Effect.andThen(Durable.retry(Parcel, yield* firstParcel), Effect.sleep("5 minutes"))
+      bank.check("postage")
+      yield* cancelled
+      bank.check()
+    }).pipe(
+      Effect.provide(Layer.provideMerge(Durable.layer(order), children)),
+      Effect.provideService(Durable.Journal, make(new MemoryDatabase())),
+      passing
     )
   }
-  return Effect.gen(function* () {
-    yield* inProcess(1, Durable.start(Order, undefined, { id: "o" }))
-    yield* inProcess("one", Effect.delay(terminated, "2 hours"))
-    assert.strictEqual((yield* inProcess(1, retried)).status, "done")
-  }).pipe(passing)
-})
-
-it.effect("a grandchild that was retried alone is undone although its parent is done without steps", () => {
-  const bank = new Bank()
-  const parcel = Parcel.implement({
-    Pay: Parcel.task("Pay", (context) => Effect.as(bank.pay("postage", context), context.to.Ship())).compensate({
-      Ship: bank.refund
-    }),
-    Ship: ({ to }) => (bank.isDown ? Effect.fail("down") : Effect.succeed(to.Done()))
-  })
-  const agent = Agent.implement({
-    Pay: ({ to }) => to.Ship(),
-    Ship: Agent.task("Ship", Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() })).catch(({ to }) =>
-      to.Done.after("2 minutes")
-    )
-  })
-  const order = Order.implement({
-    Pay: ({ to }) => to.Ship(),
-    Ship: Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done.after("1 day") })
-  })
-  const children = Layer.provideMerge(Durable.layer(agent), Durable.layer(parcel))
-  return Effect.gen(function* () {
-    yield* Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.sleep("1 minute"))
-    bank.isDown = false
-    yield* Effect.andThen(Durable.retry(Parcel, yield* firstParcel), Effect.sleep("5 minutes"))
-    bank.check("postage")
-    yield* cancelled
-    bank.check()
-  }).pipe(
-    Effect.provide(Layer.provideMerge(Durable.layer(order), children)),
-    Effect.provideService(Durable.Journal, make(new MemoryDatabase())),
-    passing
-  )
-})
+)

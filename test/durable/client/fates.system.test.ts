@@ -1,4 +1,7 @@
-/** Each message to a durable run is taken, refused or left over, and its sender or an operator can see which. */
+/**
+ * Every signal sent to a durable run is handled, rejected or recorded as left over, and the sender or an operator can
+ * see which.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Logger, Option, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -68,8 +71,11 @@ describe.each([
   ["browser storage", storedJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-])("in %s", (kind, journal) => {
-  /** Executes a test in a process with a new journal. `warnings` has the warnings of that process, except those of `retry` itself. */
+])("the outcome of signals and requests (journal: %s)", (kind, journal) => {
+  /**
+   * Runs a test in a worker with a new journal. `warnings` collects the worker's warnings, except those that `retry`
+   * itself logs.
+   */
   const inProcess = <A, E, R, Failure>(
     layer: Layer.Layer<A, E, Journal>,
     test: (warnings: ReadonlyArray<string>) => Effect.Effect<void, Failure, R>
@@ -86,70 +92,76 @@ describe.each([
       yield* Effect.provide(test(warnings), Layer.provideMerge(layer, below))
     }).pipe(Effect.scoped)
 
-  it.live("a refused request does not use up its id, and a taken one does", () => {
-    const [creating, created] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-    let balance = 0
-    const payment = Payment.implement({
-      Create: ({ to }) => Effect.as(Effect.andThen(creating.open, created.await), to.Pending()),
-      Pending: Payment.wait("Pending", {
-        Settled: ({ signal, stay }) => {
-          balance += signal
-          return stay(balance)
-        },
-        Close: ({ to }) => to.Closed()
+  it.live(
+    "a rejected request can be sent again with the same id, and once it is handled, duplicates get the same reply",
+    () => {
+      const [creating, created] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      let balance = 0
+      const payment = Payment.implement({
+        Create: ({ to }) => Effect.as(Effect.andThen(creating.open, created.await), to.Pending()),
+        Pending: Payment.wait("Pending", {
+          Settled: ({ signal, stay }) => {
+            balance += signal
+            return stay(balance)
+          },
+          Close: ({ to }) => to.Closed()
+        })
       })
-    })
-    const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
-      Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
-    )
-    return inProcess(Durable.layer(payment), () =>
-      Effect.gen(function* () {
-        yield* Durable.start(Payment, undefined, { id: "p" })
-        yield* creating.await
-        expect([yield* webhook, yield* webhook]).toEqual(["refused", "refused"])
-        yield* created.open
-        yield* until(Durable.get(Payment, "p"), isWaiting)
-        expect(yield* Effect.all([webhook, webhook, webhook], { concurrency: 3 })).toEqual([100, 100, 100])
-        yield* Payment.signal("p", "Close")
-        yield* Durable.wait(Payment, "p")
-        expect([yield* webhook, balance]).toEqual([100, 100])
-      })
-    )
-  })
+      const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
+        Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
+      )
+      return inProcess(Durable.layer(payment), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Payment, undefined, { id: "p" })
+          yield* creating.await
+          expect([yield* webhook, yield* webhook]).toEqual(["refused", "refused"])
+          yield* created.open
+          yield* until(Durable.get(Payment, "p"), isWaiting)
+          expect(yield* Effect.all([webhook, webhook, webhook], { concurrency: 3 })).toEqual([100, 100, 100])
+          yield* Payment.signal("p", "Close")
+          yield* Durable.wait(Payment, "p")
+          expect([yield* webhook, balance]).toEqual([100, 100])
+        })
+      )
+    }
+  )
 
-  it.live("a refused request whose handler has used its key is not handled again under another key", () => {
-    const keys = new Set<string>()
-    let isDown = true
-    const payment = Payment.implement({
-      Create: ({ to }) => to.Pending(),
-      Pending: Payment.wait("Pending", {
-        Settled: ({ run, signal, stay }) => {
-          keys.add(run.idempotencyKey)
-          if (!isDown) return stay(signal)
-          isDown = false
-          return Effect.die("The bank has paid, and its answer is lost")
-        },
-        Close: ({ to }) => to.Closed()
+  it.live(
+    "if a request's handler dies after reading its idempotency key, the same request id is still rejected after a retry",
+    () => {
+      const keys = new Set<string>()
+      let isDown = true
+      const payment = Payment.implement({
+        Create: ({ to }) => to.Pending(),
+        Pending: Payment.wait("Pending", {
+          Settled: ({ run, signal, stay }) => {
+            keys.add(run.idempotencyKey)
+            if (!isDown) return stay(signal)
+            isDown = false
+            return Effect.die("The bank has paid, and its answer is lost")
+          },
+          Close: ({ to }) => to.Closed()
+        })
       })
-    })
-    const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
-      Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
-    )
-    return inProcess(Durable.layer(payment), (warnings) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Payment, undefined, { id: "p" })
-        yield* until(Durable.get(Payment, "p"), isWaiting)
-        expect(yield* webhook).toBe("refused")
-        yield* Durable.retry(Payment, "p")
-        yield* until(Durable.get(Payment, "p"), isWaiting)
-        expect([yield* webhook, keys.size]).toEqual(["refused", 1])
-        expect(warnings).toEqual([
-          expect.stringContaining("Request 'Settled' to run 'p' of workflow 'Payment' is refused for its `id`")
-        ])
-        expect(yield* Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-2" })).toBe(100)
-      })
-    )
-  })
+      const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
+        Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
+      )
+      return inProcess(Durable.layer(payment), (warnings) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Payment, undefined, { id: "p" })
+          yield* until(Durable.get(Payment, "p"), isWaiting)
+          expect(yield* webhook).toBe("refused")
+          yield* Durable.retry(Payment, "p")
+          yield* until(Durable.get(Payment, "p"), isWaiting)
+          expect([yield* webhook, keys.size]).toEqual(["refused", 1])
+          expect(warnings).toEqual([
+            expect.stringContaining("Request 'Settled' to run 'p' of workflow 'Payment' is refused for its `id`")
+          ])
+          expect(yield* Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-2" })).toBe(100)
+        })
+      )
+    }
+  )
 
   it.live.each([
     {
@@ -160,31 +172,39 @@ describe.each([
     },
     { name: "in the last step", first: { signal: "Paid", payload: 1 }, isCancelled: false, status: "done" },
     { name: "before a cancellation", first: { signal: "Paid", payload: 1 }, isCancelled: true, status: "cancelled" }
-  ] as const)("a signal that comes $name is left over, and logged once", ({ first, isCancelled, status }) => {
-    const [begun, ended] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-    const slow = Effect.andThen(begun.open, ended.await)
-    const order = Order.implement({
-      Reserve: Order.task("Reserve", ({ to }) => to.Await()).compensate({ Await: () => slow }),
-      Await: Order.wait("Await", { Paid: ({ to }) => to.Ship(), Expire: ({ to }) => to.Expired() }),
-      Ship: ({ to }) => Effect.as(slow, to.Shipped())
-    })
-    return inProcess(Durable.layer(order), (warnings) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Order, undefined, { id: "o" })
-        yield* Durable.signal(Order, "o", first)
-        yield* begun.await
-        yield* Order.signal("o", "Paid", 4711)
-        expect((yield* Durable.get(Order, "o")).leftOver).toBeUndefined()
-        if (isCancelled) yield* Durable.cancel(Order, "o")
-        yield* ended.open
-        yield* until(Effect.succeed(warnings), ({ length }) => length > 0)
-        expect(yield* Durable.get(Order, "o")).toMatchObject({ status, leftOver: [{ signal: "Paid", payload: 4711 }] })
-        expect(warnings).toEqual([expect.stringMatching(/^Run 'o' of workflow 'Order' .* 1 signal left over: 'Paid'/)])
+  ] as const)(
+    "a signal that arrives $name is listed in `leftOver` and logged once",
+    ({ first, isCancelled, status }) => {
+      const [begun, ended] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const slow = Effect.andThen(begun.open, ended.await)
+      const order = Order.implement({
+        Reserve: Order.task("Reserve", ({ to }) => to.Await()).compensate({ Await: () => slow }),
+        Await: Order.wait("Await", { Paid: ({ to }) => to.Ship(), Expire: ({ to }) => to.Expired() }),
+        Ship: ({ to }) => Effect.as(slow, to.Shipped())
       })
-    )
-  })
+      return inProcess(Durable.layer(order), (warnings) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, undefined, { id: "o" })
+          yield* Durable.signal(Order, "o", first)
+          yield* begun.await
+          yield* Order.signal("o", "Paid", 4711)
+          expect((yield* Durable.get(Order, "o")).leftOver).toBeUndefined()
+          if (isCancelled) yield* Durable.cancel(Order, "o")
+          yield* ended.open
+          yield* until(Effect.succeed(warnings), ({ length }) => length > 0)
+          expect(yield* Durable.get(Order, "o")).toMatchObject({
+            status,
+            leftOver: [{ signal: "Paid", payload: 4711 }]
+          })
+          expect(warnings).toEqual([
+            expect.stringMatching(/^Run 'o' of workflow 'Order' .* 1 signal left over: 'Paid'/)
+          ])
+        })
+      )
+    }
+  )
 
-  it.live("the signals of a blocked run are left over when it is terminated", () => {
+  it.live("cancelling a blocked run without compensation lists its unhandled signals in `leftOver`", () => {
     const order = Order.implement({
       Reserve: ({ to }) => to.Await(),
       Await: Order.wait("Await", { Paid: ({ to }) => to.Ship(), Expire: ({ to }) => to.Expired() }),
@@ -211,7 +231,7 @@ describe.each([
   ] as const
 
   it.live.each(kind === "memory" || isLong ? approvals : approvals.slice(0, 1))(
-    "the signals of branches are taken again or warned of, if $failing fails: $retry",
+    "after a retry, signals resent to branches are either handled again or ignored with a warning ($failing fails, retry options: $retry)",
     ({ failing, isTaken, retry }) => {
       let attempts = 0
       const attempt = (where: typeof failing) =>
@@ -254,7 +274,7 @@ describe.each([
   ] as const
 
   it.live.each(kind === "memory" || isLong ? instalments : instalments.slice(0, 1))(
-    "a duplicate books nothing twice in $way, with $retry (refunded: $isRefunded)",
+    "a signal resent after a retry does not cause a second payment (state $way, retry options: $retry, refunded: $isRefunded)",
     ({ isRefunded, retry, way }) => {
       const bank = new Set<string>()
       let mails = 0
@@ -291,11 +311,11 @@ describe.each([
   const failedBookings = ["throws", "is cancelled", "had failed in place before", "fails in place again"] as const
 
   it.live.each(kind === "memory" || isLong ? failedBookings : failedBookings.slice(0, 1))(
-    "a duplicate books nothing twice after `from`, if the task has booked and %s",
+    "a signal resent after a retry with `from` does not cause a second payment, if the task paid and %s",
     (how) => {
       const bank = new Set<string>()
       const booked = Latch.makeUnsafe()
-      // In this attempt, the task books. All others fail before they read their key.
+      // The attempt in which the task pays. All other attempts fail before they read their idempotency key.
       const booking = how === "had failed in place before" ? 2 : 1
       let attempts = 0
       let isMended = false
@@ -329,7 +349,7 @@ describe.each([
     }
   )
 
-  describe.each(["Paid", "Confirmed"] as const)("after a retry, %s with the same id", (signal) => {
+  describe.each(["Paid", "Confirmed"] as const)("resending the signal %s with the same id after a retry", (signal) => {
     const cases = [
       { handler: "sets", retry: {}, isTaken: true, captured: 0 },
       { handler: "sets", retry: { from: { Await: undefined } }, isTaken: true, captured: 0 },
@@ -341,7 +361,7 @@ describe.each([
     ] as const
 
     it.live.each(kind === "memory" || isLong ? cases : cases.slice(0, 1))(
-      "has one effect if its handler $handler: $retry",
+      "the signal takes effect only once (handler: $handler, retry options: $retry)",
       ({ captured, handler, isTaken, retry }) => {
         const bank = new Set<string>()
         let shipments = 0

@@ -1,4 +1,4 @@
-/** Those who follow a durable run are told each visit, once and in order, whoever works on it. */
+/** `Durable.follow` delivers every step of a run once and in order, whichever process executes the run. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -27,7 +27,7 @@ const memory = () => {
 
 const go = (n: number) => Durable.signal(Count, "c", { signal: "Go", payload: 1, id: `go-${n}` })
 
-/** Follows a run from its start, while it is sent on five times; gives the numbers of its visits. */
+/** Follows a run from its start while five signals advance it. Returns the sequence numbers of its steps. */
 const followed = (looks: Layer.Layer<Count>) =>
   Effect.gen(function* () {
     yield* Durable.start(Count, 0, { id: "c" })
@@ -42,21 +42,24 @@ const followed = (looks: Layer.Layer<Count>) =>
     return yield* Fiber.join(follower)
   })
 
-describe("follow", () => {
-  it.effect.each(["works", "looks"] as const)("tells a process that %s at the journal", (who) => {
-    const layers = memory()
-    return Effect.gen(function* () {
-      const seqs = yield* followed(layers[who])
-      const { length } = yield* Durable.history(Count, "c")
-      assert.isAbove(length, 500)
-      assert.deepStrictEqual(
-        seqs,
-        Array.from({ length }, (_, seq) => seq)
-      )
-    }).pipe(Effect.provide(layers.works))
-  })
+describe("`Durable.follow`", () => {
+  it.effect.each(["works", "looks"] as const)(
+    "every step is delivered once and in order, to a worker or a client (Layer: %s)",
+    (who) => {
+      const layers = memory()
+      return Effect.gen(function* () {
+        const seqs = yield* followed(layers[who])
+        const { length } = yield* Durable.history(Count, "c")
+        assert.isAbove(length, 500)
+        assert.deepStrictEqual(
+          seqs,
+          Array.from({ length }, (_, seq) => seq)
+        )
+      }).pipe(Effect.provide(layers.works))
+    }
+  )
 
-  it.effect("goes on from a visit, and fails for a run that never was", () => {
+  it.effect("`from` starts the stream at the given step, and an unknown run id fails with `RunNotFound`", () => {
     const { works } = memory()
     return Effect.gen(function* () {
       yield* followed(works)

@@ -1,4 +1,4 @@
-/** A reader comes back after signals have started further runs with the id. */
+/** Tests a stream reader that reconnects after signals have started new runs with the same id. */
 import { Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
@@ -38,7 +38,7 @@ const read = async (id: string, after?: number) => {
   return entries
 }
 
-it("gets all entries behind its last one, and none of a similar id", async () => {
+it("a reader that resumes with `after` gets all later entries across runs with the same id, and none from a similar id", async () => {
   await complete("c", "ab", "cd", "")
   await complete("c~other", "uvwxy", "z")
   await complete("c", "ef", "gh")
@@ -48,7 +48,7 @@ it("gets all entries behind its last one, and none of a similar id", async () =>
   for (const after of all) expect((await read("c", after)).map(({ n }) => n)).toEqual(all.slice(after + 1))
 })
 
-it("gives a browser its position before any event, as the next run counts its steps anew", async () => {
+it("the SSE endpoint sends a position even before any event, so a browser can resume after a new run reuses the id", async () => {
   const handler = chats.handler({ api: "/chats", endpoints: ["stream"] })
   const get = (headers = {}) =>
     handler(
@@ -64,7 +64,7 @@ it("gives a browser its position before any event, as the next run counts its st
   expect(await idsOf(await get({ "last-event-id": "2" }))).toEqual(["3", "4"])
 })
 
-it("refuses a position beyond the end, as that of a deleted run with the id", async () => {
+it("reading from a position past the end of the stream fails with `RunNotFound`, or 404 over HTTP", async () => {
   await complete("d", "ab")
   await expect(read("d", 3)).rejects.toMatchObject({
     _tag: "RunNotFound",

@@ -1,4 +1,7 @@
-/** A retry that goes back repeats work under the key that it had, unless the work was undone. */
+/**
+ * When a retry restarts a run from an earlier state, repeated work reuses its original idempotency key, unless that
+ * work was compensated.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -52,11 +55,11 @@ const wait = (bank: Bank) =>
     Card: (context) => Effect.as(bank.pay(context.signal, context), context.to.Ship())
   }).after("1 hour", (context) => Effect.as(bank.pay("fee", context), context.to.Ship()))
 
-/** Handlers of `Pay`, with what the bank keeps of them in the end. */
+/** Handlers for the state `Pay`, each followed by the payments that should remain unrefunded at the end. */
 const places = {
   "a task": [task, "payout 1"],
   "a loop": [loop, ...["payout 1", "payout 2", "payout 3"]],
-  "a loop whose last visit has a compensation": [
+  "a loop whose last step has a compensation": [
     (bank: Bank) => loop(bank).compensate({ Ship: bank.refund }),
     ...["payout 1", "payout 2", "payout 3"]
   ],
@@ -79,7 +82,7 @@ const places = {
         .after("1 hour", (context) => Effect.as(bank.pay("fee", context), context.stay())),
     "fee"
   ],
-  "the deadline of a wait": [wait, "fee"],
+  "the timer handler of a wait": [wait, "fee"],
   "branches and their join": [
     (bank: Bank) =>
       Order.split("Pay", { room: (context) => bank.pay("room", context), fee: (context) => bank.pay("fee", context) })
@@ -88,7 +91,7 @@ const places = {
         .join(Join.all, (context) => Effect.as(bank.pay("join", context), context.to.Ship())),
     ...["room", "fee", "join"]
   ],
-  "a callee": [
+  "a child workflow": [
     (bank: Bank) =>
       Order.task(
         "Pay",
@@ -98,7 +101,7 @@ const places = {
       ),
     ...["hold 1", "send 1", "receipt"]
   ],
-  "items that call": [
+  "`forEach` items that call a child workflow": [
     () =>
       Order.forEach(
         "Pay",
@@ -107,7 +110,7 @@ const places = {
       ).join(Join.all, ({ to }) => to.Ship()),
     ...["hold 1", "send 1", "hold 2", "send 2"]
   ],
-  "a callee that fails": [
+  "a child workflow that fails": [
     () =>
       Order.task(
         "Pay",
@@ -115,7 +118,7 @@ const places = {
       ),
     ...["hold 0", "send 0"]
   ],
-  "a callee in memory": [
+  "an in-memory child workflow": [
     () =>
       Order.task(
         "Pay",
@@ -154,18 +157,18 @@ const layerOf = (bank: Bank, Pay: unknown, { amount = () => 1, version = 1, ...o
         context.payload === 1 ? context.to.Low() : context.to.High()
       )
   })
-  const Present = version === 1 ? Order : defineOrder(version)
-  const order = Present.implement({
-    Reserve: Present.task("Reserve", (context) =>
+  const Current = version === 1 ? Order : defineOrder(version)
+  const order = Current.implement({
+    Reserve: Current.task("Reserve", (context) =>
       Effect.as(bank.pay("reserve", context), context.to.Pay(amount()))
     ).compensate({ Pay: bank.refund }),
-    // The layer provides the callees of all handlers.
+    // The cast is sound because the Layer provides the child workflows of every handler.
     Pay: Pay as ReturnType<typeof loop>,
     Ship: ({ to }) => Effect.as(unlessDown, to.Done())
   })
   const states = { Pay: ({ payload }: { readonly payload: number }) => ({ _tag: "Pay", payload: payload * 100 }) }
-  // The types of both versions say 1.
-  const migrations = version === 1 ? [] : [Durable.migrate(Order, Present as never, { states } as never)]
+  // The casts are needed because both definitions are typed as version 1.
+  const migrations = version === 1 ? [] : [Durable.migrate(Order, Current as never, { states } as never)]
   return Durable.layer(order, { ...options, migrations: migrations as [] }).pipe(
     Layer.provideMerge(Layer.mergeAll(Durable.layer(transfer), Workflow.layer(mail), Workflow.layer(quote)))
   )
@@ -176,7 +179,7 @@ const ended = Effect.andThen(Effect.exit(Durable.wait(Order, id)), Durable.get(O
 const failed = Effect.andThen(Durable.start(Order, undefined, { id }), ended)
 const retried = Effect.andThen(Durable.retry(Order, id), ended)
 
-/** Lets a run fail twice, and then succeed. */
+/** Lets a run fail twice, and then succeed. Returns the three statuses. */
 const retriedTwice = (bank: Bank) =>
   Effect.gen(function* () {
     const statuses = [(yield* failed).status, (yield* retried).status]
@@ -186,9 +189,9 @@ const retriedTwice = (bank: Bank) =>
 
 const inMemory = () => Layer.succeed(Journal, make(new MemoryDatabase()))
 
-describe.each(Object.entries(places))("a retry that goes behind %s", (_, [Pay, ...kept]) => {
+describe.each(Object.entries(places))("a retry that repeats %s", (_, [Pay, ...expectedPayments]) => {
   for (const [name, journal] of Object.entries({ memoryJournal, storedJournal, sqliteJournal }))
-    it.effect(`pays once in ${name}`, () =>
+    it.effect(`each payment takes effect only once across two retries (${name})`, () =>
       Effect.gen(function* () {
         const bank = new Bank()
         const layer = Layer.provide(layerOf(bank, Pay(bank)), Layer.effect(Journal, yield* journal))
@@ -196,11 +199,11 @@ describe.each(Object.entries(places))("a retry that goes behind %s", (_, [Pay, .
         for (let hours = 0; hours < 2000 && fiber.pollUnsafe() === undefined; hours++)
           yield* TestClock.adjust("1 minute")
         assert.deepStrictEqual(yield* fiber.pollUnsafe() ?? Effect.undefined, ["failed", "failed", "done"])
-        bank.check("reserve", ...kept)
+        bank.check("reserve", ...expectedPayments)
       })
     )
 
-  it.effect("pays once although processes die", () =>
+  it.effect("each payment takes effect only once, even if the process crashes at every write", () =>
     Effect.gen(function* () {
       const [bank, memory] = [new Bank(), new MemoryDatabase()]
       const client = Layer.provide(Durable.client(Order), Layer.succeed(Journal, make(memory)))
@@ -211,12 +214,12 @@ describe.each(Object.entries(places))("a retry that goes behind %s", (_, [Pay, .
         )
       )
       assert.deepStrictEqual(statuses, ["failed", "failed", "done"])
-      bank.check("reserve", ...kept)
+      bank.check("reserve", ...expectedPayments)
     })
   )
 })
 
-describe("a retry that goes back", () => {
+describe("idempotency keys when a retry restarts from an earlier state", () => {
   const play = <A, E>(
     layer: ReturnType<typeof layerOf>,
     effect: Effect.Effect<A, E, Layer.Success<typeof layer>>,
@@ -226,7 +229,7 @@ describe("a retry that goes back", () => {
       assert.isTrue(hasEnded)
     )
 
-  it.effect("keeps equal visits of a loop apart", () => {
+  it.effect("loop iterations with identical payloads each keep their own key", () => {
     const bank = new Bank()
     let count = 0
     const Pay = Order.task("Pay", (context) =>
@@ -241,7 +244,7 @@ describe("a retry that goes back", () => {
     ["visa", "amex", undefined],
     [undefined, "visa", undefined],
     ["visa", undefined, undefined]
-  ])("gives each function of a wait its own key: %j", (cards) => {
+  ])("each signal handler and timer handler of a wait gets its own key (signals sent: %j)", (cards) => {
     const bank = new Bank()
     const rounds = Effect.forEach(cards, (payload, round) =>
       Effect.gen(function* () {
@@ -261,7 +264,7 @@ describe("a retry that goes back", () => {
         Join.all,
         (context) => Effect.as(bank.pay(`payout ${context.results.price.get("cents")}`, context), context.to.Ship())
       ),
-    "the function for an outcome": (bank: Bank, next: () => number) =>
+    "the handler of a child's outcome": (bank: Bank, next: () => number) =>
       Order.task(
         "Pay",
         Workflow.call(Quote, next, {
@@ -272,7 +275,7 @@ describe("a retry that goes back", () => {
   }
 
   it.effect.each(Object.entries(afterInput))(
-    "keeps the key of %s for the same input, and blocks at another",
+    "%s reuses its key if its input is unchanged, and the run is blocked if the input differs",
     ([name, Pay]) => {
       const [bank, inputs] = [new Bank(), [1, 1, 2]]
       const blocked = Effect.all([Durable.retry(Order, id), Effect.sleep("1 minute")])
@@ -289,35 +292,38 @@ describe("a retry that goes back", () => {
     }
   )
 
-  it.effect.each(["state", "branch"])("gives work a new key after the catch of its %s has used the key", (place) => {
-    const bank = new Bank()
-    let count = 0
-    const work = (context: Context) => (count++ === 0 ? Effect.fail("declined") : bank.pay("payout", context))
-    const Pay =
-      place === "state"
-        ? Order.task("Pay", (context) => Effect.as(work(context), context.to.Ship())).catch((context) =>
-            Effect.as(bank.pay("voucher", context), context.to.Ship())
-          )
-        : Order.split("Pay", { card: work })
-            .policy({ card: (branch) => branch.catch((context) => bank.pay("voucher", context)) })
-            .join(Join.all, ({ to }) => to.Ship())
-    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", "voucher", "payout"))
-  })
+  it.effect.each(["state", "branch"])(
+    "a repeated %s gets a new key if its `catch` handler used the original key",
+    (place) => {
+      const bank = new Bank()
+      let count = 0
+      const work = (context: Context) => (count++ === 0 ? Effect.fail("declined") : bank.pay("payout", context))
+      const Pay =
+        place === "state"
+          ? Order.task("Pay", (context) => Effect.as(work(context), context.to.Ship())).catch((context) =>
+              Effect.as(bank.pay("voucher", context), context.to.Ship())
+            )
+          : Order.split("Pay", { card: work })
+              .policy({ card: (branch) => branch.catch((context) => bank.pay("voucher", context)) })
+              .join(Join.all, ({ to }) => to.Ship())
+      return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", "voucher", "payout"))
+    }
+  )
 
   it.effect.each([
     ["has read the key", true, ["payout", "voucher"]],
     ["has not read the key", false, ["voucher"]]
-  ] as const)("repeats a catch under its key if the work fails again and %s", ([, reads, kept]) => {
+  ] as const)("a `catch` handler reuses its key if the step fails again and %s", ([, reads, expectedPayments]) => {
     const bank = new Bank()
     const Pay = Order.task("Pay", (context) =>
       Effect.andThen(reads ? bank.pay("payout", context) : Effect.void, Effect.fail("lost"))
     ).catch(({ run, to }) =>
       Effect.as(bank.pay("voucher", { run: { idempotencyKey: `${run.idempotencyKey}/voucher` } }), to.Ship())
     )
-    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", ...kept))
+    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", ...expectedPayments))
   })
 
-  it.effect("keeps the key of work whose catch has not read it", () => {
+  it.effect("a failed step reuses its key if its `catch` handler never read the key", () => {
     const bank = new Bank()
     const Pay = Order.task("Pay", (context) => Effect.andThen(bank.pay("payout", context), Effect.fail("lost"))).catch(
       (context) => context.to.Ship()
@@ -326,7 +332,7 @@ describe("a retry that goes back", () => {
   })
 
   it.effect.each([false, true])(
-    "keeps the keys of a callee that is called again in one visit, with deaths: %s",
+    "a child workflow reuses its keys when the same parent step calls it again (crashes: %s)",
     (dies) =>
       Effect.gen(function* () {
         const [bank, memory] = [new Bank(), new MemoryDatabase()]
@@ -348,7 +354,7 @@ describe("a retry that goes back", () => {
       })
   )
 
-  it.effect("keeps the key of the state in which a callee has failed, if it is called again in one visit", () => {
+  it.effect("when a parent step calls a failed child again, the state in which the child failed reuses its key", () => {
     const bank = new Bank()
     const Pay = Order.task(
       "Pay",
@@ -357,42 +363,44 @@ describe("a retry that goes back", () => {
     return Effect.map(play(layerOf(bank, Pay), failed), () => bank.check("send -1", "try"))
   })
 
-  it.effect("keeps the key of a state that was renamed before a worker has stored the new handlers", () =>
-    Effect.gen(function* () {
-      const [bank, journal] = [new Bank(), inMemory()]
-      yield* play(layerOf(bank, task(bank)), failed, journal)
-      const Renamed = Workflow.define("Order", { version: 2 })
-        .failure(Failure)
-        .signal("Card", Schema.String)
-        .state("Reserve", Schema.Void, ["Payout"])
-        .state("Payout", Schema.Int, ["Ship"])
-        .state("Ship", Schema.Void, ["Done"])
-        .exit("Done")
-        .start("Reserve")
-      const migrations = [
-        Durable.migrate(Order, Renamed, { states: { Pay: ({ payload, to }) => to.Payout(payload) } })
-      ] as const
-      const renamed = Renamed.implement({
-        Reserve: ({ to }) => to.Payout(1),
-        Payout: (context) => Effect.as(bank.pay("payout 1", context), context.to.Ship()),
-        Ship: ({ to }) => to.Done()
+  it.effect(
+    "a state renamed by a migration keeps its key, even before any worker has recorded the new handlers in the journal",
+    () =>
+      Effect.gen(function* () {
+        const [bank, journal] = [new Bank(), inMemory()]
+        yield* play(layerOf(bank, task(bank)), failed, journal)
+        const Renamed = Workflow.define("Order", { version: 2 })
+          .failure(Failure)
+          .signal("Card", Schema.String)
+          .state("Reserve", Schema.Void, ["Payout"])
+          .state("Payout", Schema.Int, ["Ship"])
+          .state("Ship", Schema.Void, ["Done"])
+          .exit("Done")
+          .start("Reserve")
+        const migrations = [
+          Durable.migrate(Order, Renamed, { states: { Pay: ({ payload, to }) => to.Payout(payload) } })
+        ] as const
+        const renamed = Renamed.implement({
+          Reserve: ({ to }) => to.Payout(1),
+          Payout: (context) => Effect.as(bank.pay("payout 1", context), context.to.Ship()),
+          Ship: ({ to }) => to.Done()
+        })
+        const stored = yield* Effect.provide(Journal, journal)
+        const withOldHandlers: Journal = {
+          ...stored,
+          note: (name, text) => (name === handlersNoteName("Order") ? stored.note(name) : stored.note(name, text))
+        }
+        const layer = Layer.provide(Durable.layer(renamed, { migrations }), Layer.succeed(Journal, withOldHandlers))
+        const done = Effect.andThen(Durable.retry(Renamed, id), Durable.wait(Renamed, id))
+        assert.strictEqual((yield* passing(Effect.provide(done, layer)))?._tag, "Done")
+        bank.check("payout 1")
       })
-      const stored = yield* Effect.provide(Journal, journal)
-      const withOldHandlers: Journal = {
-        ...stored,
-        note: (name, text) => (name === handlersNoteName("Order") ? stored.note(name) : stored.note(name, text))
-      }
-      const layer = Layer.provide(Durable.layer(renamed, { migrations }), Layer.succeed(Journal, withOldHandlers))
-      const done = Effect.andThen(Durable.retry(Renamed, id), Durable.wait(Renamed, id))
-      assert.strictEqual((yield* passing(Effect.provide(done, layer)))?._tag, "Done")
-      bank.check("payout 1")
-    })
   )
 
-  it.effect("undoes repeated work by the key that it has kept", () => {
+  it.effect("the compensation of a repeated step receives the key that the step reused", () => {
     const bank = new Bank()
     let count = 0
-    // The first answer is lost, after the bank has paid.
+    // The bank pays, but its first response is lost.
     const Pay = Order.task("Pay", (context) =>
       Effect.andThen(
         bank.pay("payout", context),
@@ -402,7 +410,7 @@ describe("a retry that goes back", () => {
     return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", "payout"))
   })
 
-  it.effect("keeps keys through a migration after the retry", () =>
+  it.effect("a retried run keeps its keys when it is then migrated to a new version", () =>
     Effect.gen(function* () {
       const [bank, journal] = [new Bank(), inMemory()]
       const Pay = (context: Context & { readonly to: { Ship(): unknown } }) =>
@@ -415,7 +423,7 @@ describe("a retry that goes back", () => {
     })
   )
 
-  it.effect("leaves it to `visit` and `fork` to repeat work under new keys", () => {
+  it.effect("`fork`, and `retry` with the `visit` option, repeat a step under a new key", () => {
     const bank = new Bank()
     const steered = Effect.gen(function* () {
       yield* Effect.andThen(failed, retried)
@@ -425,7 +433,7 @@ describe("a retry that goes back", () => {
     return Effect.map(play(layerOf(bank, task(bank)), steered), () => bank.check("payout 1", "payout 1", "payout 1"))
   })
 
-  /** A journal as an earlier release leaves it. */
+  /** Simulates a journal written by an earlier release, which did not record which work was compensated. */
   const withoutUndone = (journal: Journal): Journal => ({
     ...journal,
     over: (run) =>
@@ -436,24 +444,27 @@ describe("a retry that goes back", () => {
   const withoutOver = ({ over: _, ...journal }: Journal): Journal => journal
 
   for (const [name, change] of Object.entries({ withoutUndone, withoutOver }))
-    it.effect(`goes by the compensations of the code in a journal ${name}`, () => {
-      const bank = new Bank()
-      const [Pay, ...kept] = places["branches and their join"]
-      const journal = Layer.succeed(Journal, change(make(new MemoryDatabase())))
-      return Effect.map(play(layerOf(bank, Pay(bank)), retriedTwice(bank), journal), () =>
-        bank.check("reserve", ...kept)
-      )
-    })
+    it.effect(
+      `if the journal does not record what was compensated, the retry infers it from the declared compensations (${name})`,
+      () => {
+        const bank = new Bank()
+        const [Pay, ...expectedPayments] = places["branches and their join"]
+        const journal = Layer.succeed(Journal, change(make(new MemoryDatabase())))
+        return Effect.map(play(layerOf(bank, Pay(bank)), retriedTwice(bank), journal), () =>
+          bank.check("reserve", ...expectedPayments)
+        )
+      }
+    )
 
   const withoutSecondVisit = (journal: Journal): Journal => ({
     ...journal,
-    visits: (...given) => Effect.map(journal.visits(...given), (visits) => visits.filter(({ seq }) => seq !== 1))
+    visits: (...args) => Effect.map(journal.visits(...args), (visits) => visits.filter(({ seq }) => seq !== 1))
   })
 
   it.effect.each([
     { change: withoutUndone, why: "an earlier release has not stored what it has undone in state 'Pay'" },
     { change: withoutSecondVisit, why: "some of its visits were deleted" }
-  ])("refuses if $why", ({ change, why }) => {
+  ])("the retry is rejected, with advice on what to do, if $why", ({ change, why }) => {
     const bank = new Bank()
     const refused = Effect.map(Effect.andThen(failed, Effect.flip(Durable.retry(Order, id))), ({ message }) =>
       assert.include(message, `${why}. Use \`from\` to continue in a later state, or \`visit: 0\``)

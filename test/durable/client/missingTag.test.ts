@@ -15,9 +15,11 @@ const syncs = Durable.client(Sync, { tags: ({ input }) => ({ customer: JSON.pars
 it.effect.each([
   [{ customer: "c" }, 1],
   [{}, 2]
-] as const)("`latest` replaces only runs that have the tag: %j", ([webhook, runs]) =>
-  Effect.gen(function* () {
-    for (const name of ["Ada", "Bob"]) yield* Durable.start(Sync, JSON.stringify({ ...webhook, name }))
-    expect(yield* Durable.list(Sync)).toHaveLength(runs)
-  }).pipe(Effect.provide(Layer.provide(syncs, MemoryJournal.layer)))
+] as const)(
+  "with `latest: true`, a new run replaces a queued run only if both have a value for the tag (input: %j)",
+  ([webhook, runs]) =>
+    Effect.gen(function* () {
+      for (const name of ["Ada", "Bob"]) yield* Durable.start(Sync, JSON.stringify({ ...webhook, name }))
+      expect(yield* Durable.list(Sync)).toHaveLength(runs)
+    }).pipe(Effect.provide(Layer.provide(syncs, MemoryJournal.layer)))
 )

@@ -42,11 +42,11 @@ const countsOnce = (journal: Durable.Journal, ids: ReadonlyArray<string>) =>
   }).pipe(Effect.scoped, Effect.provide(Layer.provide(Durable.layer(order), Layer.succeed(Durable.Journal, journal))))
 
 it.live.each([...kinds, { name: "PostgreSQL", kind: postgresJournal(() => server().url) }])(
-  "a number and its text are one id in $name",
+  'the number 42 and the string "42" count as the same run id and signal id (journal: $name)',
   ({ kind }) => Effect.flatMap(Effect.flatten(kind), (journal) => countsOnce(journal, [id, "42"]))
 )
 
-it.live("a number finds what an earlier release has stored for it", () =>
+it.live("a numeric id still finds the run and signal that an earlier release stored under that number", () =>
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(sqliteJournal)
     yield* journal.create({ ...newRun(id), input: "0", place: "Count", payload: "0", deadline: undefined, wakeAt: 0 })

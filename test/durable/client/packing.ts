@@ -1,4 +1,6 @@
-/** Orders that are packed. As a process of its own, this works on those in a file. */
+/**
+ * A test workflow that packs orders. When this file is run as a script, it executes the runs in the given SQLite file.
+ */
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -14,7 +16,7 @@ export class Order extends Workflow.define("Order")
   .exit("Declined", Schema.Void)
   .start("Charge") {}
 
-/** Packs one item after the other, each in a visit of its own. */
+/** Packs the items one at a time, with one step per item. */
 export const order = Order.implement({
   Charge: ({ payload, to }) => (payload === 0 ? to.Declined() : to.Pack(payload)),
   Pack: ({ payload, to }) => (payload === 1 ? to.Send(payload) : to.Pack(payload - 1)),

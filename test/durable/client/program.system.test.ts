@@ -1,4 +1,4 @@
-/** One program, whatever keeps its runs: it says and does the same, and nothing in it changes but the Layers around it. */
+/** An application behaves the same with every journal as it does in memory. Only its Layers change. */
 import { assert, describe, layer } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -38,7 +38,7 @@ const ways = [
 
 const ends = ["ok", "no", "off"] as const
 
-/** Which way a trip takes, and how it ends. */
+/** Selects which state a run passes through, and how the run ends. */
 const Input = Schema.Struct({ way: Schema.Literals(ways), end: Schema.Literals(ends) })
 
 class Trip extends Workflow.define("Trip")
@@ -67,12 +67,12 @@ class Trip extends Workflow.define("Trip")
   .start("Plan") {}
 
 const deeds = new Deeds()
-const note = (what: string) => Effect.sync(() => deeds.add(what))
-const undo = { Pay: ({ payload }: { readonly payload: string }) => note(`undo ${payload}`) }
+const record = (what: string) => Effect.sync(() => deeds.add(what))
+const undo = { Pay: ({ payload }: { readonly payload: string }) => record(`undo ${payload}`) }
 
 const hotel = {
-  Book: Hotel.task("Book", ({ payload, to }) => Effect.as(note("book"), to.Confirm(payload))).compensate({
-    Confirm: () => note("unbook")
+  Book: Hotel.task("Book", ({ payload, to }) => Effect.as(record("book"), to.Confirm(payload))).compensate({
+    Confirm: () => record("unbook")
   }),
   Confirm: Hotel.task("Confirm", ({ payload, to }) => {
     if (payload === "closed") return Effect.fail(payload)
@@ -80,28 +80,29 @@ const hotel = {
   })
 }
 
-const busy = Effect.andThen(note("try"), Effect.fail("busy"))
+const busy = Effect.andThen(record("try"), Effect.fail("busy"))
 
 const trip = {
   Plan: Trip.task("Plan", ({ payload: { end, way }, store, to }) =>
     Effect.as(
       Effect.andThen(
-        note("plan"),
+        record("plan"),
         store.update("steps", (steps) => steps + 1)
       ),
       to[way](end)
     )
-  ).compensate(Object.fromEntries(ways.map((way) => [way, () => note("undo plan")]))),
-  Act: Trip.task("Act", ({ payload, to }) => Effect.as(note("act"), to.Pay(payload))).compensate(undo),
+  ).compensate(Object.fromEntries(ways.map((way) => [way, () => record("undo plan")]))),
+  Act: Trip.task("Act", ({ payload, to }) => Effect.as(record("act"), to.Pay(payload))).compensate(undo),
   Later: Trip.task("Later", ({ payload, to }) => to.Pay.after("20 millis", payload)).compensate(undo),
-  Wait: Trip.wait("Wait", { Go: ({ signal, to }) => Effect.as(note(signal), to.Pay(signal)) }).compensate(undo),
+  Wait: Trip.wait("Wait", { Go: ({ signal, to }) => Effect.as(record(signal), to.Pay(signal)) }).compensate(undo),
   GiveUp: Trip.wait("GiveUp", { Go: ({ signal, to }) => to.Pay(signal) })
-    .after("20 millis", ({ to }) => Effect.as(note("late"), to.Pay("late")))
+    .after("20 millis", ({ to }) => Effect.as(record("late"), to.Pay("late")))
     .compensate(undo),
   Pause: Trip.pause("Pause", "20 millis", ({ payload, to }) => to.Pay(payload)),
   Ask: Trip.poll(
     "Ask",
-    ({ payload, pending, to }) => Effect.map(note("ask"), () => (deeds.count("ask") === 3 ? to.Pay(payload) : pending)),
+    ({ payload, pending, to }) =>
+      Effect.map(record("ask"), () => (deeds.count("ask") === 3 ? to.Pay(payload) : pending)),
     { schedule: Schedule.spaced("5 millis") }
   )
     .catch(Effect.die)
@@ -111,17 +112,17 @@ const trip = {
     .compensate(undo),
   Catch: Trip.task("Catch", () => busy)
     .retry({ times: 1 })
-    .catch(({ attempt, error, to }) => Effect.as(note("caught"), to.Pay(`${error} after ${attempt}`)))
+    .catch(({ attempt, error, to }) => Effect.as(record("caught"), to.Pay(`${error} after ${attempt}`)))
     .compensate(undo),
   TimeOut: Trip.wait("TimeOut", { Go: ({ signal, to }) => to.Pay(signal) })
     .timeout("20 millis")
-    .catch(({ error, to }) => Effect.as(note("caught"), to.Pay(error._tag))),
+    .catch(({ error, to }) => Effect.as(record("caught"), to.Pay(error._tag))),
   Split: Trip.split("Split", {
-    map: () => Effect.as(Effect.delay(note("map"), "5 millis"), 2),
-    car: () => Effect.as(note("car"), 1)
+    map: () => Effect.as(Effect.delay(record("map"), "5 millis"), 2),
+    car: () => Effect.as(record("car"), 1)
   })
     .journal({ car: Schema.Number })
-    .compensate({ car: () => note("return the car") })
+    .compensate({ car: () => record("return the car") })
     .join(Join.all, ({ results: { car, map }, to }) => to.Pay(`${car + map}`)),
   Race: Trip.split("Race", { train: () => Effect.succeed("train"), bus: () => Effect.never })
     .join(Join.any, ({ results, to }) => to.Pay(results.value))
@@ -129,7 +130,7 @@ const trip = {
   Each: Trip.forEach(
     "Each",
     ({ payload }) => [...payload],
-    ({ item }) => Effect.as(note(item), item)
+    ({ item }) => Effect.as(record(item), item)
   )
     .journal(Schema.String)
     .join(Join.all, ({ results, to }) => to.Pay(results.join("-"))),
@@ -156,14 +157,14 @@ const trip = {
   ).catch(({ error, to }) => to.Pay(`${error}`)),
   Pay: Trip.task("Pay", ({ input, payload, store, to }) =>
     Effect.gen(function* () {
-      yield* note(`pay ${payload}`)
+      yield* record(`pay ${payload}`)
       if (input.end === "no") return yield* Effect.fail("declined")
       return input.end === "off" ? to.Off(payload) : to.Done({ receipt: payload, steps: yield* store.get("steps") })
     })
   )
 }
 
-/** What comes of a trip, and what it did. */
+/** Executes a run, and returns its outcome and its side effects. */
 const travel = (input: typeof Input.Type) =>
   Effect.gen(function* () {
     const id = `${input.way} ${input.end}`
@@ -175,10 +176,10 @@ const travel = (input: typeof Input.Type) =>
 const inMemory = Layer.provideMerge(Workflow.layer(Trip.implement(trip)), Workflow.layer(Hotel.implement(hotel)))
 const durable = Layer.provideMerge(Durable.layer(Trip.implement(trip)), Durable.layer(Hotel.implement(hotel)))
 
-/** A process that works on runs. */
+/** A worker process. */
 const working = (open: Open) => Layer.fresh(Layer.provide(durable, Layer.effect(Durable.Journal, open)))
 
-/** One that only looks at them, beside two that work. */
+/** A client process, plus two worker processes that execute its runs. */
 const looking = (open: Open) =>
   Layer.mergeAll(
     Layer.provide(Durable.client(Trip), Layer.effect(Durable.Journal, open)),
@@ -193,13 +194,15 @@ describe.each([
   ["SQLite", Effect.map(sqliteJournal, working)],
   ["PostgreSQL", Effect.map(postgres, working)],
   ["PostgreSQL and other processes", Effect.map(postgres, looking)]
-])("a program whose runs are kept by %s", (_, live) => {
+])("a durable workflow (journal: %s)", (_, live) => {
   layer(Layer.unwrap(live), { excludeTestServices: true })((it) => {
     const inputs = ways.flatMap((way) => ends.map((end) => ({ way, end })))
-    it.effect.each(inputs)("does what it does without: $way, $end", (input) =>
-      Effect.gen(function* () {
-        assert.deepStrictEqual(yield* travel(input), yield* Effect.provide(travel(input), inMemory))
-      })
+    it.effect.each(inputs)(
+      "a durable run has the same outcome and side effects as an in-memory run (state: $way, ending: $end)",
+      (input) =>
+        Effect.gen(function* () {
+          assert.deepStrictEqual(yield* travel(input), yield* Effect.provide(travel(input), inMemory))
+        })
     )
   })
 })

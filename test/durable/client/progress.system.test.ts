@@ -1,4 +1,4 @@
-/** How far a run is, and what it has stored, is seen from outside, and costs little. */
+/** Other processes can read a run's progress events and store, at the cost of only a few journal writes. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Logger, Redacted, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -15,27 +15,29 @@ describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-])("a run in %s", (_, journal) => {
-  it.live("is seen by others while its state lasts, and after that", () =>
-    Effect.gen(function* () {
-      const open = Layer.effect(Durable.Journal, yield* journal)
-      yield* Layer.build(Layer.fresh(Layer.provide(Durable.layer(importing), open)))
-      const looking = yield* Layer.build(Layer.fresh(Layer.provide(Durable.client(Import), open)))
-      yield* Effect.gen(function* () {
-        yield* Durable.start(Import, 30, { id: "i-1" })
-        const early = yield* until(Durable.get(Import, "i-1"), ({ events }) => events.Progress !== undefined)
-        assert.deepStrictEqual([early.state, early.store], ["Read", { rows: 0 }])
-        const { events, store } = yield* until(Durable.get(Import, "i-1"), ({ state }) => state === "Check")
-        assert.deepStrictEqual([events.Progress, store.rows, store.note], [30, 30, undefined])
-        assert.strictEqual(Redacted.value(events.Session!), "hunter2")
-        assert.strictEqual(Redacted.value(store.key!), "hunter2")
-      }).pipe(Effect.provide(looking))
-    })
+])("reading a run's progress (journal: %s)", (_, journal) => {
+  it.live(
+    "another process sees progress events while a step is running, and store changes once the step has ended",
+    () =>
+      Effect.gen(function* () {
+        const open = Layer.effect(Durable.Journal, yield* journal)
+        yield* Layer.build(Layer.fresh(Layer.provide(Durable.layer(importing), open)))
+        const looking = yield* Layer.build(Layer.fresh(Layer.provide(Durable.client(Import), open)))
+        yield* Effect.gen(function* () {
+          yield* Durable.start(Import, 30, { id: "i-1" })
+          const early = yield* until(Durable.get(Import, "i-1"), ({ events }) => events.Progress !== undefined)
+          assert.deepStrictEqual([early.state, early.store], ["Read", { rows: 0 }])
+          const { events, store } = yield* until(Durable.get(Import, "i-1"), ({ state }) => state === "Check")
+          assert.deepStrictEqual([events.Progress, store.rows, store.note], [30, 30, undefined])
+          assert.strictEqual(Redacted.value(events.Session!), "hunter2")
+          assert.strictEqual(Redacted.value(store.key!), "hunter2")
+        }).pipe(Effect.provide(looking))
+      })
   )
 })
 
-/** Imports whose journal notes what is written for them, and what is logged. */
-const noting = (workflow = importing) => {
+/** Sets up the import workflow, and records its journal writes and log messages. */
+const withRecording = (workflow = importing) => {
   const journal = make()
   const changes: Array<Change> = []
   const logged: Array<string> = []
@@ -48,8 +50,8 @@ const noting = (workflow = importing) => {
   return { changes, logged, live: Layer.provide(live, logger) }
 }
 
-it.effect("events are written once a second, and with the next transition", () => {
-  const { changes, live } = noting()
+it.effect("kept events are written to the journal once a second, and with the next transition", () => {
+  const { changes, live } = withRecording()
   return Effect.gen(function* () {
     yield* Durable.start(Import, 95, { id: "i-1" })
     yield* TestClock.adjust("5 seconds")
@@ -64,12 +66,12 @@ it.effect("events are written once a second, and with the next transition", () =
   }).pipe(Effect.provide(live))
 })
 
-it.effect("a run continues without an event that does not fit its schema, of which one line is logged", () => {
+it.effect("an event that does not match its schema is dropped and logged once, and the run continues", () => {
   const half = Import.implement({
     Read: ({ emit, payload, to }) => Effect.as(emit.Progress(payload / 2), to.Check()),
     Check: Import.wait("Check", { Go: ({ to }) => to.Done() })
   })
-  const { live, logged } = noting(half)
+  const { live, logged } = withRecording(half)
   return Effect.gen(function* () {
     for (const id of ["i-1", "i-2"]) yield* Durable.start(Import, 1, { id })
     yield* TestClock.adjust("1 minute")
@@ -83,7 +85,7 @@ it.effect("a run continues without an event that does not fit its schema, of whi
   }).pipe(Effect.provide(live))
 })
 
-it.effect("the handle of a run in memory streams how far it is", () =>
+it.effect("the handle of an in-memory run streams its progress events through `changes`", () =>
   Effect.gen(function* () {
     const run = yield* importing.fork(3)
     const seen = yield* Effect.forkChild(Stream.runCollect(Stream.map(run.changes, ({ events }) => events.Progress)))

@@ -1,4 +1,7 @@
-/** A start with the id of a stored run: whether it is the same start. */
+/**
+ * Starting a run with an id that is already in use succeeds only if the input is the same. These tests define "the
+ * same".
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -42,36 +45,40 @@ const answer = <R>(start: Effect.Effect<string, { readonly _tag: string }, R>) =
 
 const kinds = { memory: memoryJournal, "a file": sqliteJournal, "a server": postgresJournal(() => server().url) }
 
-describe.each(Object.entries(kinds))("in %s", (_, kind) => {
+describe.each(Object.entries(kinds))("starting a run twice with the same id (journal in %s)", (_, kind) => {
   const open = Effect.map(Effect.flatten(kind), (journal) => Layer.succeed(Durable.Journal, journal))
 
-  it.live("the order of keys and of a set does not matter, and that of a list does", () =>
-    Effect.gen(function* () {
-      const client = Layer.provide(Durable.client(Cart), yield* open)
-      const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
-      const start = (changed: Partial<typeof Basket.Type>) =>
-        Effect.provide(answer(Durable.start(Cart, { ...first, ...changed }, { id })), client)
-      yield* start({})
-      expect(yield* start({ items: { chair: {}, lamp: { blue: 2, red: 1 } } })).toBe(id)
-      expect(yield* start({ codes: new Set("ba") })).toBe(id)
-      expect(yield* start({ stops: ["Oslo", "Rome"] })).toBe("RunIdInUse")
-      expect(yield* start({ items: { chair: {}, lamp: { blue: 1, red: 2 } } })).toBe("RunIdInUse")
-    })
+  it.live(
+    "two inputs count as equal if only the order of object keys or set members differs, but array order matters",
+    () =>
+      Effect.gen(function* () {
+        const client = Layer.provide(Durable.client(Cart), yield* open)
+        const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
+        const start = (changed: Partial<typeof Basket.Type>) =>
+          Effect.provide(answer(Durable.start(Cart, { ...first, ...changed }, { id })), client)
+        yield* start({})
+        expect(yield* start({ items: { chair: {}, lamp: { blue: 2, red: 1 } } })).toBe(id)
+        expect(yield* start({ codes: new Set("ba") })).toBe(id)
+        expect(yield* start({ stops: ["Oslo", "Rome"] })).toBe("RunIdInUse")
+        expect(yield* start({ items: { chair: {}, lamp: { blue: 1, red: 2 } } })).toBe("RunIdInUse")
+      })
   )
 
-  it.live("the input of either version is the same, before and after the migration is written", () =>
-    Effect.gen(function* () {
-      const journal = yield* open
-      const old = (euros: number) =>
-        Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
-      const present = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
-      const answers = Effect.all([old(5), present(500), old(6), present(5)])
-      yield* old(5)
-      yield* Effect.gen(function* () {
-        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-        yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
-        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
-    })
+  it.live(
+    "equivalent inputs for the old and new version count as equal, both before and after the run is migrated",
+    () =>
+      Effect.gen(function* () {
+        const journal = yield* open
+        const old = (euros: number) =>
+          Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
+        const current = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
+        const answers = Effect.all([old(5), current(500), old(6), current(5)])
+        yield* old(5)
+        yield* Effect.gen(function* () {
+          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+          yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
+          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+        }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
+      })
   )
 })

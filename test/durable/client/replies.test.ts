@@ -1,4 +1,4 @@
-/** Signals that are answered by durable runs: to whom, by whom, and what holds when processes die. */
+/** Tests requests (signals with a reply) to durable runs, from workers and clients, and across crashes. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Result, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -10,7 +10,7 @@ import { Create, Onboarding, onboarding, Send } from "../../support/onboarding.t
 import { everywhere, keepUp, passing } from "../../support/processes.ts"
 import { Boom, ended } from "../../support/runs.ts"
 
-/** Two processes with one journal. */
+/** A worker (`works`) and a client (`looks`) that share one journal. */
 const layers = () => {
   const memory = new MemoryDatabase()
   const journal = () => Layer.succeed(Durable.Journal, make(memory))
@@ -22,7 +22,7 @@ const layers = () => {
 
 const notWaiting = (signal: string) => new NotWaiting({ workflow: "Onboarding", runId: "ada", signal })
 
-/** What comes of an Effect in the next second. */
+/** Runs an Effect while advancing the test clock by one second. */
 const soon = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
   Effect.gen(function* () {
     const fiber = yield* Effect.forkChild(Effect.exit(effect))
@@ -33,32 +33,35 @@ const soon = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
 const confirm = (token: string, id?: string) =>
   Durable.signal(Onboarding, "ada", { signal: "Confirm", payload: { token }, id })
 
-describe("a signal that a durable run answers", () => {
-  it.effect.each(["works", "looks"] as const)("is answered to a process that %s at the journal", (who) => {
-    const { [who]: mine, works } = layers()
-    return Effect.gen(function* () {
-      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-      yield* TestClock.adjust("1 minute")
-      yield* Effect.gen(function* () {
-        assert.strictEqual(yield* soon(Onboarding.signal("ada", "Confirm", { token: "?" })), "wrong token")
-        assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
-        assert.strictEqual(yield* soon(confirm("t", "mail")), "welcome")
-        const gone = new RunNotFound({ workflow: "Onboarding", runId: "ada", hasEnded: true })
-        assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), gone)
-        // The run has ended, and who has not heard of it asks again.
-        assert.strictEqual(yield* soon(confirm("t", "mail")), "welcome")
-      }).pipe(Effect.provide(mine))
-      assert.strictEqual((yield* Durable.get(Onboarding, "ada")).outcome?._tag, "Created")
-    }).pipe(Effect.provide(works))
-  })
-
+describe("requests to a durable run", () => {
   it.effect.each(["works", "looks"] as const)(
-    "is refused at once by one that does not wait for it, to one that %s",
+    "the sender gets the reply, and gets it again for the same request id after the run has ended (Layer: %s)",
     (who) => {
       const { [who]: mine, works } = layers()
       return Effect.gen(function* () {
         yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-        // It sends its mail for 10 milliseconds more.
+        yield* TestClock.adjust("1 minute")
+        yield* Effect.gen(function* () {
+          assert.strictEqual(yield* soon(Onboarding.signal("ada", "Confirm", { token: "?" })), "wrong token")
+          assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+          assert.strictEqual(yield* soon(confirm("t", "mail")), "welcome")
+          const gone = new RunNotFound({ workflow: "Onboarding", runId: "ada", hasEnded: true })
+          assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), gone)
+          // The run has ended, but a sender that missed the reply asks again.
+          assert.strictEqual(yield* soon(confirm("t", "mail")), "welcome")
+        }).pipe(Effect.provide(mine))
+        assert.strictEqual((yield* Durable.get(Onboarding, "ada")).outcome?._tag, "Created")
+      }).pipe(Effect.provide(works))
+    }
+  )
+
+  it.effect.each(["works", "looks"] as const)(
+    "a request fails with `NotWaiting` if the run is paused or in a state that does not handle it (Layer: %s)",
+    (who) => {
+      const { [who]: mine, works } = layers()
+      return Effect.gen(function* () {
+        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+        // The run stays in its first state, sending an email, for another 10 milliseconds.
         const early = yield* Effect.forkChild(Effect.provide(confirm("t"), mine))
         yield* TestClock.adjust(0)
         yield* TestClock.adjust("1 minute")
@@ -74,7 +77,7 @@ describe("a signal that a durable run answers", () => {
     }
   )
 
-  it.effect("is refused at once by a run that goes on in that moment", () => {
+  it.effect("a request that arrives while a transition is being committed fails promptly with `NotWaiting`", () => {
     const busy = Onboarding.implement({
       Send,
       Confirm: ({ payload, to }) =>
@@ -82,7 +85,7 @@ describe("a signal that a durable run answers", () => {
       Create
     })
     const journal = make(new MemoryDatabase())
-    // The run hears 5 milliseconds later that it has gone on.
+    // A transition's commit returns 5 milliseconds after it is written.
     const commit = (change: Change) =>
       Effect.tap(journal.commit(change), change.next === undefined ? Effect.void : Effect.sleep(5))
     return Effect.gen(function* () {
@@ -100,43 +103,48 @@ describe("a signal that a durable run answers", () => {
     )
   })
 
-  it.effect("is one of several at once, which the same state answers or nobody", () =>
-    Effect.gen(function* () {
-      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-      yield* TestClock.adjust("1 minute")
-      const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
-        concurrency: "unbounded"
-      })
-      assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
-    }).pipe(Effect.provide(layers().works))
+  it.effect(
+    "concurrent requests are answered in order until one causes a transition, and the rest fail with `NotWaiting`",
+    () =>
+      Effect.gen(function* () {
+        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+        yield* TestClock.adjust("1 minute")
+        const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
+          concurrency: "unbounded"
+        })
+        assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
+      }).pipe(Effect.provide(layers().works))
   )
 
-  it.effect("is refused, and done with, when its attempt has failed and the next one is a while off", () => {
-    const flaky = Onboarding.implement({
-      Send,
-      Confirm: Onboarding.wait("Confirm", {
-        Confirm: ({ attempt, to }) =>
-          attempt === 1 ? Effect.fail(new Boom({ id: "down" })) : to.Create().reply("welcome"),
-        Resend: ({ payload, to }) => to.Send(payload).reply(),
-        Withdraw: ({ to }) => to.Expired()
+  it.effect(
+    "if a request's handler fails and the retry is delayed, the request fails with `NotWaiting` and is not redelivered",
+    () => {
+      const flaky = Onboarding.implement({
+        Send,
+        Confirm: Onboarding.wait("Confirm", {
+          Confirm: ({ attempt, to }) =>
+            attempt === 1 ? Effect.fail(new Boom({ id: "down" })) : to.Create().reply("welcome"),
+          Resend: ({ payload, to }) => to.Send(payload).reply(),
+          Withdraw: ({ to }) => to.Expired()
+        })
+          .retry(Schedule.spaced("1 minute"))
+          .catch(({ to }) => to.Expired()),
+        Create
       })
-        .retry(Schedule.spaced("1 minute"))
-        .catch(({ to }) => to.Expired()),
-      Create
-    })
-    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
-    return Effect.gen(function* () {
-      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-      yield* TestClock.adjust("1 minute")
-      assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
-      yield* TestClock.adjust("1 hour")
-      assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
-      assert.strictEqual(yield* soon(confirm("t")), "welcome")
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
-  })
+      const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
+      return Effect.gen(function* () {
+        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+        yield* TestClock.adjust("1 minute")
+        assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
+        yield* TestClock.adjust("1 hour")
+        assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+        assert.strictEqual(yield* soon(confirm("t")), "welcome")
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
+    }
+  )
 
   it.effect.each(["works", "looks"] as const)(
-    "is refused at once by a run that it has failed and that is being undone, to one that %s",
+    "if a request's handler dies, the sender gets `NotWaiting` without waiting for the rollback (Layer: %s)",
     (who) => {
       class Order extends Workflow.define("Order")
         .failure(CompensationFailed)
@@ -156,7 +164,7 @@ describe("a signal that a durable run answers", () => {
       const journalOf = (journal = make(memory)) =>
         Layer.succeed(Durable.Journal, {
           ...journal,
-          // A sender that asks again without waiting would never let the clock go on.
+          // Fail if the sender polls in a busy loop, which would keep the test clock from advancing.
           withdraw: (run: number, n: number) =>
             Effect.tap(journal.withdraw(run, n), (isBack) =>
               isBack || ++refusals < 10 ? Effect.void : Effect.die("The journal is asked again and again")
@@ -177,28 +185,31 @@ describe("a signal that a durable run answers", () => {
     }
   )
 
-  it.effect("has none from code that cannot read it, which goes on with other runs", () => {
-    class Later extends Workflow.define("Onboarding")
-      .signal("Confirm", Schema.Int, { reply: Schema.Void })
-      .state("Send", Schema.Void, ["Created"])
-      .exit("Created", Schema.Void)
-      .start("Send") {}
-    const memory = new MemoryDatabase()
-    const journal = () => Layer.succeed(Durable.Journal, make(memory))
-    const later = Layer.provide(Durable.client(Later), journal())
-    return Effect.gen(function* () {
-      for (const id of ["ada", "bob"]) yield* Durable.start(Onboarding, { token: "t" }, { id })
-      yield* TestClock.adjust("1 minute")
-      const unread = Effect.provide(Durable.signal(Later, "ada", { signal: "Confirm", payload: 7 }), later)
-      assert.deepStrictEqual(yield* Effect.flip(soon(unread)), notWaiting("Confirm"))
-      yield* Effect.provide(Durable.cancel(Later, "bob"), later)
-      yield* TestClock.adjust("1 minute")
-      assert.strictEqual((yield* Durable.get(Onboarding, "bob")).status, "cancelled")
-      assert.strictEqual(yield* soon(confirm("t")), "welcome")
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(onboarding), journal())))
-  })
+  it.effect(
+    "a request whose payload the worker cannot decode fails with `NotWaiting`, and the worker keeps serving runs",
+    () => {
+      class Later extends Workflow.define("Onboarding")
+        .signal("Confirm", Schema.Int, { reply: Schema.Void })
+        .state("Send", Schema.Void, ["Created"])
+        .exit("Created", Schema.Void)
+        .start("Send") {}
+      const memory = new MemoryDatabase()
+      const journal = () => Layer.succeed(Durable.Journal, make(memory))
+      const later = Layer.provide(Durable.client(Later), journal())
+      return Effect.gen(function* () {
+        for (const id of ["ada", "bob"]) yield* Durable.start(Onboarding, { token: "t" }, { id })
+        yield* TestClock.adjust("1 minute")
+        const unread = Effect.provide(Durable.signal(Later, "ada", { signal: "Confirm", payload: 7 }), later)
+        assert.deepStrictEqual(yield* Effect.flip(soon(unread)), notWaiting("Confirm"))
+        yield* Effect.provide(Durable.cancel(Later, "bob"), later)
+        yield* TestClock.adjust("1 minute")
+        assert.strictEqual((yield* Durable.get(Onboarding, "bob")).status, "cancelled")
+        assert.strictEqual(yield* soon(confirm("t")), "welcome")
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(onboarding), journal())))
+    }
+  )
 
-  it.effect("has one answer, wherever the process dies that gives it", () =>
+  it.effect("a request id always gets the same reply, even if the worker crashes at every write", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const client = Layer.provide(Durable.client(Onboarding), Layer.succeed(Durable.Journal, make(memory)))

@@ -1,4 +1,4 @@
-/** A script that waits for a run of another process ends when its wait does, and not before. */
+/** A script that waits for a run in another process stays alive until the wait ends, and then exits. */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -15,7 +15,7 @@ const folder = mkdtempSync(join(tmpdir(), "sluice-script-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 const order = Order.implement({
-  // The script has nothing to do meanwhile.
+  // During this delay, only the wait keeps the script's process alive.
   Pack: ({ payload, to }) => Effect.delay(Effect.succeed(payload === "request" ? to.Quote() : to.Done()), 300),
   Quote: Order.wait("Quote", { Price: ({ to }) => to.Done().reply(5) })
 })
@@ -26,13 +26,16 @@ const script = [
   join(import.meta.dirname, "script.ts")
 ]
 
-it.live.each(["a file", "a server"])("in %s, in each way to wait", (kind) => {
-  const place = kind === "a file" ? join(folder, "runs.db") : server().url
-  return Effect.gen(function* () {
-    for (const way of Object.keys(ways))
-      expect([way, yield* Effect.promise(() => execute(process.execPath, [...script, way, place]))]).toEqual([
-        way,
-        "over\n"
-      ])
-  }).pipe(Effect.provide(Layer.provide(Durable.layer(order), journalAt(place))))
-})
+it.live.each(["a file", "a server"])(
+  "a script stays alive while it waits for another process's run, and exits afterwards (journal in %s)",
+  (kind) => {
+    const place = kind === "a file" ? join(folder, "runs.db") : server().url
+    return Effect.gen(function* () {
+      for (const way of Object.keys(ways))
+        expect([way, yield* Effect.promise(() => execute(process.execPath, [...script, way, place]))]).toEqual([
+          way,
+          "over\n"
+        ])
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(order), journalAt(place))))
+  }
+)

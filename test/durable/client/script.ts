@@ -1,4 +1,7 @@
-/** A script that does nothing but wait for a run of another process. Its arguments are the way to wait, and a file or a server. */
+/**
+ * A script that only waits for a run that another process executes. Its arguments are the way to wait, and a SQLite
+ * file or PostgreSQL URL.
+ */
 import { PgClient } from "@effect/sql-pg"
 import { Effect, Layer, Redacted, Schema, Stream } from "effect"
 import { Workflow } from "sluice"

@@ -1,4 +1,4 @@
-/** Callers of a workflow who do not know that its runs are durable. */
+/** Tests `run` and `fork` on a durable workflow, whose callers need not know that it is durable. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -16,11 +16,11 @@ class Note extends Workflow.define("Note")
 const note = Note.implement({ Write: ({ payload, to }) => to.Done(payload) })
 const later = Note.implement({ Write: Note.pause("Write", "1 hour", ({ payload, to }) => to.Done(payload)) })
 
-/** The workflow over a journal in memory, which may have something in place of its own. */
+/** Provides the workflow with an in-memory journal. `instead` overrides some of the journal's methods. */
 const over = (instead: Partial<Durable.Journal> = {}, workflow = note) =>
   Layer.provide(Durable.layer(workflow), Layer.succeed(Durable.Journal, { ...make(), ...instead }))
 
-it.effect("join the run that has their id, and fail if that has another input", () =>
+it.effect("`run` with an existing id returns that run's outcome, or fails with `RunIdInUse` if the input differs", () =>
   Effect.gen(function* () {
     assert.deepStrictEqual(yield* Note.run("a", { id: "1" }), { _tag: "Done", payload: "a" })
     assert.deepStrictEqual(yield* Note.run("a", { id: "1" }), { _tag: "Done", payload: "a" })
@@ -30,27 +30,33 @@ it.effect("join the run that has their id, and fail if that has another input", 
   }).pipe(Effect.provide(over()))
 )
 
-it.effect("die when the journal cannot be written, of which others are told", () => {
-  const full = new Durable.JournalUnavailable({ reason: "the disk is full" })
-  return Effect.gen(function* () {
-    assert.deepStrictEqual(defectsOf(yield* Effect.exit(Note.run("a"))), [full])
-    assert.strictEqual(yield* Effect.flip(Durable.start(Note, "a")), full)
-  }).pipe(Effect.provide(over({ create: () => Effect.fail(full) })))
-})
+it.effect(
+  "when the journal cannot be written, `run` dies with `JournalUnavailable`, while `Durable.start` returns it as a failure",
+  () => {
+    const full = new Durable.JournalUnavailable({ reason: "the disk is full" })
+    return Effect.gen(function* () {
+      assert.deepStrictEqual(defectsOf(yield* Effect.exit(Note.run("a"))), [full])
+      assert.strictEqual(yield* Effect.flip(Durable.start(Note, "a")), full)
+    }).pipe(Effect.provide(over({ create: () => Effect.fail(full) })))
+  }
+)
 
-it.effect("have the original error of a run that ends before its start returns, with its position", () => {
-  const broken = new RangeError("no paper")
-  const failing = Note.implement({
-    Write: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.die(broken))
-  })
-  return Effect.gen(function* () {
-    const exit = yield* Effect.exit(Note.run("a"))
-    assert.strictEqual(defectsOf(exit)[0], broken)
-    assert.strictEqual(Option.getOrThrow(Workflow.failureContext(causeOf(exit))).state, "Write")
-  }).pipe(Effect.provide(over({}, failing)))
-})
+it.effect(
+  "if a run dies immediately, `run` reports the original error object and the state in which it occurred",
+  () => {
+    const broken = new RangeError("no paper")
+    const failing = Note.implement({
+      Write: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.die(broken))
+    })
+    return Effect.gen(function* () {
+      const exit = yield* Effect.exit(Note.run("a"))
+      assert.strictEqual(defectsOf(exit)[0], broken)
+      assert.strictEqual(Option.getOrThrow(Workflow.failureContext(causeOf(exit))).state, "Write")
+    }).pipe(Effect.provide(over({}, failing)))
+  }
+)
 
-it.effect("are interrupted without their run, which goes on", () =>
+it.effect("interrupting the caller of `run` does not stop the durable run", () =>
   Effect.gen(function* () {
     const run = yield* Effect.forkChild(Note.run("a", { id: "1" }))
     yield* TestClock.adjust("1 minute")
@@ -73,30 +79,32 @@ const chat = Chat.implement({
   Listen: Chat.wait("Listen", { Say: ({ payload, signal, to }) => to.Done(`${payload} ${signal}`) })
 })
 
-it.effect("have a handle of their run, which tells what happens, takes signals and ends it", () =>
-  Effect.gen(function* () {
-    const first = yield* Chat.fork("Hello", { id: "1" })
-    yield* TestClock.adjust("1 hour")
-    assert.strictEqual(yield* first.state, "Listen")
-    yield* first.signal("Say", "Ada")
-    yield* TestClock.adjust("1 hour")
-    assert.deepStrictEqual(yield* first.await, Exit.succeed({ _tag: "Done", payload: "Hello Ada" }))
-    const events = yield* Stream.runCollect(first.events)
-    const [started, resumed] = [events.at(0), events.find(({ _tag }) => _tag === "RunResumed")]
-    assert.deepStrictEqual(
-      [started?._tag, resumed?._tag, events.at(-1)?._tag],
-      ["RunStarted", "RunResumed", "RunFinished"]
-    )
+it.effect(
+  "the handle from `fork` reports a durable run's state and events, sends signals, and can cancel the run",
+  () =>
+    Effect.gen(function* () {
+      const first = yield* Chat.fork("Hello", { id: "1" })
+      yield* TestClock.adjust("1 hour")
+      assert.strictEqual(yield* first.state, "Listen")
+      yield* first.signal("Say", "Ada")
+      yield* TestClock.adjust("1 hour")
+      assert.deepStrictEqual(yield* first.await, Exit.succeed({ _tag: "Done", payload: "Hello Ada" }))
+      const events = yield* Stream.runCollect(first.events)
+      const [started, resumed] = [events.at(0), events.find(({ _tag }) => _tag === "RunResumed")]
+      assert.deepStrictEqual(
+        [started?._tag, resumed?._tag, events.at(-1)?._tag],
+        ["RunStarted", "RunResumed", "RunFinished"]
+      )
 
-    const second = yield* Chat.fork("Hello", { id: "2" })
-    yield* second.interrupt
-    assert.strictEqual((yield* Durable.get(Chat, "2")).status, "cancelled")
-  }).pipe(
-    Effect.provide(
-      Layer.provide(
-        Durable.layer(chat),
-        Layer.sync(Durable.Journal, () => make())
+      const second = yield* Chat.fork("Hello", { id: "2" })
+      yield* second.interrupt
+      assert.strictEqual((yield* Durable.get(Chat, "2")).status, "cancelled")
+    }).pipe(
+      Effect.provide(
+        Layer.provide(
+          Durable.layer(chat),
+          Layer.sync(Durable.Journal, () => make())
+        )
       )
     )
-  )
 )

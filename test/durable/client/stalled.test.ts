@@ -1,4 +1,4 @@
-/** Durable runs that nobody goes on with: whoever looks at them is told. */
+/** `Durable.get` explains why no worker is executing a run that is due. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -17,7 +17,7 @@ class Note2 extends Workflow.define("Note", { version: 2 })
   .exit("Done", Schema.Void)
   .start("Show") {}
 
-it.effect("a run says why nobody goes on with it", () => {
+it.effect("`stalled` explains that no worker is running, or that no worker accepts the run's version", () => {
   const memory = new MemoryDatabase()
   const journal = Layer.sync(Durable.Journal, () => make(memory))
   const stalled = Effect.map(Durable.get(Note, "n"), ({ stalled }) => stalled)

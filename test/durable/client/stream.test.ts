@@ -1,4 +1,4 @@
-/** Readers of the stream of a run. */
+/** Tests reading a run's events with `Durable.stream`. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -24,7 +24,7 @@ const chat = Chat.implement({
   Idle: Chat.wait("Idle", { Say: ({ signal, to }) => (signal === "" ? to.Done() : to.Think(signal)) })
 })
 
-/** Executes a test in another process than that of the worker. It gets the reads of its own journal. */
+/** Runs a test in a client that is separate from the worker. The test receives a log of the client's journal reads. */
 const inClient = <E>(test: (reads: Array<string>) => Effect.Effect<void, E, Chat | Durable.Journal>) =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
@@ -37,8 +37,8 @@ const inClient = <E>(test: (reads: Array<string>) => Effect.Effect<void, E, Chat
       Effect.tap(read, () => Effect.succeed(reads.push(name)))
     const journal: Journal = {
       ...real,
-      find: (...given) => counted("find", real.find(...given)),
-      batches: (...given) => counted("batches", real.batches(...given))
+      find: (...args) => counted("find", real.find(...args)),
+      batches: (...args) => counted("batches", real.batches(...args))
     }
     yield* Effect.provide(
       test(reads),
@@ -50,7 +50,7 @@ const say = (text: string) => Effect.andThen(Chat.signal("c", "Say", text), Test
 const begin = Effect.andThen(Durable.start(Chat, "ab", { id: "c" }), TestClock.adjust("2 seconds"))
 const read = (options?: Durable.StreamOptions) => Stream.runCollect(Durable.stream(Chat, "c", options))
 
-it.effect("reads from a step, or after an entry", () =>
+it.effect("`Durable.stream` starts at the step given by `from`, or after the entry given by `after`", () =>
   inClient(() =>
     Effect.gen(function* () {
       yield* begin
@@ -66,7 +66,7 @@ it.effect("reads from a step, or after an entry", () =>
   )
 )
 
-it.effect("refuses an unknown run, and a position that is no number", () =>
+it.effect("`Durable.stream` rejects an unknown run id, and an `after` that is not a whole number", () =>
   inClient(() =>
     Effect.gen(function* () {
       expect((yield* Effect.flip(read()))._tag).toBe("RunNotFound")
@@ -77,7 +77,7 @@ it.effect("refuses an unknown run, and a position that is no number", () =>
   )
 )
 
-it.effect("serves 1,000 readers with the queries of one, beside one that has stopped reading", () =>
+it.effect("1,000 readers of one stream share their journal queries, and a stuck reader does not hold them up", () =>
   inClient((reads) =>
     Effect.gen(function* () {
       yield* begin
@@ -91,7 +91,7 @@ it.effect("serves 1,000 readers with the queries of one, beside one that has sto
   )
 )
 
-it.effect("has the first event soon after its own process has woken the run", () =>
+it.effect("a reader gets the first event within 75 ms after its own process wakes the run with a signal", () =>
   inClient(() =>
     Effect.gen(function* () {
       yield* begin
@@ -104,7 +104,7 @@ it.effect("has the first event soon after its own process has woken the run", ()
   )
 )
 
-it.effect("gives an event as it is stored if the present schema refuses it", () =>
+it.effect("an event that the current schema cannot decode is delivered in its raw stored form", () =>
   inClient(() =>
     Effect.gen(function* () {
       yield* begin

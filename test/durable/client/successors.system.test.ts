@@ -1,4 +1,4 @@
-/** A parent in memory repeats the call of a durable child. No journal has its visits. */
+/** An in-memory parent retries its call to a durable child, so no journal records the parent's steps. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -39,7 +39,7 @@ const families = [
   ["a parent with another input for each attempt", byAttempt],
   ["a parent in memory", Layer.provide(Durable.layer(order), agentInMemory)],
   ["a grandparent in memory", Layer.provide(orderInMemory, Durable.layer(agent))],
-  ["both in memory", Layer.provide(orderInMemory, agentInMemory)]
+  ["a parent and grandparent in memory", Layer.provide(orderInMemory, agentInMemory)]
 ] as const
 
 const server = serverOfTests()
@@ -48,32 +48,35 @@ describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("after a further attempt, in %s", (_, kind) => {
-  it.live.each(families)("only the latest child of %s, and a fork, can be retried", ([, parents]) => {
-    let isDown = true
-    const logs: Array<string> = []
-    const parcel = Parcel.implement({ Ship: ({ to }) => (isDown ? Effect.fail("down") : Effect.succeed(to.Done())) })
-    const live = parents.pipe(
-      Layer.provideMerge(Durable.layer(parcel)),
-      Layer.provide(Layer.effect(Durable.Journal, Effect.flatten(kind))),
-      Layer.provideMerge(Logger.layer([Logger.make(({ message }) => logs.push(String(message)))]))
-    )
-    return Effect.gen(function* () {
-      yield* Effect.flip(Order.run(undefined))
-      const [latest, first] = yield* Durable.list(Parcel)
-      assert.include((yield* Effect.flip(Durable.retry(Parcel, first!.id))).message, "would do its work twice")
-      assert.strictEqual(yield* Effect.flip(Durable.wait(Parcel, first!.id)), "down")
-      yield* Durable.fork(Parcel, first!.id, { from: 0, id: "fork" })
-      yield* Effect.flip(Durable.wait(Parcel, "fork"))
-      isDown = false
-      for (const id of [latest!.id, "fork"]) {
-        yield* Durable.retry(Parcel, id)
-        assert.strictEqual((yield* Durable.wait(Parcel, id))._tag, "Done")
-        assert.strictEqual(
-          logs.join().includes(`Run '${id}' of workflow 'Parcel' continues without its parent`),
-          id !== "fork"
-        )
-      }
-    }).pipe(Effect.provide(live))
-  })
+] as const)("retrying a child run after its parent has made a second attempt (journal: %s)", (_, kind) => {
+  it.live.each(families)(
+    "the first attempt's child cannot be retried, but the latest child and a fork can (%s)",
+    ([, parents]) => {
+      let isDown = true
+      const logs: Array<string> = []
+      const parcel = Parcel.implement({ Ship: ({ to }) => (isDown ? Effect.fail("down") : Effect.succeed(to.Done())) })
+      const live = parents.pipe(
+        Layer.provideMerge(Durable.layer(parcel)),
+        Layer.provide(Layer.effect(Durable.Journal, Effect.flatten(kind))),
+        Layer.provideMerge(Logger.layer([Logger.make(({ message }) => logs.push(String(message)))]))
+      )
+      return Effect.gen(function* () {
+        yield* Effect.flip(Order.run(undefined))
+        const [latest, first] = yield* Durable.list(Parcel)
+        assert.include((yield* Effect.flip(Durable.retry(Parcel, first!.id))).message, "would do its work twice")
+        assert.strictEqual(yield* Effect.flip(Durable.wait(Parcel, first!.id)), "down")
+        yield* Durable.fork(Parcel, first!.id, { from: 0, id: "fork" })
+        yield* Effect.flip(Durable.wait(Parcel, "fork"))
+        isDown = false
+        for (const id of [latest!.id, "fork"]) {
+          yield* Durable.retry(Parcel, id)
+          assert.strictEqual((yield* Durable.wait(Parcel, id))._tag, "Done")
+          assert.strictEqual(
+            logs.join().includes(`Run '${id}' of workflow 'Parcel' continues without its parent`),
+            id !== "fork"
+          )
+        }
+      }).pipe(Effect.provide(live))
+    }
+  )
 })

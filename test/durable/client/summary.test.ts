@@ -1,4 +1,7 @@
-/** Summary of a workflow from its newest runs: the time in each state, and the reasons of failed and blocked runs. */
+/**
+ * `Durable.summary` reports, from a workflow's newest runs, the time spent in each state and why runs failed or are
+ * blocked.
+ */
 import { assert, it } from "@effect/vitest"
 import { Duration, Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -19,39 +22,41 @@ const order = Order.implement({
   Ship: ({ payload, to }) => (payload ? Effect.succeed(to.Shipped()) : Effect.fail("no courier"))
 })
 
-/** Its table after somebody has changed a payload, and forgotten the version. */
+/** The same workflow after someone has changed a payload without raising the version. */
 class Changed extends Workflow.define("Order")
   .signal("Paid", Schema.Boolean)
   .state("Pay", Schema.String, ["Shipped"])
   .exit("Shipped", Schema.Void)
   .start("Pay") {}
 
-it.effect("a summary has percentiles by state, failures by name, and blocked runs by reason", () =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    const journal = Layer.sync(Durable.Journal, () => make(memory))
-    const ids = Array.from({ length: 20 }, (_, n) => `o-${n}`)
-    yield* Effect.gen(function* () {
-      for (const id of [...ids, "open"]) yield* Durable.start(Order, undefined, { id })
-      for (const id of ids) {
+it.effect(
+  "`Durable.summary` reports duration percentiles and failures per state, and counts blocked runs by reason",
+  () =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const journal = Layer.sync(Durable.Journal, () => make(memory))
+      const ids = Array.from({ length: 20 }, (_, n) => `o-${n}`)
+      yield* Effect.gen(function* () {
+        for (const id of [...ids, "open"]) yield* Durable.start(Order, undefined, { id })
+        for (const id of ids) {
+          yield* TestClock.adjust("1 second")
+          yield* Durable.signal(Order, id, { signal: "Paid", payload: id !== "o-7" })
+        }
         yield* TestClock.adjust("1 second")
-        yield* Durable.signal(Order, id, { signal: "Paid", payload: id !== "o-7" })
-      }
-      yield* TestClock.adjust("1 second")
-      const { blocked, states, versions } = yield* Durable.summary(Order)
-      const [pay, ship] = states
-      assert.deepStrictEqual([pay!.state, pay!.p50, pay!.p95], ["Pay", Duration.seconds(10), Duration.seconds(19)])
-      assert.deepStrictEqual([ship!.state, ship!.failures], ["Ship", { "no courier": 1 }])
-      assert.deepStrictEqual([blocked, versions], [{}, { 1: 1 }])
-      assert.deepStrictEqual(yield* Durable.counts(Order, { state: "Pay" }), { waiting: 1 })
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(order), journal)))
+        const { blocked, states, versions } = yield* Durable.summary(Order)
+        const [pay, ship] = states
+        assert.deepStrictEqual([pay!.state, pay!.p50, pay!.p95], ["Pay", Duration.seconds(10), Duration.seconds(19)])
+        assert.deepStrictEqual([ship!.state, ship!.failures], ["Ship", { "no courier": 1 }])
+        assert.deepStrictEqual([blocked, versions], [{}, { 1: 1 }])
+        assert.deepStrictEqual(yield* Durable.counts(Order, { state: "Pay" }), { waiting: 1 })
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(order), journal)))
 
-    const changed = Durable.layer(Changed.implement({ Pay: ({ to }) => to.Shipped() }))
-    yield* Effect.gen(function* () {
-      yield* Durable.signal(Changed, "open", { signal: "Paid", payload: true })
-      yield* TestClock.adjust("1 second")
-      const { blocked } = yield* Durable.summary(Changed)
-      assert.deepStrictEqual(Object.values(blocked), [1])
-    }).pipe(Effect.provide(Layer.provide(changed, journal)))
-  })
+      const changed = Durable.layer(Changed.implement({ Pay: ({ to }) => to.Shipped() }))
+      yield* Effect.gen(function* () {
+        yield* Durable.signal(Changed, "open", { signal: "Paid", payload: true })
+        yield* TestClock.adjust("1 second")
+        const { blocked } = yield* Durable.summary(Changed)
+        assert.deepStrictEqual(Object.values(blocked), [1])
+      }).pipe(Effect.provide(Layer.provide(changed, journal)))
+    })
 )

@@ -1,4 +1,7 @@
-/** A workflow whose runs are started by signals, and the tests of `start` for a kind of journal. */
+/**
+ * Shared tests for the `start` option of `Durable.signal`, which starts a run if none is active. They are run against
+ * each journal backend.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema, type Scope, Stream } from "effect"
 import { Workflow } from "sluice"
@@ -14,7 +17,7 @@ export class Talk extends Workflow.define("Talk")
   .exit("Heard", Schema.Number)
   .start("Listen") {}
 
-/** Each run takes one signal. */
+/** Each run ends after one `Say`, `Ask` or `Knock` signal. */
 export const talk = Talk.implement({
   Listen: Talk.wait("Listen", {
     Say: ({ signal, to }) => to.Heard(signal),
@@ -27,7 +30,7 @@ export const talk = Talk.implement({
 export const say = (n: number, id = "t") =>
   Durable.signal(Talk, id, { signal: "Say", payload: n, id: `m${n}`, start: { input: `for ${n}` } })
 
-/** Waits until no run is open, and returns what the runs have heard, the oldest first. */
+/** Waits until all runs have ended, and returns the signal payload that each one received, oldest first. */
 export const heard = Effect.gen(function* () {
   while (true) {
     const runs = yield* Durable.list(Talk)
@@ -43,49 +46,55 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
     return { worker: Layer.provide(Durable.layer(talk), journal), client: Layer.provide(Durable.client(Talk), journal) }
   })
 
-  it.live("has each signal taken once, while the run ends again and again", () =>
-    Effect.gen(function* () {
-      const { client, worker } = yield* processes
-      const senders = [yield* Layer.build(worker), yield* Layer.build(client)]
-      const all = Array.from({ length: 30 }, (_, n) => n)
-      const sending = senders.map((sender) =>
-        Effect.provide(
-          Effect.forEach(all, (n) => say(n), { concurrency: 3 }),
-          sender
+  it.live(
+    "each signal is handled exactly once, while two concurrent senders keep starting and ending runs with the same id",
+    () =>
+      Effect.gen(function* () {
+        const { client, worker } = yield* processes
+        const senders = [yield* Layer.build(worker), yield* Layer.build(client)]
+        const all = Array.from({ length: 30 }, (_, n) => n)
+        const sending = senders.map((sender) =>
+          Effect.provide(
+            Effect.forEach(all, (n) => say(n), { concurrency: 3 }),
+            sender
+          )
         )
-      )
-      yield* Effect.all(sending, { concurrency: 2 })
-      expect((yield* Effect.provide(heard, senders[0]!)).sort((a, b) => a - b)).toEqual(all)
-    })
+        yield* Effect.all(sending, { concurrency: 2 })
+        expect((yield* Effect.provide(heard, senders[0]!)).sort((a, b) => a - b)).toEqual(all)
+      })
   )
 
-  it.live("lets `wait` and `follow` stay with their run, and one call of `work` execute all runs", () =>
-    Effect.gen(function* () {
-      const open = yield* make
-      const journal = yield* open
-      let reads = 0
-      const find: typeof journal.find = (...given) =>
-        Effect.tap(journal.find(...given), () => Effect.sync(() => reads++))
-      const begun = <A, E, R>(reading: Effect.Effect<A, E, R>) =>
-        Effect.gen(function* () {
-          const before = reads
-          const fiber = yield* Effect.forkScoped(reading)
-          while (reads === before) yield* Effect.sleep(1)
-          return fiber
-        })
-      yield* Effect.gen(function* () {
-        yield* Effect.all([say(1), say(2), say(3)])
-        const waiting = yield* begun(Durable.wait(Talk, "t"))
-        const following = yield* begun(Stream.runCollect(Durable.follow(Talk, "t")))
-        yield* Durable.work(Layer.provide(Durable.layer(talk), Layer.effect(Durable.Journal, open)))
-        expect(yield* Fiber.join(waiting)).toEqual({ _tag: "Heard", payload: 1 })
-        expect(yield* Fiber.join(following)).toMatchObject([{ payload: "for 1" }, { payload: 1 }])
-        expect(yield* heard).toEqual([1, 2, 3])
-      }).pipe(Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, { ...journal, find }))))
-    })
+  it.live(
+    "`wait` and `follow` stay with their original run when its id is reused, and one `Durable.work` call executes all queued runs",
+    () =>
+      Effect.gen(function* () {
+        const open = yield* make
+        const journal = yield* open
+        let reads = 0
+        const find: typeof journal.find = (...args) =>
+          Effect.tap(journal.find(...args), () => Effect.sync(() => reads++))
+        const begun = <A, E, R>(reading: Effect.Effect<A, E, R>) =>
+          Effect.gen(function* () {
+            const before = reads
+            const fiber = yield* Effect.forkScoped(reading)
+            while (reads === before) yield* Effect.sleep(1)
+            return fiber
+          })
+        yield* Effect.gen(function* () {
+          yield* Effect.all([say(1), say(2), say(3)])
+          const waiting = yield* begun(Durable.wait(Talk, "t"))
+          const following = yield* begun(Stream.runCollect(Durable.follow(Talk, "t")))
+          yield* Durable.work(Layer.provide(Durable.layer(talk), Layer.effect(Durable.Journal, open)))
+          expect(yield* Fiber.join(waiting)).toEqual({ _tag: "Heard", payload: 1 })
+          expect(yield* Fiber.join(following)).toMatchObject([{ payload: "for 1" }, { payload: 1 }])
+          expect(yield* heard).toEqual([1, 2, 3])
+        }).pipe(
+          Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, { ...journal, find })))
+        )
+      })
   )
 
-  it.live("gives no later run a repeated signal or request without `start`", () =>
+  it.live("a duplicate signal or request without `start` is not delivered to a later run with the same id", () =>
     Effect.flatMap(processes, ({ worker }) =>
       Effect.gen(function* () {
         const begin = (input: string) =>
@@ -93,7 +102,7 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
         const tell = (n: number, run = "t") => Durable.signal(Talk, run, { signal: "Say", payload: n, id: `m${n}` })
         const ask = Durable.signal(Talk, "t", { signal: "Ask", payload: 2, id: "m1" })
         const end = Durable.wait(Talk, "t")
-        // This run only looks like a former one.
+        // This run's id merely looks like the id given to an earlier run of "t".
         yield* Effect.all([Durable.start(Talk, "", { id: "t~1" }), tell(3, "t~1"), Durable.wait(Talk, "t~1")])
         yield* Effect.all([begin("a"), tell(1), end, begin("b"), tell(1), ask, end, begin("c"), tell(1)])
         expect(yield* ask).toBe("b")
@@ -104,55 +113,59 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
     )
   )
 
-  it.live("starts no run with a signal that a former run has got without `start`", () =>
-    Effect.flatMap(processes, ({ worker }) =>
-      Effect.gen(function* () {
-        // The second run knows the id `m2` of two signals.
-        for (const n of [1, 2]) {
-          yield* Durable.signal(Talk, "t", {
-            signal: "Open",
-            payload: undefined,
-            id: `m${2 * n - 2}`,
-            start: { input: "" }
-          })
-          yield* Durable.signal(Talk, "t", { signal: "Say", payload: n, id: `m${n}` })
-          yield* Durable.wait(Talk, "t")
-        }
-        yield* Effect.forEach([3, 1, 2, 4], (n) => say(n))
-        expect(yield* heard).toEqual([1, 2, 3, 4])
-      }).pipe(Effect.provide(worker))
-    )
-  )
-
-  it.live("leaves a signal over whose handler has used its key, and has failed", () =>
-    Effect.gen(function* () {
-      const journal = Layer.effect(Durable.Journal, yield* make)
-      const keys = new Set<string>()
-      const Listen = Talk.wait("Listen", {
-        Say: function* ({ run, signal, to }) {
-          if (signal === 1) {
-            keys.add(run.idempotencyKey)
-            return yield* Effect.fail("no answer")
+  it.live(
+    "a signal does not start a new run if an earlier run already received the same signal id without `start`",
+    () =>
+      Effect.flatMap(processes, ({ worker }) =>
+        Effect.gen(function* () {
+          // The second run receives two different signals with the id `m2`.
+          for (const n of [1, 2]) {
+            yield* Durable.signal(Talk, "t", {
+              signal: "Open",
+              payload: undefined,
+              id: `m${2 * n - 2}`,
+              start: { input: "" }
+            })
+            yield* Durable.signal(Talk, "t", { signal: "Say", payload: n, id: `m${n}` })
+            yield* Durable.wait(Talk, "t")
           }
-          return to.Heard(signal)
-        },
-        Ask: ({ stay }) => stay(""),
-        Open: ({ stay }) => stay(),
-        Knock: ({ stay }) => stay()
-      })
-      const worker = Durable.layer(Talk.implement({ Listen: Listen.catch(({ to }) => to.Heard(0)) }))
-      const sending = Effect.all([Durable.start(Talk, "", { id: "t" }), say(1), say(2)])
-      yield* Effect.provide(sending, Layer.provide(Durable.client(Talk), journal))
-      yield* Effect.gen(function* () {
-        expect(yield* heard).toEqual([0, 2])
-        expect(keys.size).toBe(1)
-        const [, former] = yield* Durable.list(Talk)
-        expect((yield* Durable.get(Talk, former!.id)).leftOver).toMatchObject([{ signal: "Say", payload: 1 }])
-      }).pipe(Effect.provide(Layer.provide(worker, journal)))
-    })
+          yield* Effect.forEach([3, 1, 2, 4], (n) => say(n))
+          expect(yield* heard).toEqual([1, 2, 3, 4])
+        }).pipe(Effect.provide(worker))
+      )
   )
 
-  it.live("starts anew right after `cancel`, and refuses to retry the former run", () =>
+  it.live(
+    "a signal whose handler fails after reading its idempotency key is left over, not passed to the next run",
+    () =>
+      Effect.gen(function* () {
+        const journal = Layer.effect(Durable.Journal, yield* make)
+        const keys = new Set<string>()
+        const Listen = Talk.wait("Listen", {
+          Say: function* ({ run, signal, to }) {
+            if (signal === 1) {
+              keys.add(run.idempotencyKey)
+              return yield* Effect.fail("no answer")
+            }
+            return to.Heard(signal)
+          },
+          Ask: ({ stay }) => stay(""),
+          Open: ({ stay }) => stay(),
+          Knock: ({ stay }) => stay()
+        })
+        const worker = Durable.layer(Talk.implement({ Listen: Listen.catch(({ to }) => to.Heard(0)) }))
+        const sending = Effect.all([Durable.start(Talk, "", { id: "t" }), say(1), say(2)])
+        yield* Effect.provide(sending, Layer.provide(Durable.client(Talk), journal))
+        yield* Effect.gen(function* () {
+          expect(yield* heard).toEqual([0, 2])
+          expect(keys.size).toBe(1)
+          const [, former] = yield* Durable.list(Talk)
+          expect((yield* Durable.get(Talk, former!.id)).leftOver).toMatchObject([{ signal: "Say", payload: 1 }])
+        }).pipe(Effect.provide(Layer.provide(worker, journal)))
+      })
+  )
+
+  it.live("a signal starts a new run right after `cancel`, and the cancelled run can then no longer be retried", () =>
     Effect.flatMap(processes, ({ worker }) =>
       Effect.gen(function* () {
         yield* Durable.start(Talk, "first", { id: "t" })

@@ -1,4 +1,4 @@
-/** Only what shows or uses a store reads its long lists. */
+/** A long list in a run's store is loaded only by operations that show or use the store. */
 import { Effect, Layer } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -22,15 +22,15 @@ const chat = Chat.implement({
 })
 
 let reads = 0
-const note = <Run extends LoadedRun | undefined>(run: Run): Run => {
+const countRead = <Run extends LoadedRun | undefined>(run: Run): Run => {
   if (run?.cells.lines !== undefined) reads++
   return run
 }
 const real = make()
 const journal: Journal = {
   ...real,
-  find: (...given) => Effect.map(real.find(...given), note),
-  list: (...given) => Effect.map(real.list(...given), (runs) => runs.map(note))
+  find: (...args) => Effect.map(real.find(...args), countRead),
+  list: (...args) => Effect.map(real.list(...args), (runs) => runs.map(countRead))
 }
 
 const chats = await open(chat, { journal: Layer.succeed(Durable.Journal, journal) })
@@ -43,14 +43,14 @@ const page = (path: string) => async () =>
   )
 
 it.each<[string, number, () => Promise<unknown>]>([
-  ["summary", 0, () => chats.summary()],
-  ["actions", 0, () => chats.actions("c")],
-  ["toUndo", 0, () => chats.toUndo("c")],
-  ["the page of all runs", 0, page("")],
-  ["the page of a workflow", 0, page("/Chat")],
-  ["the page of a run", 1, page("/Chat/c")],
-  ["list", 1, () => chats.list()]
-])("%s reads a list %i times", async (_, expected, use) => {
+  ["`summary`", 0, () => chats.summary()],
+  ["`actions`", 0, () => chats.actions("c")],
+  ["`toUndo`", 0, () => chats.toUndo("c")],
+  ["the dashboard's overview page", 0, page("")],
+  ["the dashboard's workflow page", 0, page("/Chat")],
+  ["the dashboard's run page", 1, page("/Chat/c")],
+  ["`list`", 1, () => chats.list()]
+])("%s loads a long list in the run's store from the journal %i times", async (_, expected, use) => {
   await expect.poll(() => chats.get("c"), { timeout: 60_000 }).toMatchObject({ status: "waiting" })
   reads = 0
   await use()

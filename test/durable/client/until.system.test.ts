@@ -1,4 +1,7 @@
-/** Those who wait for a state of a run are told when it has reached that, whoever works on it, and cost it nothing. */
+/**
+ * `Durable.wait` with `until` returns once a run has reached the given state, whichever process executes the run, and
+ * writes nothing to the journal.
+ */
 import { fork } from "node:child_process"
 import { once } from "node:events"
 import { join } from "node:path"
@@ -17,7 +20,7 @@ const server = serverOfTests()
 
 const until = (id: string, state: "Pack" | "Send" | "Deliver") => Durable.wait(Order, id, { until: state })
 
-/** Starts runs, and waits for their states before, while and after they are there. */
+/** Starts runs, and waits for states before, while and after the runs are in them. */
 const waitingFor = (id: string) =>
   Effect.gen(function* () {
     yield* Durable.start(Order, 300, { id })
@@ -41,8 +44,8 @@ describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-])("a state of a run in %s", (_, journal) => {
-  it.live("is told to the process that works on it, and to one that looks", () =>
+])("waiting for a run to reach a state (journal: %s)", (_, journal) => {
+  it.live("`wait` with `until` returns the state and its payload, in both a worker and a client", () =>
     Effect.gen(function* () {
       const open = Layer.effect(Durable.Journal, yield* journal)
       const working = yield* Layer.build(Layer.fresh(Layer.provide(Durable.layer(order), open)))
@@ -52,7 +55,7 @@ describe.each([
   )
 })
 
-it.live("a state is told to another process than that of the run", () =>
+it.live("`wait` with `until` sees the states of a run that a separate operating system process executes", () =>
   Effect.gen(function* () {
     const filename = yield* newFile
     const child = fork(join(import.meta.dirname, "packing.ts"), [filename], {
@@ -69,7 +72,7 @@ it.live("a state is told to another process than that of the run", () =>
   })
 )
 
-it.effect("who waits for a state writes nothing, and reads what was before once", () => {
+it.effect("`wait` with `until` writes nothing to the journal, and searches the run's earlier steps only once", () => {
   const memory = new MemoryDatabase()
   const called: Array<string> = []
   const journal = new Proxy(make(memory), {

@@ -1,4 +1,4 @@
-/** A value that is copied often is searched only once, and its copies share nothing. */
+/** A value that is copied often is analysed once, into a template. Copies made from the template share no objects. */
 import { Array } from "effect"
 import { expect, it } from "vitest"
 import { templateOf } from "../../../src/durable/encoding/CopyTemplate.ts"
@@ -15,25 +15,28 @@ it.each(
     "a small table": table(3),
     "a large table": table(200)
   })
-)("a template of %s makes equal copies with objects of their own, and pairs them", (_, value) => {
-  const [template, paired] = [prepared(value)!, new Map<object, object>()]
-  const pairs = template()!
-  const [one, other] = [pairs.value, template()!.value]
-  expect(one).toStrictEqual(value)
-  const parts = nestedObjects(value, 9)
-  expect(new Set([...parts, ...nestedObjects(one, 9), ...nestedObjects(other, 9)]).size).toBe(3 * parts.length)
-  pairs.forEach((copy, part) => void paired.set(copy, part))
-  for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
-})
+)(
+  "a copy template for %s produces equal copies that share no objects, and maps each copy to its original",
+  (_, value) => {
+    const [template, paired] = [prepared(value)!, new Map<object, object>()]
+    const pairs = template()!
+    const [one, other] = [pairs.value, template()!.value]
+    expect(one).toStrictEqual(value)
+    const parts = nestedObjects(value, 9)
+    expect(new Set([...parts, ...nestedObjects(one, 9), ...nestedObjects(other, 9)]).size).toBe(3 * parts.length)
+    pairs.forEach((copy, part) => void paired.set(copy, part))
+    for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
+  }
+)
 
 it.each(
   Object.entries({
-    "an object twice": [row, row],
-    "an instance": [new Error("no data")],
+    "the same object twice": [row, row],
+    "a class instance": [new Error("no data")],
     "a method": [{ f: () => 1 }],
-    "an object as a key": new Map([[row, 1]])
+    "an object as a Map key": new Map([[row, 1]])
   })
-)("a value with %s gets no template", (_, value) => {
+)("no copy template is made for a value that contains %s", (_, value) => {
   expect(prepared(value)).toBeUndefined()
 })
 
@@ -42,16 +45,19 @@ it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]
   ["a list", (row) => row.tags.pop()],
   ["a Date", (row) => row.at.setTime(1)],
   ["an inner object", (row) => Object.assign(row.tags[0]!, { more: 1 })],
-  ["an object for an equal one", (row) => row.tags.fill({})]
-])("a template makes another list of the same rows, until the program changes %s", (_, change) => {
-  const value = [{ n: 1, tags: [{}], at: new Date(0) }]
-  const template = prepared(value)!
-  const first = template()!
-  const second = template(first)!
-  // A copy has the form of its value.
-  const [one, other] = [first.value as typeof value, second.value as typeof value]
-  expect(one.pop()).toBe(other[0])
-  expect(template(() => undefined)).toBeUndefined()
-  change(other[0]!)
-  expect(template(second)).toBeUndefined()
-})
+  ["the identity of a nested object", (row) => row.tags.fill({})]
+])(
+  "a copy template reuses the rows of an earlier copy in a new array, unless user code has changed %s",
+  (_, change) => {
+    const value = [{ n: 1, tags: [{}], at: new Date(0) }]
+    const template = prepared(value)!
+    const first = template()!
+    const second = template(first)!
+    // The casts are sound because a copy has the same shape as its original.
+    const [one, other] = [first.value as typeof value, second.value as typeof value]
+    expect(one.pop()).toBe(other[0])
+    expect(template(() => undefined)).toBeUndefined()
+    change(other[0]!)
+    expect(template(second)).toBeUndefined()
+  }
+)

@@ -14,7 +14,7 @@ it.effect.each([
   [alwaysAsync, [expect.stringContaining("the signal 'Note' has a payload whose schema is always asynchronous")]],
   [z.string(), []]
 ] as const)(
-  "the Layer warns only of an asynchronous schema, and runs that do not need it still work",
+  "`Durable.layer` warns about a signal's schema only if it is asynchronous, and runs that never receive the signal still complete",
   ([schema, expected]) =>
     Effect.gen(function* () {
       class Order extends Workflow.define("Order")

@@ -1,4 +1,6 @@
-/** What a journal stores of failures. */
+/**
+ * Tests how failures are stored in the journal: useful details are kept, secrets are removed, and the size is bounded.
+ */
 import { inspect } from "node:util"
 import { Cause, Data, DateTime, Duration, Option, Redacted, Schema } from "effect"
 import * as sluice from "sluice"
@@ -47,7 +49,7 @@ const carriers: Record<string, (error: unknown) => unknown> = {
   itself: (error) => error,
   Rejected: (cause) => new Rejected({ cause }),
   "an undeclared error": (cause) => new Undeclared({ cause }),
-  "a field of another name": (detail) =>
+  "an arbitrary field of another error": (detail) =>
     Object.assign(new Error("no connection"), { [detail instanceof Error ? "detail" : "error"]: detail }),
   AggregateError: (error) => new AggregateError([error]),
   PollExhausted: (failure) => new PollExhausted({ state: "Poll", asked: 1, failure }),
@@ -66,30 +68,33 @@ const carriers: Record<string, (error: unknown) => unknown> = {
   "Schema.Unknown": (error) => declared({ error })
 }
 
-describe.each(Object.entries(carriers))("an undeclared error in %s", (carrier, carry) => {
-  it("is stored with its stack and its cause, and without its request", () => {
-    const text = stored(carry(callPartner()))
-    expect(text).not.toContain(secret)
-    const shown = failureDetails({ status: "failed", reason: text })
-    for (const part of ["at callPartner", "status: 401", "ECONNREFUSED"]) expect(shown).toContain(part)
-  })
+describe.each(Object.entries(carriers))(
+  "storing an error that the workflow does not declare (wrapper: %s)",
+  (carrier, carry) => {
+    it("the error's stack and cause are stored, but the secrets in its HTTP request are not", () => {
+      const text = stored(carry(callPartner()))
+      expect(text).not.toContain(secret)
+      const shown = failureDetails({ status: "failed", reason: text })
+      for (const part of ["at callPartner", "status: 401", "ECONNREFUSED"]) expect(shown).toContain(part)
+    })
 
-  it("has no request either if it is a plain object", () => {
-    // For `Schema.Unknown`, plain JSON is declared data.
-    const text = stored(carry({ request, status: 401, ...(carrier === "Schema.Unknown" && { retry: () => {} }) }))
-    expect(text).toContain('"status":401')
-    expect(text).not.toContain(secret)
-  })
+    it("an error that is a plain object is stored without the secrets in its HTTP request", () => {
+      // `Schema.Unknown` treats plain JSON as declared data, so add a function to make the value more than JSON.
+      const text = stored(carry({ request, status: 401, ...(carrier === "Schema.Unknown" && { retry: () => {} }) }))
+      expect(text).toContain('"status":401')
+      expect(text).not.toContain(secret)
+    })
 
-  it("is small, whatever it has", () => {
-    const long = "é".repeat(100_000)
-    const errors = Array.from({ length: 100 }, () => new Error(long))
-    const text = stored(carry(Object.assign(new AggregateError(errors, long), { long, bytes: new Uint8Array(1e6) })))
-    expect(text.length).toBeLessThan(40_000)
-  })
-})
+    it("an error with huge messages and fields is stored in fewer than 40,000 characters", () => {
+      const long = "é".repeat(100_000)
+      const errors = Array.from({ length: 100 }, () => new Error(long))
+      const text = stored(carry(Object.assign(new AggregateError(errors, long), { long, bytes: new Uint8Array(1e6) })))
+      expect(text.length).toBeLessThan(40_000)
+    })
+  }
+)
 
-it("reads an undeclared error as an error, which is stored as the same text again", () => {
+it("an undeclared error is read back as an `Error`, and storing it again produces the same JSON", () => {
   const original = new AggregateError([callPartner()], "two\n    at lines")
   const read = readBack(original) as AggregateError
   expect(read).toBeInstanceOf(Error)
@@ -99,7 +104,7 @@ it("reads an undeclared error as an error, which is stored as the same text agai
   expect(JSON.parse(stored(read))).toEqual(JSON.parse(stored(original)))
 })
 
-it("keeps the durations and times of an undeclared error, also if it is stored again", () => {
+it("an undeclared error keeps its Duration and date fields, even when it is read and stored a second time", () => {
   const late = Object.assign(new Error("late"), {
     after: Duration.millis(5),
     at: DateTime.makeUnsafe(0),
@@ -109,7 +114,7 @@ it("keeps the durations and times of an undeclared error, also if it is stored a
   expect(readBack(readBack(late))).toMatchObject({ after: { millis: 5 }, at: time, on: time })
 })
 
-it("stores errors that contain themselves, whose fields throw, or that hide fields", () => {
+it("an error can be stored even if it is circular, has a field that throws, or defines `toJSON`", () => {
   const circle = new Error("circle")
   circle.cause = circle
   expect(readBack(circle)).toMatchObject({ message: "circle" })
@@ -121,7 +126,7 @@ it("stores errors that contain themselves, whose fields throw, or that hide fiel
   expect(readBack(new DOMException("late", "TimeoutError"))).toMatchObject({ name: "TimeoutError", code: 23 })
 })
 
-it("keeps the class and the fields of a declared error, and every entry of a join error", () => {
+it("a declared error keeps its class and long fields, and `AllBranchesFailed` keeps all 200 of its failures", () => {
   const error = callPartner()
   const read = readBack(
     declared({ message: error.message, lines: [`?a=${"b".repeat(5000)}`], first: Option.some(error) })
@@ -135,31 +140,34 @@ it("keeps the class and the fields of a declared error, and every entry of a joi
   expect(all.failures[199]).toMatchObject({ index: 199, item: { id: 199 }, error: { status: 401 } })
 })
 
-describe.each(["error", "cause", "errors"])("a declared field '%s' of an unknown type", (name) => {
-  const body = { code: "declined", intent: { id: "pi_1", tries: [1, null] }, text: "Ask your bank" }
-  const read = (type: Schema.Top, value: unknown): unknown => {
-    const { decode, encode } = causeCodec(Schema.TaggedStruct("Declined", { [name]: type }))
-    return Cause.squash(decode(encode(Cause.fail({ _tag: "Declined", [name]: value }))))
+describe.each(["error", "cause", "errors"])(
+  "a declared error whose field '%s' has the schema `Unknown` or `Any`",
+  (name) => {
+    const body = { code: "declined", intent: { id: "pi_1", tries: [1, null] }, text: "Ask your bank" }
+    const read = (type: Schema.Top, value: unknown): unknown => {
+      const { decode, encode } = causeCodec(Schema.TaggedStruct("Declined", { [name]: type }))
+      return Cause.squash(decode(encode(Cause.fail({ _tag: "Declined", [name]: value }))))
+    }
+
+    it.each([
+      [Schema.Unknown, body],
+      [Schema.Any, [body]],
+      [Schema.Unknown, { ...body, param: undefined }],
+      [Schema.Array(Schema.Unknown), [body, "a?b=c"]]
+    ])("plain JSON in the field is stored unchanged (case %#)", (type, value) => {
+      expect(read(type, value)).toEqual({ _tag: "Declined", [name]: value })
+    })
+
+    it("secrets are removed if the field holds a nested `Error` or circular data", () => {
+      const circle: Record<string, unknown> = { request }
+      circle.self = circle
+      for (const value of [{ inner: callPartner() }, [callPartner()], circle])
+        expect(inspect(read(Schema.Any, value), { depth: 9 })).not.toContain(secret)
+    })
   }
+)
 
-  it.each([
-    [Schema.Unknown, body],
-    [Schema.Any, [body]],
-    [Schema.Unknown, { ...body, param: undefined }],
-    [Schema.Array(Schema.Unknown), [body, "a?b=c"]]
-  ])("keeps plain JSON whole: %#", (type, value) => {
-    expect(read(type, value)).toEqual({ _tag: "Declined", [name]: value })
-  })
-
-  it("keeps no request of an error within plain data, or of data that contains itself", () => {
-    const circle: Record<string, unknown> = { request }
-    circle.self = circle
-    for (const value of [{ inner: callPartner() }, [callPartner()], circle])
-      expect(inspect(read(Schema.Any, value), { depth: 9 })).not.toContain(secret)
-  })
-})
-
-it("reads a declared error as its class, and stores it again, after its rule has begun to refuse it", () => {
+it("a declared error can still be read as its class, and stored again, after a refinement starts to reject it", () => {
   let isOffered = true
   class SoldOut extends Schema.TaggedError<SoldOut>()("SoldOut", {
     offer: Schema.Struct({ on: Schema.Date.check(Schema.makeFilter(() => isOffered)) }),
@@ -176,7 +184,7 @@ it("reads a declared error as its class, and stores it again, after its rule has
   }
 })
 
-it("keeps the payloads of steps that were not undone, but no request of an error in them", () => {
+it("a stored `CompensationFailed` keeps the payloads of its steps, but removes secrets from errors inside those payloads", () => {
   const payload = { token: "t-1", lines: [{ cents: 5 }], error: callPartner() }
   const read = readBack(notUndone("no", [payload])) as CompensationFailed
   expect(read.failures[0]!.payload).toMatchObject({ token: "t-1", lines: [{ cents: 5 }], error: { status: 401 } })
@@ -184,16 +192,20 @@ it("keeps the payloads of steps that were not undone, but no request of an error
 })
 
 it.each([
-  ["a declared text", declared({ message: "é".repeat(200_000) }), Declared],
-  ["a declared list", declared({ lines: Array.from({ length: 100_000 }, String) }), Error],
-  ["many steps", notUndone(new Error("down"), Array.from({ length: 2000 }, Number)), CompensationFailed],
+  ["a huge declared string", declared({ message: "é".repeat(200_000) }), Declared],
+  ["a huge declared array", declared({ lines: Array.from({ length: 100_000 }, String) }), Error],
+  [
+    "2,000 failed compensations",
+    notUndone(new Error("down"), Array.from({ length: 2000 }, Number)),
+    CompensationFailed
+  ],
   ["a large payload", notUndone("no", [Array.from({ length: 200_000 }, String)]), CompensationFailed]
-])("a failure with %s fits in a row", (_, error, type) => {
+])("a failure with %s is stored in at most 256 KiB", (_, error, type) => {
   expect(Buffer.byteLength(stored(error))).toBeLessThanOrEqual(256 * 1024)
   expect(readBack(error)).toBeInstanceOf(type)
 })
 
-it("reads what earlier releases have stored, and shows no request of it", () => {
+it("a failure stored by an earlier release can be read, and its displayed details omit the HTTP request", () => {
   const cause = {
     name: "AxiosError",
     message: "401",
@@ -220,55 +232,58 @@ it.each([
     "Basic authentication failed: invalid token: expired. Why? a=b",
     "at file:///app/node_modules/@scope/a.js:1:2 and http://a.test:80/@b"
   ].map((text) => [text, text])
-])("the text %j is stored as %j", (text, expected) => {
+])("secret redaction turns %j into %j", (text, expected) => {
   expect(redactSecrets(text, 200)).toBe(expected)
   expect(redactSecrets(expected, 200)).toBe(expected)
 })
 
-describe("console.error", () => {
+describe("printing Sluice's errors with `console.error`", () => {
   const classes = [sluice, Durable, Scheduler, Diagram]
     .flatMap((module) => Object.entries<unknown>(module))
     .filter(([, value]) => typeof value === "function" && value.prototype instanceof Error)
 
-  it.each(classes)("prints the message and the stack of %s", (name, type) => {
+  it.each(classes)("the output for %s includes the message and the stack", (name, type) => {
     const error = Object.setPrototypeOf(new Error("what is wrong"), (type as typeof Error).prototype)
     expect(inspect(error)).toMatch(new RegExp(`^(${name}|JournalUnavailable): what is wrong\\n {4}at `))
   })
 
-  it("prints the causes of an error, and no request", () => {
+  it("the output includes an error's nested causes, but no secrets from their HTTP requests", () => {
     const text = inspect(notUndone(new Rejected({ cause: callPartner() })))
     for (const part of ["could not be rolled back", "at callPartner", "ECONNREFUSED"]) expect(text).toContain(part)
     expect(text).not.toContain(secret)
   })
 })
 
-it.each([Schema.Any, Schema.Unknown])("stores an error within declared data without its request: %#", (details) => {
-  class Refused extends Schema.TaggedError<Refused>()("Refused", { details }) {}
-  const own = causeCodec(Refused)
-  const text = own.encode(Cause.fail(new Refused({ details: { order: 7, tries: [{ why: callPartner() }] } })))
-  expect(text).not.toContain(secret)
-  expect(Cause.squash(own.decode(text))).toMatchObject({
-    details: { order: 7, tries: [{ why: { message: expect.stringContaining("POST https://bank.test/pay") } }] }
-  })
-})
+it.each([Schema.Any, Schema.Unknown])(
+  "an `Error` nested in a declared field is stored with its message but without secrets (case %#)",
+  (details) => {
+    class Refused extends Schema.TaggedError<Refused>()("Refused", { details }) {}
+    const own = causeCodec(Refused)
+    const text = own.encode(Cause.fail(new Refused({ details: { order: 7, tries: [{ why: callPartner() }] } })))
+    expect(text).not.toContain(secret)
+    expect(Cause.squash(own.decode(text))).toMatchObject({
+      details: { order: 7, tries: [{ why: { message: expect.stringContaining("POST https://bank.test/pay") } }] }
+    })
+  }
+)
 
 it.each([
   [{ status: 402, config: request, data: secret }, { status: 402 }],
   [new Response(secret, { status: 402 }), { status: 402 }],
   [{ statusCode: 402, status: secret }, { statusCode: 402 }]
-])("the `response` of an undeclared error is stored with only its status: %#", (response, kept) => {
+])("only the status code of an undeclared error's `response` is stored (case %#)", (response, kept) => {
   const error = new Rejected({ cause: Object.assign(new Error("Request failed"), { response }) })
   expect(readBack(readBack(error))).toHaveProperty("cause.response", kept)
 })
 
-describe("a declared error with plain JSON in `Schema.Defect`", () => {
-  it("is stored whole, with the link in its message", () => {
+describe("a declared error with plain JSON in a `Schema.Defect` field", () => {
+  it("the JSON is stored unchanged, and so is a harmless URL in the error's message", () => {
     const fields = { message: "Confirm at https://bank.test/confirm?payment=17", cause: { declines: [{ code: 65 }] } }
     expect(readBack(declared(fields))).toMatchObject(fields)
   })
 
   it.each([{ config: request }, { sent: { body: { card: secret } } }, { tried: [`/pay?key=${secret}`] }])(
-    "is stored without the secret in %j",
+    "the secret is removed from %j before the error is stored",
     (cause) => expect(stored(declared({ message: `/pay?key=${secret}`, cause }))).not.toContain(secret)
   )
 })

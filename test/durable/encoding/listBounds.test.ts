@@ -1,4 +1,4 @@
-/** Which schemas let the new items of a list be checked without the others. */
+/** Tests which schemas allow items appended to a list to be validated without reading the rest of the list. */
 import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { type } from "arktype"
 import { Schema } from "effect"
@@ -27,7 +27,7 @@ it.each(
     "Valibot, wrapped": toStandardJsonSchema(items),
     ArkType: type({ at: "string.date.iso.parse" }).array()
   })
-)("knows a list of any length: %s", (_, schema) => {
+)("`listBoundsOf` recognizes an array schema with no length limits (%s)", (_, schema) => {
   expect(bounds(schema)).toEqual({ min: 0, max: Number.POSITIVE_INFINITY })
 })
 
@@ -42,32 +42,32 @@ it.each(
     "Valibot, wrapped": toStandardJsonSchema(v.pipe(items, v.minLength(1), v.maxLength(50))),
     ArkType: type("1 <= string[] <= 50")
   })
-)("reads the bounds: %s", (_, schema) => {
+)("`listBoundsOf` reads the minimum and maximum length of an array schema (%s)", (_, schema) => {
   expect(bounds(schema)).toEqual({ min: 1, max: 50 })
 })
 
 it.each(
   Object.entries<unknown>({
     "Effect, unique": texts.check(Schema.isUnique()),
-    "Effect, a rule": texts.check(Schema.makeFilter(yes)),
-    "Effect, a head": Schema.TupleWithRest(Schema.Tuple([Schema.Int]), [Schema.String]),
-    "Effect, as text": Schema.fromJsonString(texts),
+    "Effect, a refinement": texts.check(Schema.makeFilter(yes)),
+    "Effect, a tuple with a rest": Schema.TupleWithRest(Schema.Tuple([Schema.Int]), [Schema.String]),
+    "Effect, a JSON string": Schema.fromJsonString(texts),
     "Effect, a union": Schema.Union([texts, Schema.Array(Schema.Int)]),
-    "Zod, a rule": z.array(z.string()).optional().refine(yes),
+    "Zod, a refinement": z.array(z.string()).optional().refine(yes),
     "Zod, a transform": z.array(z.string()).transform(lastTwo),
     "Zod, overwrite": z.array(z.string()).overwrite(lastTwo),
     "Zod, catch": z.array(z.string()).catch([]),
-    "Zod 3, a rule": z3.array(z3.string()).refine(yes),
+    "Zod 3, a refinement": z3.array(z3.string()).refine(yes),
     "Valibot, checkItems": v.pipe(items, v.checkItems<Array<string>>(yes)),
     "Valibot, a fallback": v.fallback(items, []),
-    "Valibot, a wrapped rule": toStandardJsonSchema(v.pipe(items, v.check<Array<string>>(yes))),
+    "Valibot, a wrapped refinement": toStandardJsonSchema(v.pipe(items, v.check<Array<string>>(yes))),
     "Valibot, a wrapped transform": toStandardJsonSchema(v.pipe(items, v.transform(lastTwo))),
-    "ArkType, a rule": type("string[]").narrow(yes),
+    "ArkType, a refinement": type("string[]").narrow(yes),
     "ArkType, a transform": type("string[]").pipe(lastTwo),
-    "ArkType, a head": type(["number", "...", "string[]"]),
+    "ArkType, a tuple with a rest": type(["number", "...", "string[]"]),
     "ArkType, a union": type("string[] | number[]"),
-    "no list": z.string().max(3)
+    "not an array": z.string().max(3)
   })
-)("leaves the whole value to any other schema: %s", (_, schema) => {
+)("`listBoundsOf` returns `undefined` for a schema that must validate the whole value at once (%s)", (_, schema) => {
   expect(bounds(schema)).toBeUndefined()
 })

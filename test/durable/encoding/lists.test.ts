@@ -1,4 +1,4 @@
-/** A list in the store is written as appends, and read as one value. */
+/** Additions to a list in the store are written to the journal as appends, and the list is read back as one value. */
 import { describe, expect, it } from "@effect/vitest"
 import { type } from "arktype"
 import { Array, Cause, Effect, Exit, Layer, Logger, Schema, Stream } from "effect"
@@ -51,11 +51,11 @@ const define = (lines: unknown = Lines, first = [line(0)]) => {
   return { Chat, chat, next, say, start: Durable.start(Chat, undefined, { id: "c" }), stored }
 }
 
-/** A journal that counts the items that are written and read. */
+/** Wraps a journal to count the list items that are written and read. */
 const counting = (real: Journal = make(new MemoryDatabase())) => {
   const items = { written: 0, read: 0, takes: 0 }
   const count = (text: string | null | undefined): number => JSON.parse(text ?? "[]").length
-  const note = <Run extends LoadedRun | undefined>(run: Run): Run => {
+  const countRead = <Run extends LoadedRun | undefined>(run: Run): Run => {
     items.read += count(run?.cells.lines) + count(run?.lists?.lines?.added)
     return run
   }
@@ -65,11 +65,11 @@ const counting = (real: Journal = make(new MemoryDatabase())) => {
       items.written += count(change.cells?.lines) + count(change.appended?.lines?.items)
       return real.commit(change)
     },
-    find: (...given) => Effect.map(real.find(...given), note),
-    take: (...given) =>
-      Effect.map(real.take(...given), (runs) => {
+    find: (...args) => Effect.map(real.find(...args), countRead),
+    take: (...args) =>
+      Effect.map(real.take(...args), (runs) => {
         items.takes += runs.length
-        return runs.map(note)
+        return runs.map(countRead)
       })
   })
   return { items, journal }
@@ -89,7 +89,7 @@ const test = (name: string, body: () => Effect.Effect<unknown, unknown>) =>
 const failureOf = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
   Effect.map(Effect.exit(effect), (exit) => Exit.isFailure(exit) && Cause.squash(exit.cause))
 
-/** Lists of 2 to 20 lines, whose numbers pass a rule. */
+/** For each schema library, a list of 2 to 20 lines whose numbers must pass a refinement. */
 const libraries: Record<string, (rule: (n: number) => boolean) => unknown> = {
   Effect: (rule) =>
     Schema.Array(Schema.Struct({ n: Schema.Int.check(Schema.makeFilter(rule)), text: Schema.String })).check(
@@ -113,10 +113,10 @@ const libraries: Record<string, (rule: (n: number) => boolean) => unknown> = {
       .atMostLength(20)
 }
 
-describe.each(Object.entries(libraries))("with %s", (_, schemaOf) => {
+describe.each(Object.entries(libraries))("a list in the store, with a schema from %s", (_, schemaOf) => {
   const first = [line(0), line(1)]
 
-  test("an append neither reads, checks nor writes the earlier items, and the bound holds", () => {
+  test("an append does not read, validate or rewrite earlier items, but the maximum length is still enforced", () => {
     const checked = new Set<number>()
     const { Chat, chat, next, say, start, stored } = define(
       schemaOf((n) => checked.add(n).has(n)),
@@ -143,7 +143,7 @@ describe.each(Object.entries(libraries))("with %s", (_, schemaOf) => {
     }).pipe(over(Durable.layer(chat), journal))
   })
 
-  test("an update that only adds is written as an append, and a rule refuses only new items", () => {
+  test("a `store.update` that only adds items is written as an append, and only the new items are validated", () => {
     let least = 0
     const { Chat, chat, next, say, start, stored } = define(
       schemaOf((n) => n >= least),
@@ -164,7 +164,7 @@ describe.each(Object.entries(libraries))("with %s", (_, schemaOf) => {
   })
 })
 
-test("a rule of the whole list sees all items", () => {
+test("a refinement on a whole list is checked against all items on every append", () => {
   const { Chat, chat, next, start } = define(Lines.refine((all) => new Set(numbers(all)).size === all.length, "Twice"))
   const { items, journal } = counting()
   return Effect.gen(function* () {
@@ -177,11 +177,11 @@ test("a rule of the whole list sees all items", () => {
 
 const { Chat, chat, next, say, start, stored } = define()
 
-/** Expects the same list in the journal and in the run. */
+/** Asserts that both the run and the journal have the expected list. */
 const expectLines = (expected: ReadonlyArray<number>, id = "c") =>
   Effect.map(Effect.all([say("read", 0, id), stored(id)]), (both) => expect(both).toEqual([expected, expected]))
 
-test("changes and removals between the appends of one visit are kept", () =>
+test("edits and removals made between appends within one step are preserved", () =>
   Effect.gen(function* () {
     yield* start
     yield* Effect.all([say("append", 1), say("edit", 2), say("append", 3)])
@@ -190,7 +190,7 @@ test("changes and removals between the appends of one visit are kept", () =>
     yield* expectLines([0, 4, 5])
   }).pipe(over(Durable.layer(chat))))
 
-test("a fork and a retry continue the list of their visit", () =>
+test("a fork or retry from an earlier step continues with the list as it was at that step", () =>
   Effect.gen(function* () {
     yield* start
     yield* next(1, 2, 3, 0.5)
@@ -201,7 +201,7 @@ test("a fork and a retry continue the list of their visit", () =>
     expect(yield* stored()).toEqual([0, 1])
   }).pipe(over(Durable.layer(chat))))
 
-test("`keep.visits` deletes no item", () =>
+test("trimming a run's history with `keep.visits` loses no appended list items", () =>
   Effect.gen(function* () {
     yield* start
     yield* next(...Array.range(1, 30))
@@ -210,7 +210,7 @@ test("`keep.visits` deletes no item", () =>
     yield* expectLines(Array.range(0, 30))
   }).pipe(over(Durable.layer(chat, { keep: { visits: 2 } }))))
 
-test("a process reads only what another one has added, and all that it has replaced", () =>
+test("a worker reads only the items that another worker appended, but rereads a list that was replaced", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const { items, journal } = counting(make(memory))
@@ -225,7 +225,7 @@ test("a process reads only what another one has added, and all that it has repla
     yield* here(expectLines([0, 5, 4, 3, 2, 1]))
   }))
 
-test("the key of a codec may change between two appends", () =>
+test("a list stays readable when the journal codec's key is rotated between appends", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const codec = (key: string) => ({
@@ -238,7 +238,7 @@ test("the key of a codec may change between two appends", () =>
     yield* later(Effect.andThen(next(3, 4), expectLines([0, 1, 2, 3, 4])))
   }))
 
-test("a migration gets the whole list, and writes it once", () => {
+test("a migration converts the whole list and writes it once, and later additions are appends", () => {
   class Second extends Workflow.define("Chat", { version: 2 })
     .store({ lines: z.array(Line.extend({ by: z.string() })) }, { lines: [] })
     .signal("Next", z.number())
@@ -265,7 +265,7 @@ test("a migration gets the whole list, and writes it once", () => {
   return Effect.andThen(over(Durable.layer(chat), journal)(Effect.andThen(start, next(1, 2))), later)
 })
 
-test("the old version does not continue a list that the new one has converted and changed", () => {
+test("a worker on the old version refuses to append to a list that the new version has converted and changed", () => {
   class Second extends Workflow.define("Chat", { version: 2 })
     .store({ lines: z.array(z.number()) }, { lines: [] })
     .signal("Next", z.number())
@@ -292,17 +292,17 @@ test("the old version does not continue a list that the new one has converted an
   })
 })
 
-test("a journal that knows no appends gets whole lists", () => {
+test("a journal that does not support appends still stores the complete list", () => {
   const real = make(new MemoryDatabase())
   const journal: Journal = { ...real, commit: (change) => real.commit({ ...change, appended: undefined }) }
   return over(Durable.layer(chat), journal)(Effect.all([start, next(1, 2), expectLines([0, 1, 2])]))
 })
 
-describe("`payloadLimit`", () => {
+describe("`payloadLimit` for lists in the store", () => {
   const bytes = (count: number) => Buffer.byteLength(JSON.stringify(Array.makeBy(count, line)))
   const failure = failureOf(Durable.wait(Chat, "c"))
 
-  test("lets a list reach 16 times its size", () =>
+  test("a list may grow to 16 times `payloadLimit` before the run fails", () =>
     Effect.gen(function* () {
       yield* start
       yield* next(...Array.range(1, 21))
@@ -310,7 +310,7 @@ describe("`payloadLimit`", () => {
       expect(yield* stored()).toEqual(Array.range(0, 20))
     }).pipe(over(Durable.layer(chat, { payloadLimit: 3000 }))))
 
-  test("limits what one write adds", () =>
+  test("a run fails if a single write adds more than `payloadLimit` bytes to a list", () =>
     Effect.gen(function* () {
       yield* start
       yield* next(1)
@@ -318,7 +318,7 @@ describe("`payloadLimit`", () => {
     }).pipe(over(Durable.layer(chat, { payloadLimit: 2000 }))))
 })
 
-describe("stored items that append", () => {
+describe("journaled `forEach` items that append to a list in the store", () => {
   class Gather extends Workflow.define("Gather")
     .store({ lines: Lines }, { lines: [line(0)] })
     .state("Ask", z.void(), ["Done"])
@@ -328,7 +328,7 @@ describe("stored items that append", () => {
     Ask: Gather.forEach(
       "Ask",
       () => Array.range(1, 12),
-      // The items end in another order than they append.
+      // The items finish in a different order from the one in which they append.
       ({ item, store }) => Effect.andThen(store.append("lines", line(item)), Effect.sleep(1 + ((item * 7) % 5))),
       { concurrency: 3 }
     )
@@ -341,12 +341,12 @@ describe("stored items that append", () => {
     expect(numbers(store.lines).sort((one, other) => one - other)).toEqual(Array.range(0, 12))
   })
 
-  test("write their own lines, and the last one the order of all", () => {
+  test("each item writes only its own entry, and the whole list is rewritten at most once", () => {
     const { items, journal } = counting()
     return Effect.map(over(Durable.layer(gather), journal)(gathered), () => expect(items.written).toBeLessThan(2 * 13))
   })
 
-  test("count once, wherever their process dies", () =>
+  test("each entry is appended exactly once, even if the process crashes at every write", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* keepUp(memory, Durable.layer(gather), undefined, everywhere())
@@ -360,7 +360,7 @@ describe.each([
   ["grows and shrinks", (step: number) => 40_000 + 4000 * (step % 5), 0],
   ["grows a little", (step: number) => step, 0]
 ])("a payload that %s", (_, lengthAt, expected) => {
-  test(`gets ${expected} warnings in two runs that park`, () => {
+  test(`two runs that park between steps log ${expected} warnings about a growing payload`, () => {
     class Talk extends Workflow.define("Talk").state("Say", Line, ["Say", "Done"]).exit("Done").start("Say") {}
     const talk = Talk.implement({
       Say: ({ payload: { n }, to }) =>
@@ -379,12 +379,12 @@ describe.each([
 describe.each<
   [string, (lines: ReadonlyArray<z.infer<typeof Line>>, n: number) => ReadonlyArray<z.infer<typeof Line>>, number]
 >([
-  ["keeps its last lines", (lines, n) => [...lines, line(n)].slice(-60), 1],
-  ["is shortened at times", (lines, n) => [...lines, line(n)].slice(n % 2 === 0 ? -60 : 0), 0],
-  ["is worked off", (lines) => lines.slice(1), 0],
+  ["is trimmed to its last 60 items on every step", (lines, n) => [...lines, line(n)].slice(-60), 1],
+  ["is trimmed on every other step", (lines, n) => [...lines, line(n)].slice(n % 2 === 0 ? -60 : 0), 0],
+  ["only shrinks", (lines) => lines.slice(1), 0],
   ["has a line replaced", (lines, n) => lines.with(0, line(n)), 0]
 ])("a long list that %s", (_, next, expected) => {
-  test(`gets ${expected} warnings in a run that parks`, () => {
+  test(`a run that parks between steps logs ${expected} warnings about rewriting the list to drop old items`, () => {
     class Talk extends Workflow.define("Talk")
       .store({ lines: Lines }, { lines: Array.makeBy(60, line) })
       .state("Say", z.int(), ["Say", "Done"])

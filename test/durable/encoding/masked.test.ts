@@ -1,4 +1,6 @@
-/** `Redacted` values in payloads: no view shows one, wherever it is, and each shows the rest. */
+/**
+ * `maskRedacted` hides `Redacted` values wherever they are in a payload, and leaves the rest of the payload visible.
+ */
 import { assert, describe, it } from "@effect/vitest"
 import { DateTime, Option, Redacted, Schema } from "effect"
 import { maskRedacted } from "../../../src/durable/encoding/redaction.ts"
@@ -23,13 +25,9 @@ const Tree: Schema.Codec<Tree, unknown> = Schema.Struct({
 
 const hidden = "<redacted>"
 const cases: Record<string, readonly [schema: Schema.Codec<unknown, unknown>, value: unknown, shown: unknown]> = {
-  "a value": [Secret, secret, hidden],
+  "a string": [Secret, secret, hidden],
   "a number": [Schema.Redacted(Schema.Number, { label: "pin" }), Redacted.make(1234, { label: "pin" }), hidden],
-  "a class with a check of it": [
-    Login,
-    new Login({ user: "Ada", password: secret }),
-    { user: "Ada", password: hidden }
-  ],
+  "a class with a refinement": [Login, new Login({ user: "Ada", password: secret }), { user: "Ada", password: hidden }],
   "an option, a record and a tuple": [
     Schema.Struct({
       option: Schema.Option(Secret),
@@ -43,42 +41,45 @@ const cases: Record<string, readonly [schema: Schema.Codec<unknown, unknown>, va
       tuple: ["1970-01-01T00:00:00.000Z", hidden]
     }
   ],
-  "one of several": [
+  "a union": [
     Schema.Union([Schema.Struct({ card: Secret }), Schema.Struct({ cash: Schema.Number })]),
     { card: secret },
     { card: hidden }
   ],
-  "a tree": [
+  "a recursive schema": [
     Tree,
     { key: secret, below: [{ key: secret, below: [] }] },
     { key: hidden, below: [{ key: hidden, below: [] }] }
   ],
-  "what is encoded otherwise": [
+  "a struct with renamed keys": [
     Schema.Struct({ name: Secret }).pipe(Schema.encodeKeys({ name: "n" })),
     { name: secret },
     { name: hidden }
   ]
 }
 
-describe("masked", () => {
-  it.each(Object.entries(cases))("hides %s, and can be read", (_, [schema, value, shown]) => {
-    const json = Schema.toCodecJson(maskRedacted(schema))
-    const encoded = Schema.encodeSync(json)(value)
-    assert.deepStrictEqual(encoded, shown as typeof encoded)
-    const read = Schema.decodeSync(json)(encoded)
-    assert.deepStrictEqual(Schema.encodeSync(json)(read), encoded)
-    assert.include(
-      JSON.stringify(Schema.encodeSync(Schema.toCodecJson(schema))(value)),
-      String(value).includes("pin") ? "1234" : "hunter2"
-    )
-  })
+describe("`maskRedacted`", () => {
+  it.each(Object.entries(cases))(
+    "`Redacted` values are masked when encoded, and the masked JSON can still be decoded (%s)",
+    (_, [schema, value, shown]) => {
+      const json = Schema.toCodecJson(maskRedacted(schema))
+      const encoded = Schema.encodeSync(json)(value)
+      assert.deepStrictEqual(encoded, shown as typeof encoded)
+      const read = Schema.decodeSync(json)(encoded)
+      assert.deepStrictEqual(Schema.encodeSync(json)(read), encoded)
+      assert.include(
+        JSON.stringify(Schema.encodeSync(Schema.toCodecJson(schema))(value)),
+        String(value).includes("pin") ? "1234" : "hunter2"
+      )
+    }
+  )
 
-  it("leaves a schema as it is that has nothing to hide", () => {
+  it("a schema without `Redacted` values is returned unchanged", () => {
     const schema = Schema.Struct({ option: Schema.Option(Schema.Date) })
     assert.strictEqual(maskRedacted(schema), schema)
   })
 
-  it("gives nobody a value that was hidden", () => {
+  it("reading the value of a masked secret with `Redacted.value` throws", () => {
     const json = Schema.toCodecJson(maskRedacted(Login))
     const login = Schema.decodeUnknownSync(json)({ user: "Ada", password: hidden })
     assert.instanceOf(login, Login)

@@ -1,4 +1,4 @@
-/** `undefined` is stored wherever a run reads the same value again. */
+/** Tests how `undefined` and other missing values are stored in the journal and read back. */
 import { Option, Schema } from "effect"
 import { expect, it } from "vitest"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
@@ -24,7 +24,7 @@ it.each<Schema.Top>([
   Schema.OptionFromOptionalNullOr(Schema.String),
   Schema.OptionFromOptionalNullOr(Schema.String, { onNoneEncoding: undefined }),
   Schema.OptionFromOptionalNullOr(Schema.String, { onNoneEncoding: null })
-])("an Option in a property is read as it was written: %#", (a) => {
+])("an `Option` property is read back unchanged, however its schema encodes `None` (case %#)", (a) => {
   for (const value of [{ a: Option.none() }, { a: Option.some("x") }])
     expect(readBack(Schema.Struct({ a }), value)).toEqual(value)
 })
@@ -37,11 +37,14 @@ it.each<readonly [Schema.Top, unknown]>([
   [Schema.Record(Schema.String, Schema.Any), { coupon: undefined, b: null }],
   [Schema.Record(Schema.String, Schema.Unknown), { coupon: undefined, b: null }],
   [Schema.Record(Schema.String, Schema.NullishOr(Schema.String)), { coupon: undefined, b: null }]
-])("a missing value elsewhere is read as it was written: %#", (schema, value) => {
-  expect(readBack(schema, value)).toEqual(value)
-})
+])(
+  "`None` or `undefined` at the top level, or in an array, `Option` or record, is read back unchanged (case %#)",
+  (schema, value) => {
+    expect(readBack(schema, value)).toEqual(value)
+  }
+)
 
-it("a conversion that tells `null` from `undefined` is refused", () => {
+it("storing `None` throws if the schema gives `null` and `undefined` different meanings, which JSON cannot preserve", () => {
   const schema = Schema.OptionFromUndefinedOr(Schema.NullOr(Schema.String))
   expect(() => readBack(schema, Option.none())).toThrow("an earlier member")
 })
@@ -53,11 +56,14 @@ it.each<readonly [Schema.Top, unknown, unknown]>([
   [Schema.Struct({ coupon: Coupon }), { coupon: undefined }, { coupon: null }],
   [Schema.Array(Schema.UndefinedOr(Schema.NullOr(Schema.Date))), [undefined], [null]],
   [Schema.NullOr(Schema.UndefinedOr(Schema.String)), null, undefined]
-])("a schema of Effect with `null` and `undefined` reads both as the first: %#", (schema, value, read) => {
-  expect(readBack(schema, value)).toStrictEqual(read)
-})
+])(
+  "if an Effect schema allows both `null` and `undefined`, both are read back as whichever it lists first (case %#)",
+  (schema, value, read) => {
+    expect(readBack(schema, value)).toStrictEqual(read)
+  }
+)
 
-it("`Schema.Any` stores a Date as its text, unless it is invalid or has to be read as a Date", () => {
+it("`Schema.Any` stores a Date as an ISO string, but throws if the Date is invalid or must be read back as a Date", () => {
   const at = new Date(0)
   expect(readBack(Schema.Any, { log: [{ at, by: undefined }] })).toEqual({ log: [{ at: at.toJSON() }] })
   expect(() => textCodec(Schema.Any).encode(new Date(Number.NaN))).toThrow("another one")

@@ -1,4 +1,6 @@
-/** A run that is never disturbed, one that parks, and one that restarts at every write see equal values, and use equal keys. */
+/**
+ * A run sees the same values and idempotency keys whether it runs straight through, parks, or restarts at every write.
+ */
 import { inspect } from "node:util"
 import { Effect, Layer, Logger, Schedule, Schema } from "effect"
 import * as fc from "fast-check"
@@ -10,7 +12,7 @@ import { MemoryDatabase, make } from "../../../src/durable/backends/memory/Memor
 import { Deeds, everywhere, keepUp, passing, patientClock } from "../../support/processes.ts"
 import { numberOf, seeds } from "../../support/seeds.ts"
 
-/** One type in two libraries, and its values as programs make them. */
+/** The same type as an Effect schema and a Zod schema, with a generator of realistic values. */
 interface Shape {
   readonly effect: Schema.Codec<unknown, unknown>
   readonly zod: z.ZodType
@@ -41,7 +43,7 @@ const leaves: ReadonlyArray<Shape> = [
 
 class Entity {}
 
-/** A row may have further columns, its columns in another order, and a class. */
+/** Generates rows that may have extra columns, have their columns in a different order, or be class instances. */
 const rowOf = (fields: ReadonlyArray<Shape>): Shape => {
   const each = <A>(part: (field: Shape) => A) => Object.fromEntries(fields.map((field, n) => [`f${n}`, part(field)]))
   const rows = fc.tuple(fc.record(each(({ values }) => values)), fc.boolean(), fc.boolean(), fc.boolean())
@@ -68,7 +70,7 @@ const rows = (depth: number) => fc.array(shapes(depth - 1), { minLength: 1, maxL
 
 const cases = fc.tuple(rows(2), fc.constantFrom("effect", "zod")).chain(([row, library]) =>
   listOf(row).values.map((values) => ({
-    // The program below treats the values as unknown.
+    // The casts are sound because the workflow below treats the values as unknown.
     row: row[library] as typeof Schema.Unknown,
     list: listOf(row)[library] as Schema.$Array<typeof Schema.Unknown>,
     values: values as ReadonlyArray<unknown>
@@ -77,7 +79,7 @@ const cases = fc.tuple(rows(2), fc.constantFrom("effect", "zod")).chain(([row, l
 
 type Case = typeof cases extends fc.Arbitrary<infer A> ? A : never
 
-/** What careless code does to a list that it was given. */
+/** Mutates a list, as careless user code might. */
 const spoil = (list: ReadonlyArray<unknown>) => void (list as Array<unknown>).splice(0, 1)
 
 const play = ({ list, row, values }: Case, pause: "1 second" | "1 minute", dies: boolean) => {
@@ -153,7 +155,7 @@ const play = ({ list, row, values }: Case, pause: "1 second" | "1 minute", dies:
   }).pipe(passing, Effect.scoped, Effect.provide([patientClock, Logger.layer([])]), Effect.runPromise)
 }
 
-it.each(seeds)("a restart makes no difference to values and keys, with seed %s", (seed) =>
+it.each(seeds)("a run sees the same values and idempotency keys whether or not it parks or crashes (seed %s)", (seed) =>
   fc.assert(
     fc.asyncProperty(cases, async (given) => {
       const undisturbed = await play(given, "1 second", false)

@@ -1,4 +1,6 @@
-/** No two runs share an object, and one rule says which values are the same. */
+/**
+ * Runs never share mutable objects, and values are compared by content, regardless of the order of keys or set members.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Logger, Option, Schedule, Schema, Stream } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -43,30 +45,32 @@ const quietly = Effect.provide(Logger.layer([]))
 describe.each([
   ["in memory", Workflow.layer(implement(Bill))],
   ["in a journal", durably(Durable.layer(implement(Bill)))]
-])("runs %s", (_, layer) => {
-  it.effect("share neither the initial values, nor an input or a signal that the program reuses", () =>
-    Effect.gen(function* () {
-      const line = { cents: 0 }
-      const fibers = []
-      for (const cents of [10, 20]) {
-        line.cents = cents
-        const run = yield* Bill.fork(line)
-        line.cents = cents + 1
-        yield* run.signal("Line", line)
-        fibers.push(run.fiber)
-      }
-      line.cents = 99
-      return (yield* Fiber.joinAll(fibers)).map(({ payload }) => payload.join())
-    }).pipe(
-      Effect.provide(layer),
-      passing,
-      Effect.map((bills) => expect(bills).toEqual(["1,10,11", "1,20,21"]))
-    )
+])("isolation between runs %s", (_, layer) => {
+  it.effect(
+    "runs do not share initial store values, or an input or signal object that the caller mutates and reuses",
+    () =>
+      Effect.gen(function* () {
+        const line = { cents: 0 }
+        const fibers = []
+        for (const cents of [10, 20]) {
+          line.cents = cents
+          const run = yield* Bill.fork(line)
+          line.cents = cents + 1
+          yield* run.signal("Line", line)
+          fibers.push(run.fiber)
+        }
+        line.cents = 99
+        return (yield* Fiber.joinAll(fibers)).map(({ payload }) => payload.join())
+      }).pipe(
+        Effect.provide(layer),
+        passing,
+        Effect.map((bills) => expect(bills).toEqual(["1,10,11", "1,20,21"]))
+      )
   )
 })
 
-describe("a run keeps the initial values with which it began", () => {
-  it.effect("after a deploy that changes them", () =>
+describe("a run's initial store values", () => {
+  it.effect("a run keeps the initial values that it started with after a deploy changes them", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const New = defineBill(2)
@@ -79,7 +83,7 @@ describe("a run keeps the initial values with which it began", () => {
     })
   )
 
-  it.effect("and begins with one that its schema would refuse", () => {
+  it.effect("an initial value is used even if its schema would reject it", () => {
     class Mail extends Workflow.define("Mail")
       .store({ to: z.email() }, { to: "" })
       .state("Read", z.void(), ["Done"])
@@ -92,7 +96,7 @@ describe("a run keeps the initial values with which it began", () => {
   })
 })
 
-describe("items from outside, whose columns come in another order each time", () => {
+describe("`forEach` items whose properties come in a different order on each attempt", () => {
   class Batch extends Workflow.define("Batch")
     .failure(Schema.String)
     .state("Pay", Schema.Void, ["Paid"])
@@ -115,17 +119,19 @@ describe("items from outside, whose columns come in another order each time", ()
     })
   }
 
-  it.effect.each(["memory", "journal"] as const)("keep their keys in a retry: %s", (where) =>
-    Effect.gen(function* () {
-      const keys = new Set<string>()
-      const layer = where === "memory" ? Workflow.layer(batchOf(keys)) : durably(Durable.layer(batchOf(keys)))
-      expect(yield* passing(Effect.provide(Batch.run(), layer))).toMatchObject({ _tag: "Paid" })
-      expect(keys.size).toBe(3)
-    })
+  it.effect.each(["memory", "journal"] as const)(
+    "each item keeps its idempotency key when the step is retried (%s)",
+    (where) =>
+      Effect.gen(function* () {
+        const keys = new Set<string>()
+        const layer = where === "memory" ? Workflow.layer(batchOf(keys)) : durably(Durable.layer(batchOf(keys)))
+        expect(yield* passing(Effect.provide(Batch.run(), layer))).toMatchObject({ _tag: "Paid" })
+        expect(keys.size).toBe(3)
+      })
   )
 })
 
-it.effect("a retry that goes back repeats a step whose set has another order under its key", () => {
+it.effect("a retried step keeps its idempotency key if only the order of a Set in its payload has changed", () => {
   class Order extends Workflow.define("Order")
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .state("Reserve", Schema.Void, ["Pay"])
@@ -149,7 +155,7 @@ it.effect("a retry that goes back repeats a step whose set has another order und
   }).pipe(Effect.provide(durably(Durable.layer(order))), quietly)
 })
 
-describe.each(["10 millis", "1 minute"] as const)("with %s between its attempts, a durable run", (pause) => {
+describe.each(["10 millis", "1 minute"] as const)("a durable run with a retry delay of %s", (pause) => {
   const Row = Schema.Struct({ iban: Schema.String })
   class Batch extends Workflow.define("Batch")
     .failure(Schema.String)
@@ -167,7 +173,7 @@ describe.each(["10 millis", "1 minute"] as const)("with %s between its attempts,
       return (yield* Fiber.join(run.fiber)).payload
     }).pipe(Effect.provide(durably(Durable.layer(batch))), passing)
 
-  it.effect("reads from its store what is stored, from the first attempt on", () => {
+  it.effect("`store.get` returns values without undeclared properties, even in the attempt that wrote them", () => {
     const Pay = Batch.task("Pay", function* ({ attempt, store }) {
       if (attempt === 1) yield* store.update("rows", () => rows.map((row, id) => ({ id, ...row })))
       expect(yield* store.get("rows")).toEqual(rows)
@@ -179,7 +185,7 @@ describe.each(["10 millis", "1 minute"] as const)("with %s between its attempts,
     return Effect.map(play(batch), (left) => expect(left).toEqual(rows))
   })
 
-  it.effect("gives a catch the payload of the last attempt", () => {
+  it.effect("a `catch` handler receives the payload as the last attempt left it", () => {
     const Pay = Batch.task("Pay", ({ attempt, payload }) => {
       payload.splice(0, attempt - 1)
       return Effect.fail("busy")
@@ -188,7 +194,7 @@ describe.each(["10 millis", "1 minute"] as const)("with %s between its attempts,
     return Effect.map(play(batch), (left) => expect(left).toEqual([{ iban: "B" }]))
   })
 
-  it.effect("keeps the objects of its work while a signal is handled", () => {
+  it.effect("objects in a running step keep their identity while a signal is handled concurrently", () => {
     const Pay = Batch.forEach(
       "Pay",
       ({ input }) => input,
@@ -200,29 +206,32 @@ describe.each(["10 millis", "1 minute"] as const)("with %s between its attempts,
   })
 })
 
-it.effect.each(["memory", "journal"] as const)("no two runs share an instance in the initial values: %s", (where) => {
-  class Cart extends Schema.Class<Cart>("Cart")({ lines: Schema.mutable(Schema.Array(Schema.String)) }) {}
-  class Shop extends Workflow.define("Shop")
-    .store({ cart: Cart }, { cart: new Cart({ lines: [] }) })
-    .state("Add", Schema.String, ["Done"])
-    .exit("Done", Cart)
-    .start("Add") {}
-  const shop = Shop.implement({
-    *Add({ payload, store, to }) {
-      yield* store.remove("cart")
-      const cart = yield* store.get("cart")
-      cart.lines.push(payload)
-      return to.Done(cart)
-    }
-  })
-  return Effect.andThen(Shop.run("Ann"), Shop.run("Bob")).pipe(
-    Effect.provide(where === "memory" ? Workflow.layer(shop) : durably(Durable.layer(shop))),
-    Effect.map(({ payload }) => expect(payload.lines).toEqual(["Bob"]))
-  )
-})
+it.effect.each(["memory", "journal"] as const)(
+  "runs do not share a class instance that is an initial store value (%s)",
+  (where) => {
+    class Cart extends Schema.Class<Cart>("Cart")({ lines: Schema.mutable(Schema.Array(Schema.String)) }) {}
+    class Shop extends Workflow.define("Shop")
+      .store({ cart: Cart }, { cart: new Cart({ lines: [] }) })
+      .state("Add", Schema.String, ["Done"])
+      .exit("Done", Cart)
+      .start("Add") {}
+    const shop = Shop.implement({
+      *Add({ payload, store, to }) {
+        yield* store.remove("cart")
+        const cart = yield* store.get("cart")
+        cart.lines.push(payload)
+        return to.Done(cart)
+      }
+    })
+    return Effect.andThen(Shop.run("Ann"), Shop.run("Bob")).pipe(
+      Effect.provide(where === "memory" ? Workflow.layer(shop) : durably(Durable.layer(shop))),
+      Effect.map(({ payload }) => expect(payload.lines).toEqual(["Bob"]))
+    )
+  }
+)
 
-describe("a copy", () => {
-  it("shares nothing with data, also if that contains itself", () => {
+describe("`deepCopy`", () => {
+  it("the copy shares no objects with the original, even if the original is circular", () => {
     const data = {
       at: new Date(1),
       ids: new Set([{ n: 1 }]),
@@ -238,23 +247,26 @@ describe("a copy", () => {
     expect(copy.by.get("a")).not.toBe(data.by.get("a"))
   })
 
-  it("has one object for one that occurs twice", () => {
+  it("an object that appears twice in the original is copied only once", () => {
     const row = { id: 1 }
     const [one, other] = deepCopy([row, row])
     expect(one).toBe(other)
   })
 
-  it.each([{ sku: "lamp" }, new Date(1), [1]])("of a Map finds a key by its copy and by the original: %o", (line) => {
-    const other = { sku: "desk" }
-    const discounts = new Map<object, number>().set(line, 5).set(other, 7)
-    const copy = deepCopy({ discounts, lines: [line] })
-    expect(copy.lines[0]).not.toBe(line)
-    expect([copy.lines[0]!, line, other].map((key) => copy.discounts.get(key))).toEqual([5, 5, 7])
-    expect([...copy.discounts.keys()].indexOf(copy.lines[0]!)).toBe(0)
-    expect(copy.discounts).toStrictEqual(discounts)
-  })
+  it.each([{ sku: "lamp" }, new Date(1), [1]])(
+    "an entry of a copied Map can be looked up by the copied key or the original key (%o)",
+    (line) => {
+      const other = { sku: "desk" }
+      const discounts = new Map<object, number>().set(line, 5).set(other, 7)
+      const copy = deepCopy({ discounts, lines: [line] })
+      expect(copy.lines[0]).not.toBe(line)
+      expect([copy.lines[0]!, line, other].map((key) => copy.discounts.get(key))).toEqual([5, 5, 7])
+      expect([...copy.discounts.keys()].indexOf(copy.lines[0]!)).toBe(0)
+      expect(copy.discounts).toStrictEqual(discounts)
+    }
+  )
 
-  it("keeps what is no data", () => {
+  it("values that are not plain data, such as a URL or an object with methods, are not copied", () => {
     const parts = [Option.some(1), new URL("https://example.com"), { query: () => 1 }]
     for (const [n, part] of deepCopy(parts).entries()) expect(part).toBe(parts[n])
   })

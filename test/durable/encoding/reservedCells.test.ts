@@ -15,7 +15,7 @@ const fixed = Object.entries(names).flatMap(([key, name]) =>
 )
 const reserved = [...fixed, names.finalChildEntryName("o-1/3"), names.actionEntryName(5, "retry")]
 
-it("the CLI shows no reserved entry as a value of the store", async () => {
+it("the CLI does not show Sluice's reserved entries as part of a run's store", async () => {
   const all = [...reserved, names.eventEntryName("Step"), "total"]
   const cells = Object.fromEntries(all.map((name) => [name, "1"]))
   const run = { workflow: "Order", version: 1, cells } as LoadedRun
@@ -23,7 +23,7 @@ it("the CLI shows no reserved entry as a value of the store", async () => {
   expect([Object.keys(events), Object.keys(store)]).toEqual([["Step"], ["total"]])
 })
 
-it("a migrated run has its reserved entries, and does not write them again", () => {
+it("migrating a run preserves Sluice's reserved store entries without rewriting them", () => {
   const Old = Workflow.define("W", { version: 1 }).state("A", Schema.Null, ["B"]).exit("B").start("A")
   const New = Workflow.define("W", { version: 2 }).state("A", Schema.Null, ["B"]).exit("B").start("A")
   const migration = Durable.migrate(Old, New)

@@ -1,4 +1,7 @@
-/** Rules are asked when a value is new, and never again. */
+/**
+ * A schema's refinements are checked when a value is first stored, and never again. A refinement may depend on
+ * something that changes, such as which days are on offer, and that must not make stored runs unreadable.
+ */
 import { beforeEach, describe, expect, it } from "@effect/vitest"
 import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { scope, type } from "arktype"
@@ -32,7 +35,7 @@ const inJournal = <A, E>(effect: Effect.Effect<A, E, Journal>) => Effect.provide
 const inSqlite = <A, E>(effect: Effect.Effect<A, E, Journal>) =>
   Effect.provideServiceEffect(effect, Journal, Effect.flatten(sqliteJournal))
 
-describe("a stored value", () => {
+describe("reading a stored value whose schema has refinements", () => {
   const text = day.toISOString()
   const Day = Schema.String.check(Schema.makeFilter(isOffered))
   class Slot extends Schema.Class<Slot>("Slot")({ on: Day }) {}
@@ -60,23 +63,23 @@ describe("a stored value", () => {
     ...bookings.map(([library, schema]) => [library, schema, booking] as const),
     ["a class", Slot, Slot.make({ on: text }, { disableChecks: true })],
     ["a Map", Schema.ReadonlyMap(Schema.String, Schema.NullOr(Day)), new Map([["a", text]])],
-    ["a key", Schema.Record(Day, Schema.Int), { [text]: 1 }],
+    ["a record key", Schema.Record(Day, Schema.Int), { [text]: 1 }],
     [
-      "a rule of a struct",
+      "a refinement of a struct",
       Schema.Struct({ on: Schema.Date }).check(Schema.makeFilter(({ on }) => isOffered(on))),
       { on: day }
     ],
-    ["a tree", Tree, tree],
-    ["a tree of Zod", zodTree, tree],
-    ["a lazy tree of Zod", lazyTree, tree],
-    ["a tree of Zod 3", zod3Tree, tree],
+    ["a recursive Effect schema", Tree, tree],
+    ["a recursive Zod schema", zodTree, tree],
+    ["a lazy Zod schema", lazyTree, tree],
+    ["a recursive Zod 3 schema", zod3Tree, tree],
     ["a union of Zod 3", z3.discriminatedUnion("kind", [z3.object({ kind: z3.literal("a"), on: zod3Day })]), tagged],
     ["a transform of Zod 3", zod3Day.transform((on) => new Date(on)), day],
-    ["a tree of Valibot", valibotTree, tree],
-    ["a tree of ArkType", scope({ day: arkDay, tree: { on: "day", all: "tree[]" } }).export().tree, tree],
+    ["a recursive Valibot schema", valibotTree, tree],
+    ["a recursive ArkType schema", scope({ day: arkDay, tree: { on: "day", all: "tree[]" } }).export().tree, tree],
     ["a union of Zod", z.discriminatedUnion("kind", [z.object({ kind: z.literal("a"), on: zodDay })]), tagged],
     ["a variant of Valibot", v.variant("kind", [v.object({ kind: v.literal("a"), on: valibotDay })]), tagged],
-    ["a hidden pipe of Valibot", toStandardJsonSchema(valibotDay), text],
+    ["a wrapped Valibot pipe", toStandardJsonSchema(valibotDay), text],
     ["a transform of Zod", zodDay.transform((on) => new Date(on)), day],
     [
       "a transform of zod/mini",
@@ -93,21 +96,24 @@ describe("a stored value", () => {
     ["`stringFormat` of `zod/mini`", mini.array(mini.stringFormat("day", isOffered)), [text]],
     ["`property`", z.object({ on: z.string() }).check(z.property("on", zodDay)), { on: text }],
     ["`properties`", z.object({ on: z.string() }).check(z.properties({ on: zodDay })), { on: text }],
-    ["a rule that throws", z.string().refine((on) => isOffered(on) || JSON.parse("")), text]
-  ])("stays readable: %s", (_, schema, value) => {
-    const codec = codecOf(schema)
-    const stored = codec.encode(value)
-    offer()
-    expect(codec.decode(stored)).toEqual(value)
-    expect(codec.encodeLenient(value)).toBe(stored)
-    expect(() => codec.encode(value)).toThrow()
-  })
+    ["a refinement that throws", z.string().refine((on) => isOffered(on) || JSON.parse("")), text]
+  ])(
+    "a stored value stays readable after a refinement starts to reject it, but cannot be stored as a new value (%s)",
+    (_, schema, value) => {
+      const codec = codecOf(schema)
+      const stored = codec.encode(value)
+      offer()
+      expect(codec.decode(stored)).toEqual(value)
+      expect(codec.encodeLenient(value)).toBe(stored)
+      expect(() => codec.encode(value)).toThrow()
+    }
+  )
 
   it.each([
     ["a `stringFormat` with a pattern", z.stringFormat("sku", /^a+$/).refine(isOffered), "b"],
     ["the length in a `property`", zodDay.check(z.property("length", z.number().min(3).refine(Boolean))), "b"],
     ["the length of a `stringFormat`", z.stringFormat("day", isOffered).min(3), "b"]
-  ])("must still match %s, which is structure", (_, schema, value) => {
+  ])("a stored value must still match %s, because that check is structural", (_, schema, value) => {
     expect(() => codecOf(schema).decode(JSON.stringify(value))).toThrow()
   })
 
@@ -119,21 +125,21 @@ describe("a stored value", () => {
       v.pipe(v.string(), v.toDate(), v.minValue(otherDay)),
       type("string.date.iso.parse").to(type.Date.laterThan(otherDay))
     ].map((schema) => [schema])
-  )("stays readable if the bound of a date has moved: %#", (schema) => {
+  )("a stored date stays readable after the schema's minimum date has moved past it (case %#)", (schema) => {
     expect(codecOf(schema).decode(JSON.stringify(day))).toEqual(day)
   })
 
-  it.each(bookings)("still needs its structure: %s", (_, schema) => {
+  it.each(bookings)("a stored value that fails a structural check is still rejected (%s)", (_, schema) => {
     offer()
     expect(() => codecOf(schema).decode(JSON.stringify({ ...booking, seats: 0 }))).toThrow("seats")
   })
 
-  it("is read by the member of a union that a rule chooses", () => {
+  it("refinements still decide which member of a union decodes a stored value", () => {
     const schema = z.union([z.object({ on: zodDay }), z.object({ on: z.string(), why: z.string() })])
     expect(codecOf(schema).decode('{"on":"2000","why":"late"}')).toEqual({ on: "2000", why: "late" })
   })
 
-  it("is refused by an asynchronous transform of zod/mini, whose rejection is handled", () => {
+  it("an asynchronous zod/mini transform makes decoding throw, without causing an unhandled rejection", () => {
     const schema = mini.pipe(
       mini.string(),
       mini.transform(() => Promise.reject(new Error("down")))
@@ -141,13 +147,13 @@ describe("a stored value", () => {
     expect(() => codecOf(schema).decode('"a"')).toThrow("The schema is asynchronous")
   })
 
-  it("says what to do if Valibot hides a pipe that converts after its rule", () => {
+  it("the error suggests a fix if a wrapped Valibot pipe converts a value after a refinement that now fails", () => {
     const codec = codecOf(toStandardJsonSchema(v.pipe(valibotDay, v.toDate())))
     expect(() => codec.decode('"2000"')).toThrow("put the pipe into a `v.object`")
   })
 })
 
-describe.each(bookings)("with %s", (_, Booking) => {
+describe.each(bookings)("durable runs whose schemas have refinements and defaults (%s)", (_, Booking) => {
   const Trip = Workflow.define("Trip")
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .store({ kept: Booking }, { kept: { ...booking, on: otherDay } })
@@ -171,58 +177,65 @@ describe.each(bookings)("with %s", (_, Booking) => {
     })
   const later = Effect.andThen(withdraw, TestClock.adjust("2 hours"))
 
-  it.effect("a run reads and hands on its input, store and signal", () =>
-    Effect.gen(function* () {
-      const id = yield* Durable.start(Trip, booking)
-      yield* TestClock.adjust("1 minute")
-      offer(otherDay)
-      yield* Durable.signal(Trip, id, { signal: "Change", payload: { ...booking, on: otherDay } })
-      yield* later
-      expect(yield* Durable.get(Trip, id)).toMatchObject({
-        status: "done",
-        input: booking,
-        payload: { on: otherDay },
-        store: { kept: { on: day, seats: 3 } }
-      })
-    }).pipe(Effect.provide(Durable.layer(trip())), inJournal)
+  it.effect(
+    "a run can still read and pass on its input, store and signal after a refinement starts to reject them",
+    () =>
+      Effect.gen(function* () {
+        const id = yield* Durable.start(Trip, booking)
+        yield* TestClock.adjust("1 minute")
+        offer(otherDay)
+        yield* Durable.signal(Trip, id, { signal: "Change", payload: { ...booking, on: otherDay } })
+        yield* later
+        expect(yield* Durable.get(Trip, id)).toMatchObject({
+          status: "done",
+          input: booking,
+          payload: { on: otherDay },
+          store: { kept: { on: day, seats: 3 } }
+        })
+      }).pipe(Effect.provide(Durable.layer(trip())), inJournal)
   )
 
-  it.effect("a step is undone, and a new value is still refused", () => {
-    const refunds: Array<Date> = []
-    return Effect.gen(function* () {
-      for (const ref of ["fail", "move"]) yield* Durable.start(Trip, { ...booking, ref }, { id: ref })
-      yield* TestClock.adjust("1 minute")
-      yield* later
-      expect(yield* Durable.get(Trip, "fail")).toMatchObject({
-        status: "failed",
-        reason: expect.stringContaining("full")
-      })
-      expect((yield* Durable.get(Trip, "move")).reason).toContain("is not offered")
-      expect(refunds).toEqual([day, day])
-      yield* Durable.retry(Trip, "fail")
-      yield* Durable.fork(Trip, "fail", { from: 0, id: "fork" })
-      yield* later
-      expect(refunds).toEqual([day, day, day, day])
-    }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
-  })
-
-  it.effect("a repeated start or signal is found, and a new one is refused", () =>
-    Effect.gen(function* () {
-      const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
-      yield* Durable.start(Trip, booking, { id: "a" })
-      yield* change("first")
-      yield* withdraw
-      expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
-      yield* change("first")
-      expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
-      for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
-        expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
-          "is not offered"
-        )
-    }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
+  it.effect(
+    "a value that a refinement now rejects can still be compensated, retried and forked, but a new invalid value fails the run",
+    () => {
+      const refunds: Array<Date> = []
+      return Effect.gen(function* () {
+        for (const ref of ["fail", "move"]) yield* Durable.start(Trip, { ...booking, ref }, { id: ref })
+        yield* TestClock.adjust("1 minute")
+        yield* later
+        expect(yield* Durable.get(Trip, "fail")).toMatchObject({
+          status: "failed",
+          reason: expect.stringContaining("full")
+        })
+        expect((yield* Durable.get(Trip, "move")).reason).toContain("is not offered")
+        expect(refunds).toEqual([day, day])
+        yield* Durable.retry(Trip, "fail")
+        yield* Durable.fork(Trip, "fail", { from: 0, id: "fork" })
+        yield* later
+        expect(refunds).toEqual([day, day, day, day])
+      }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
+    }
   )
 
-  it.effect("a computed default does not make another start", () =>
+  it.effect(
+    "a duplicate start or signal is still recognized after a refinement starts to reject its payload, but a new one is rejected",
+    () =>
+      Effect.gen(function* () {
+        const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
+        yield* Durable.start(Trip, booking, { id: "a" })
+        yield* change("first")
+        yield* withdraw
+        expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
+        yield* change("first")
+        expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
+        for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
+          expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
+            "is not offered"
+          )
+      }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
+  )
+
+  it.effect("two starts with the same id count as duplicates even if a computed default in their input differs", () =>
     Effect.gen(function* () {
       const start = (id: string, more: object) =>
         Effect.flatMap(Trip.decodeInput({ on: day.toISOString(), ...more }), (input) =>
@@ -237,11 +250,11 @@ describe.each(bookings)("with %s", (_, Booking) => {
   )
 })
 
-describe("a value whose rule has lapsed", () => {
+describe("a value that a refinement used to accept but now rejects", () => {
   const Booking = bookings[1]![1]
   const Day = z.string().refine(isOffered)
 
-  it.effect("goes to a child, comes back from it, and is the value of a stored branch", () => {
+  it.effect("the value can still be a journaled branch result, a child workflow's input and the child's result", () => {
     const Child = Workflow.define("Child").state("Wait", Booking, ["Back"]).exit("Back", Booking).start("Wait")
     const Parent = Workflow.define("Parent")
       .state("Plan", Booking, ["Each"])
@@ -273,8 +286,8 @@ describe("a value whose rule has lapsed", () => {
   })
 
   it.effect.each([
-    ["passes a migration", Day, "done"],
-    ["is blocked by the first rule of a new version", z.string(), "blocked"]
+    ["the run is migrated if the old version had the same refinement", Day, "done"],
+    ["the run is blocked if the new version introduces the refinement", z.string(), "blocked"]
   ] as const)("%s", ([, before, status]) => {
     const [old, now] = [z.object({ on: before }), z.object({ on: Day })]
     const Old = Workflow.define("W").state("A", old, ["B"]).exit("B", old).start("A")
@@ -289,7 +302,7 @@ describe("a value whose rule has lapsed", () => {
     }).pipe(inJournal)
   })
 
-  it.live("is taken as a signal by the next process", () => {
+  it.live("a signal that was valid when it was sent is still handled by a worker that starts later", () => {
     const W = Workflow.define("W").signal("Go", Day).state("A", Day, ["B"]).exit("B", Day).start("A")
     const layer = Durable.layer(W.implement({ A: W.wait("A", { Go: ({ signal, to }) => to.B(signal) }) }))
     const payload = otherDay.toISOString()
@@ -304,7 +317,7 @@ describe("a value whose rule has lapsed", () => {
     }).pipe(inSqlite)
   })
 
-  it.effect("is set aside as a signal whose sender has no rule", () => {
+  it.effect("a signal is set aside if its sender's schema lacked the refinement that rejects it", () => {
     const hearing = (on: z.ZodType<string, string>) =>
       Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
     const [Sender, W] = [hearing(z.string()), hearing(Day)]
@@ -317,28 +330,35 @@ describe("a value whose rule has lapsed", () => {
   })
 })
 
-it.effect("asks a lapsed rule a few times for each item that hands its value on", () => {
-  let asked = 0
-  const Line = Schema.Struct({
-    id: Schema.Int,
-    on: Schema.Date.check(Schema.makeFilter((on) => ++asked > 0 && isOffered(on)))
-  })
-  const Lines = Schema.Array(Line)
-  const W = Workflow.define("W").state("Wait", Lines, ["Pay"]).state("Pay", Lines, ["Done"]).exit("Done").start("Wait")
-  const workflow = W.implement({
-    Wait: ({ payload, to }) => Effect.as(withdraw, to.Pay(payload)),
-    Pay: W.forEach(
-      "Pay",
-      ({ payload }) => payload,
-      ({ item }) => Effect.succeed(item),
-      { concurrency: 4 }
-    )
-      .journal(Line)
-      .join(Join.all, ({ to }) => to.Done())
-  })
-  const lines = Array.from({ length: 100 }, (_, id) => ({ id, on: day }))
-  return Effect.gen(function* () {
-    expect(yield* W.run(lines, { id: "a" })).toMatchObject({ _tag: "Done" })
-    expect(asked).toBeLessThan(50 * lines.length)
-  }).pipe(Effect.provide(Durable.layer(workflow)), inJournal)
-})
+it.effect(
+  "a refinement that now fails is evaluated fewer than 50 times per `forEach` item that passes its value on",
+  () => {
+    let asked = 0
+    const Line = Schema.Struct({
+      id: Schema.Int,
+      on: Schema.Date.check(Schema.makeFilter((on) => ++asked > 0 && isOffered(on)))
+    })
+    const Lines = Schema.Array(Line)
+    const W = Workflow.define("W")
+      .state("Wait", Lines, ["Pay"])
+      .state("Pay", Lines, ["Done"])
+      .exit("Done")
+      .start("Wait")
+    const workflow = W.implement({
+      Wait: ({ payload, to }) => Effect.as(withdraw, to.Pay(payload)),
+      Pay: W.forEach(
+        "Pay",
+        ({ payload }) => payload,
+        ({ item }) => Effect.succeed(item),
+        { concurrency: 4 }
+      )
+        .journal(Line)
+        .join(Join.all, ({ to }) => to.Done())
+    })
+    const lines = Array.from({ length: 100 }, (_, id) => ({ id, on: day }))
+    return Effect.gen(function* () {
+      expect(yield* W.run(lines, { id: "a" })).toMatchObject({ _tag: "Done" })
+      expect(asked).toBeLessThan(50 * lines.length)
+    }).pipe(Effect.provide(Durable.layer(workflow)), inJournal)
+  }
+)

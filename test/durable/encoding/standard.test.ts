@@ -1,4 +1,7 @@
-/** Values of Standard Schemas in a journal: a run has the same value after a restart, or the write is refused. */
+/**
+ * Tests storing values of Standard Schemas (Zod, Valibot, ArkType). Either a run reads the same value after a restart,
+ * or the write is rejected.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { type } from "arktype"
 import { Effect, Layer } from "effect"
@@ -28,7 +31,7 @@ const renamed = ({ first_name }: { first_name?: string | undefined }) => (first_
 
 type Row = readonly [name: string, schema: StandardSchema, value: unknown]
 
-describe("a stored value", () => {
+describe("storing a value with a Standard Schema", () => {
   it.each<Row>([
     ["a Date of Zod", z.object({ at: z.coerce.date() }), { at }],
     ["a Date of Valibot", v.pipe(v.string(), v.toDate()), at],
@@ -43,7 +46,7 @@ describe("a stored value", () => {
     ["an undefined property", z.object({ a: z.string().optional() }), { a: undefined }],
     ["a value in place of a default", type({ n: "number = 1" }), { n: 2 }],
     ["undeclared properties that the schema keeps", type({ a: "string" }), { a: "a", b: 1 }]
-  ])("is read as it was: %s", (_, schema, value) => {
+  ])("the value is read back unchanged (%s)", (_, schema, value) => {
     const { decode, encode } = codecOf(schema)
     expect(decode(encode(value))).toEqual(value)
   })
@@ -52,7 +55,7 @@ describe("a stored value", () => {
     ["a transform of Zod", z.number().transform((n) => n * 100), 5],
     ["a transform of Valibot", v.pipe(v.number(), v.transform(Math.round)), 1.5],
     ["a transform of ArkType", type("string.trim"), " a "],
-    ["a trimmed text", z.string().trim(), " a "],
+    ["a string that the schema trims", z.string().trim(), " a "],
     ["a codec that loses items", lossy, new Set(["a"])],
     ["a Date in any value", z.object({ a: z.unknown() }), { a: at }],
     ["a Map in any value", v.unknown(), new Map([[1, 2]])],
@@ -60,10 +63,10 @@ describe("a stored value", () => {
     ["NaN", type("unknown"), Number.NaN],
     ["Infinity", v.nullable(v.number()), Number.POSITIVE_INFINITY],
     ["a fallback", z.number().catch(0), Number.NaN],
-    ["undefined beside null", z.string().nullish(), undefined],
+    ["undefined where null is also allowed", z.string().nullish(), undefined],
     ["undefined in a list", v.array(v.nullish(v.string())), [undefined]],
     ["a missing value with a default", z.object({ a: z.string().default("x").optional() }), {}]
-  ])("is refused if it would change: %s", (_, schema, value) => {
+  ])("encoding throws if the value would be read back differently (%s)", (_, schema, value) => {
     expect(() => codecOf(schema).encode(value)).toThrow("would read the stored value as another one")
   })
 
@@ -71,11 +74,14 @@ describe("a stored value", () => {
     ["Zod", z.object({ first_name: z.string().optional() }).transform(renamed), { firstName: "Ada" }],
     ["Valibot", v.pipe(v.object({ first_name: v.optional(v.string()) }), v.transform(renamed)), { firstName: "Ada" }],
     ["ArkType", type({ "+": "delete", "first_name?": "string" }).pipe(renamed), { firstName: "Ada" }]
-  ])("is refused if it would lose a property: %s", (_, schema, value) => {
-    expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*firstName/)
-  })
+  ])(
+    "encoding throws, naming the property, if a transform would drop that property on reading (%s)",
+    (_, schema, value) => {
+      expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*firstName/)
+    }
+  )
 
-  it("lacks the properties that are not in the output type of Zod", () => {
+  it("properties that a Zod schema does not declare are not stored", () => {
     expect(codecOf(z.object({ a: z.string() })).encode({ a: "a", b: 1 })).toBe('{"a":"a"}')
   })
 
@@ -94,7 +100,7 @@ describe("a stored value", () => {
       z.codec(z.int(), long.partial({ cents: true }), { decode: (id) => ({ id }), encode: ({ id }) => id }),
       paid
     ]
-  ])("is refused if it would lose a property of the output type of Zod: %s", (_, schema, value) => {
+  ])("encoding throws if a property that belongs to the Zod output type would be lost (%s)", (_, schema, value) => {
     expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
   })
 
@@ -109,8 +115,8 @@ describe("a stored value", () => {
     ["within a list", z.array(short.nullable()), [paid]],
     ["within a record", z.record(z.string(), short), { a: paid }],
     ["an intersection", short.and(long), { ...paid, extra: 1 }],
-    ["within itself", tree, { leaf: { id: 1 }, children: [{ leaf: { id: 1, extra: 1 }, children: [] }] }]
-  ])("lacks a property that is not in its type: %s", (_, schema, value) => {
+    ["within a recursive schema", tree, { leaf: { id: 1 }, children: [{ leaf: { id: 1, extra: 1 }, children: [] }] }]
+  ])("an undeclared property is dropped, exactly as Zod's `parse` drops it (%s)", (_, schema, value) => {
     expect(JSON.parse(codecOf(schema).encode(value))).toEqual((schema as z.ZodType).parse(value))
   })
 
@@ -121,7 +127,7 @@ describe("a stored value", () => {
     ["it has a default for this missing value", z.string().default("x"), undefined],
     ["JSON has no NaN", z.unknown(), Number.NaN],
     ["declare a type that it reads from JSON", z.unknown(), at]
-  ])("is refused with the cause: %s", (cause, schema, value) => {
+  ])("the error for an unstorable value explains the cause: %s", (cause, schema, value) => {
     expect(() => codecOf(schema).encode(value)).toThrow(cause)
   })
 
@@ -129,11 +135,11 @@ describe("a stored value", () => {
   const refined = z3.string().refine(down)
   const throwing = z3.string().refine((text) => JSON.parse(text))
 
-  it("is refused by an async `preprocess` of Zod 3", () => {
+  it("decoding throws if a Zod 3 schema has an asynchronous `preprocess`", () => {
     expect(() => codecOf(z3.preprocess(down, z3.string())).decodeStrict('"a"')).toThrow("received promise")
   })
 
-  it("is checked by Zod 3 as before, after another value has met a Promise", () => {
+  it("a Zod 3 schema still validates correctly after its refinement returned a Promise for an earlier value", () => {
     const { decodeStrict: admit } = codecOf(
       z3.object({ a: z3.string().refine((a) => (a === "ask" ? down() : a === "ok"), "not ok") })
     )
@@ -142,7 +148,7 @@ describe("a stored value", () => {
     expect(admit('{"a":"ok"}')).toEqual({ a: "ok" })
   })
 
-  it("is checked by a recursive schema of Zod 3 itself, not by copies, if that has no effects", () => {
+  it("a recursive Zod 3 schema without refinements or transforms is used directly rather than copied", () => {
     const tree: z3.ZodTypeAny = z3.lazy(() => z3.object({ children: tree.array() }))
     const { decodeStrict: admit } = codecOf(tree)
     const parse = vi.spyOn(tree, "_parse")
@@ -150,7 +156,7 @@ describe("a stored value", () => {
     expect(parse).toHaveBeenCalled()
   })
 
-  it("is checked by the `validate` of a wrapper around Zod 3", () => {
+  it("a wrapper around a Zod 3 schema is validated with the wrapper's own `validate`", () => {
     const wrapper = { ...refined, "~standard": z3.string()["~standard"] }
     expect(codecOf(wrapper).decodeStrict('"a"')).toBe("a")
   })
@@ -172,21 +178,24 @@ describe("a stored value", () => {
     ["`custom` of Zod 3", z3.string().pipe(z3.custom(down)), "a"],
     ["two throws in Zod 3", z3.object({ a: throwing, b: throwing }), { a: "a", b: "b" }],
     ["a throw", type("string").narrow((text) => JSON.parse(text)), "a"]
-  ])("is refused by a schema that does not answer at once: %s", (_, schema, value) => {
-    const { decodeStrict: admit, encode } = codecOf(schema)
-    expect(() => encode(value)).toThrow("The schema is asynchronous, or has thrown: do such checks in a state")
-    expect(() => admit(JSON.stringify(value))).toThrow("The schema is asynchronous")
-  })
+  ])(
+    "a schema that is asynchronous or throws causes a clear error, and no unhandled rejection (%s)",
+    (_, schema, value) => {
+      const { decodeStrict: admit, encode } = codecOf(schema)
+      expect(() => encode(value)).toThrow("The schema is asynchronous, or has thrown: do such checks in a state")
+      expect(() => admit(JSON.stringify(value))).toThrow("The schema is asynchronous")
+    }
+  )
 })
 
-describe("a run in memory", () => {
-  it.effect("gets its input through a one-way transform", () =>
+describe("Standard Schemas in an in-memory workflow", () => {
+  it.effect("`decodeInput` applies a one-way transform to the input", () =>
     Effect.gen(function* () {
       expect(yield* definitionOf(z.string().transform((text) => text.length)).decodeInput("abc")).toBe(3)
     })
   )
 
-  it.effect("checks its payloads with the option `check`", () =>
+  it.effect("with `check: true`, a payload that does not match its schema causes an `InvalidPayload` defect", () =>
     Effect.gen(function* () {
       const W = Workflow.define("W")
         .state("A", z.int(), ["B"])
@@ -202,15 +211,15 @@ describe("a run in memory", () => {
   )
 })
 
-describe("the fingerprint", () => {
+describe("the fingerprint of a definition that uses Zod schemas", () => {
   const of = (schema: StandardSchema) => fingerprint(definitionOf(schema).graph).places.A
 
-  it("has no computed default", () => {
+  it("a computed default does not affect the fingerprint", () => {
     const make = (id: string) => z.object({ id: z.string().default(() => id) })
     expect(of(make("1"))).toEqual(of(make("2")))
   })
 
-  it("shows a change within a schema that has an id and contains itself", () => {
+  it("changing a field of a recursive schema changes the fingerprint, but changing the schema's id does not", () => {
     const tree = (leaf: z.ZodType, id: string) => {
       const node: z.ZodType = z.object({ leaf, children: z.array(z.lazy(() => node)) }).meta({ id })
       return z.object({ node })
@@ -252,7 +261,7 @@ const order = Order.implement({
 it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("a durable run has its values after a restart: %s", ([, kind]) =>
+] as const)("a durable run keeps its Dates, bigints and codec values across a restart (journal: %s)", ([, kind]) =>
   Effect.gen(function* () {
     const layer = Durable.layer(order, { tags: ({ input }) => ({ shop: input.shop }) })
     const process = Effect.provide(Layer.provide(layer, Layer.effect(Journal, yield* kind)), { local: true })

@@ -1,4 +1,7 @@
-/** One table of values for the schemas of all libraries: a run has each of them whole after a restart, or it is refused with its path. */
+/**
+ * Runs one table of values against every schema library. Each value either survives a restart intact, or is rejected
+ * with the path of the problem.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { type } from "arktype"
@@ -41,7 +44,7 @@ class Price extends Money {
   }
 }
 
-/** A model as Sequelize and Mongoose make it. */
+/** Imitates a Sequelize or Mongoose model. */
 class Model<Columns extends { readonly id: number; readonly name: string; readonly at?: Date }> {
   readonly options = { model: this }
   readonly dataValues: Columns
@@ -84,7 +87,7 @@ circle.next = { back: circle }
 const isMoney = (value: unknown): value is Money => value instanceof Money
 const hasCurrency = (value: unknown): value is Money => typeof value === "object" && "currency" in Object(value)
 
-/** Schemas of one library. Each is the property `value` of an object. */
+/** The schemas of one library. Each one is tested as the property `value` of an object. */
 type Kinds = Readonly<
   Record<"row" | "rows" | "transformed" | "unknown" | "record" | "custom" | "instance" | "union" | "nullish", unknown>
 >
@@ -138,7 +141,7 @@ const effect: Kinds = {
 }
 
 const library = <S>(name: string, object: (value: S) => unknown, kinds: Kinds) =>
-  // Each library gets its own schemas. The builder takes them all.
+  // The casts are sound because each library is given its own schemas, and the builder accepts all of them.
   [name, (kind: keyof Kinds) => object(kinds[kind] as S) as StandardSchema] as const
 
 const libraries = [
@@ -233,7 +236,7 @@ const refused: ReadonlyArray<readonly [name: string, kind: keyof Kinds, value: u
   ["undefined beside null", "nullish", [undefined], ""]
 ]
 
-/** Cases that a library stores in the form of JSON, with the value that it reads. */
+/** Cases that a library converts to JSON instead of rejecting, with the value that is read back. */
 const asJson: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   Effect: { "undefined beside null": [null] },
   "Effect with Any": { "undefined beside null": [null], "a Date": { at: at.toJSON() } }
@@ -244,76 +247,87 @@ const together = { concurrency: 8 }
 describe.each([
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("in %s", (_, kind) => {
-  it.live.each(libraries)("a run has a value of %s whole, or fails with its path", ([library, schemaOf]) =>
-    Effect.gen(function* () {
-      const cases = [...accepted, ...refused]
-      const exits = Object.fromEntries(cases.map(([, kind]) => [kind, { payload: schemaOf(kind) }]))
-      const to = Object.fromEntries(cases.map(([, kind]) => [kind, true]))
-      // The names of the exits are computed, so the compiler knows one that stands for all.
-      const W = Workflow.define("W")
-        .places({ Load: { payload: Schema.Int, to }, ...exits } as unknown as {
-          Load: { payload: Schema.Int; to: { row: true } }
-          row: { payload: Schema.Unknown }
+] as const)("values across a restart (journal: %s)", (_, kind) => {
+  it.live.each(libraries)(
+    "each value either survives intact or fails the run with `PayloadNotStorable` and its path (%s)",
+    ([library, schemaOf]) =>
+      Effect.gen(function* () {
+        const cases = [...accepted, ...refused]
+        const exits = Object.fromEntries(cases.map(([, kind]) => [kind, { payload: schemaOf(kind) }]))
+        const to = Object.fromEntries(cases.map(([, kind]) => [kind, true]))
+        // The names of the exits are computed, so the cast lets one exit stand for all of them.
+        const W = Workflow.define("W")
+          .places({ Load: { payload: Schema.Int, to }, ...exits } as unknown as {
+            Load: { payload: Schema.Int; to: { row: true } }
+            row: { payload: Schema.Unknown }
+          })
+          .start("Load")
+        const w = W.implement({
+          Load: ({ payload, to }) => to[cases[payload]![1] as "row"]({ value: cases[payload]![2] })
         })
-        .start("Load")
-      const w = W.implement({
-        Load: ({ payload, to }) => to[cases[payload]![1] as "row"]({ value: cases[payload]![2] })
-      })
-      const layer = Layer.provide(Durable.layer(w), Layer.effect(Journal, yield* kind))
-      const ends = Effect.forEach(cases, ([name]) => Effect.catchCause(Durable.wait(W, name), Effect.succeed), together)
-      const starts = Effect.forEach(cases, ([id], index) => Durable.start(W, index, { id }), together)
-      yield* Effect.provide(Effect.andThen(starts, ends), layer, { local: true })
-      const ended = yield* Effect.provide(ends, layer, { local: true })
-      for (const [index, [name, _tag, , value]] of accepted.entries())
-        expect.soft(ended[index], name).toEqual({ _tag, payload: { value } })
-      for (const [index, [name, _tag, , path]] of refused.entries()) {
-        const value = asJson[library]?.[name]
-        if (value !== undefined) {
-          expect.soft(ended[accepted.length + index], name).toEqual({ _tag, payload: { value } })
-          continue
+        const layer = Layer.provide(Durable.layer(w), Layer.effect(Journal, yield* kind))
+        const ends = Effect.forEach(
+          cases,
+          ([name]) => Effect.catchCause(Durable.wait(W, name), Effect.succeed),
+          together
+        )
+        const starts = Effect.forEach(cases, ([id], index) => Durable.start(W, index, { id }), together)
+        yield* Effect.provide(Effect.andThen(starts, ends), layer, { local: true })
+        const ended = yield* Effect.provide(ends, layer, { local: true })
+        for (const [index, [name, _tag, , value]] of accepted.entries())
+          expect.soft(ended[index], name).toEqual({ _tag, payload: { value } })
+        for (const [index, [name, _tag, , path]] of refused.entries()) {
+          const value = asJson[library]?.[name]
+          if (value !== undefined) {
+            expect.soft(ended[accepted.length + index], name).toEqual({ _tag, payload: { value } })
+            continue
+          }
+          const text = String(ended[accepted.length + index])
+          expect.soft(text, name).toContain("PayloadNotStorable")
+          expect.soft(text, name).toContain(`["value"]${path}`)
         }
-        const text = String(ended[accepted.length + index])
-        expect.soft(text, name).toContain("PayloadNotStorable")
-        expect.soft(text, name).toContain(`["value"]${path}`)
-      }
-    })
+      })
   )
 })
 
-describe.each(["input", "signal", "reply", "branch", "store"])("as %s", (where) => {
-  it.live.each<unknown>([z.unknown(), Schema.Any])("private fields are refused with their path: %#", (given) => {
-    // Both schemas take any value.
-    const schema = given as Schema.Unknown
-    const valueAt = (here: string) => ({ total: here === where ? new Money(500) : 500 })
-    const W = Workflow.define("W")
-      .store({ kept: schema })
-      .signal("Go", schema, { reply: schema })
-      .state("Wait", schema, ["Split"])
-      .state("Split", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Wait")
-    const w = W.implement({
-      Wait: W.wait("Wait", { Go: ({ to }) => to.Split().reply(valueAt("reply")) }),
-      Split: W.split("Split", { one: ({ store }) => Effect.as(store.set("kept", valueAt("store")), valueAt("branch")) })
-        .journal({ one: schema })
-        .join(Join.all, ({ to }) => to.Done())
-    })
-    return Effect.gen(function* () {
-      const id = yield* Durable.start(W, valueAt("input"))
-      yield* Effect.catchTag(
-        Durable.signal(W, id, { signal: "Go", payload: valueAt("signal") }),
-        "NotWaiting",
-        () => Effect.void
+describe.each(["input", "signal", "reply", "branch", "store"])("an unstorable value in a run's %s", (where) => {
+  it.live.each<unknown>([z.unknown(), Schema.Any])(
+    "an object with private fields is rejected, and the error names its class and path (case %#)",
+    (given) => {
+      // The cast is sound because both schemas accept any value.
+      const schema = given as Schema.Unknown
+      const valueAt = (here: string) => ({ total: here === where ? new Money(500) : 500 })
+      const W = Workflow.define("W")
+        .store({ kept: schema })
+        .signal("Go", schema, { reply: schema })
+        .state("Wait", schema, ["Split"])
+        .state("Split", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Wait")
+      const w = W.implement({
+        Wait: W.wait("Wait", { Go: ({ to }) => to.Split().reply(valueAt("reply")) }),
+        Split: W.split("Split", {
+          one: ({ store }) => Effect.as(store.set("kept", valueAt("store")), valueAt("branch"))
+        })
+          .journal({ one: schema })
+          .join(Join.all, ({ to }) => to.Done())
+      })
+      return Effect.gen(function* () {
+        const id = yield* Durable.start(W, valueAt("input"))
+        yield* Effect.catchTag(
+          Durable.signal(W, id, { signal: "Go", payload: valueAt("signal") }),
+          "NotWaiting",
+          () => Effect.void
+        )
+        return yield* Durable.wait(W, id)
+      }).pipe(
+        Effect.timeout("20 seconds"),
+        Effect.exit,
+        Effect.map((exit) => expect(String(exit)).toMatch(/the class Money[\s\S]*\["total"\]/)),
+        Effect.provide(Layer.provide(Durable.layer(w), MemoryJournal.layer))
       )
-      return yield* Durable.wait(W, id)
-    }).pipe(
-      Effect.timeout("20 seconds"),
-      Effect.exit,
-      Effect.map((exit) => expect(String(exit)).toMatch(/the class Money[\s\S]*\["total"\]/)),
-      Effect.provide(Layer.provide(Durable.layer(w), MemoryJournal.layer))
-    )
-  })
+    }
+  )
 })
 
 const codecOf = (schema: StandardSchema | Schema.Top) =>
@@ -341,7 +355,7 @@ class Stopwatch {
   }
 }
 
-describe("a stored value", () => {
+describe("encoding a value for the journal", () => {
   const money = (cents: (money: Money) => number) =>
     z.codec(z.int(), z.instanceof(Price), { decode: (cents) => new Price(cents), encode: cents })
   const Tree: Schema.Codec<unknown> = Schema.Union([Schema.Array(Schema.suspend(() => Tree)), Long, Short])
@@ -354,17 +368,17 @@ describe("a stored value", () => {
       new Stopwatch(1)
     ],
     [
-      "undefined in an optional property beside null",
+      "undefined in an optional property that also allows null",
       Schema.Struct({ a: Schema.optional(Schema.NullOr(Short)) }),
       { a: undefined }
     ],
-    ["null in such a property", Schema.Struct({ a: Schema.optional(Schema.NullOr(Short)) }), { a: null }],
+    ["null in an optional property", Schema.Struct({ a: Schema.optional(Schema.NullOr(Short)) }), { a: null }],
     ["undefined in an optional Any", Schema.Struct({ a: Schema.optional(Schema.Any) }), { a: undefined }],
     ["NaN as a number of Effect", Schema.Number, Number.NaN],
     ["a union in which the longer member is first", Tree, [[{ id: 1, cents: 2 }], { id: 1 }]],
-    ["a text beside a literal", Schema.Union([Schema.Literal("a"), Schema.String]), "a"],
+    ["a union of a literal and a string", Schema.Union([Schema.Literal("a"), Schema.String]), "a"],
     ["a class of Effect", Schema.Option(Note), Option.some(new Note({ about: [1] }))]
-  ])("is read as it was: %s", (_, schema, value) => {
+  ])("the value is read back unchanged (%s)", (_, schema, value) => {
     const { decode, encode } = codecOf(schema)
     expect(decode(encode(value))).toEqual(value)
   })
@@ -379,13 +393,18 @@ describe("a stored value", () => {
       "more"
     ],
     ["a strict object of ArkType", type({ "+": "reject", id: "number" }), { id: 1, more: 1 }, "more"],
-    ["a class beside a Date", v.object({ at: valibotDate, sum: v.unknown() }), { at, sum: new Money(1) }, '["sum"]'],
+    [
+      "a class instance next to a Date",
+      v.object({ at: valibotDate, sum: v.unknown() }),
+      { at, sum: new Money(1) },
+      '["sum"]'
+    ],
     ["a class as any object of ArkType", type("object"), new Money(1), "the class Money"],
-    ["a Date beside a text", Schema.Union([Schema.String, Schema.Date]), at, "an earlier member"],
-    ["digits beside a bigint", Schema.Union([Schema.String, Schema.BigInt]), "12", "an earlier member"],
+    ["a Date in a union with string", Schema.Union([Schema.String, Schema.Date]), at, "an earlier member"],
+    ["digits in a union with bigint", Schema.Union([Schema.String, Schema.BigInt]), "12", "an earlier member"],
     ["classes without tags", Schema.Union([Cat, Dog]), new Dog({ name: "Rex" }), "an earlier member"],
     [
-      "None beside null",
+      "None in a union with null",
       Schema.Union([Schema.Null, Schema.OptionFromNullOr(Short)]),
       Option.none(),
       "an earlier member"
@@ -396,7 +415,7 @@ describe("a stored value", () => {
     ["a Date in a struct without fields", Schema.Struct({}), { at }, '["at"]'],
     ["NaN in Any of a class", Schema.Option(Note), Option.some(new Note({ about: Number.NaN })), '["about"]'],
     ["undefined in a required Any", Schema.Struct({ a: Schema.Any }), { a: undefined }, '["a"]']
-  ])("is refused: %s", (_, schema, value, problem) => {
+  ])("encoding throws an error that identifies the problem (%s)", (_, schema, value, problem) => {
     expect(() => codecOf(schema).encode(value)).toThrow(problem)
   })
 
@@ -413,7 +432,7 @@ describe("a stored value", () => {
     Schema.fromJsonString(Schema.StructWithRest(Short, [Counts])),
     Schema.ReadonlyMap(Schema.String, Schema.OptionFromNullOr(Counts)),
     Schema.Record(Schema.FiniteFromString, Schema.Result(Schema.NullOr(Schema.Date), Schema.Duration))
-  ])("is written as Effect writes it, if nothing is lost: %#", (schema) =>
+  ])("a value that loses nothing is encoded to the same JSON as Effect's own codec produces (case %#)", (schema) =>
     Effect.map(Arbitrary.sampleEffect(Arbitrary.schema(schema), { count: 40, seed: 1 }), (values) => {
       const plain = Schema.encodeSync(Schema.toCodecJson(schema))
       expect(values.map((value) => codecOf(schema).encode(value))).toEqual(
@@ -422,7 +441,10 @@ describe("a stored value", () => {
     })
   )
 
-  it.each(libraries.slice(0, 5))("has no undeclared column in the journal: %s", (_, schemaOf) => {
-    expect(codecOf(schemaOf("row")).encode({ value: { ...row, password: "secret" } })).not.toContain("secret")
-  })
+  it.each(libraries.slice(0, 5))(
+    "a property that the schema does not declare, such as a password, is not stored (%s)",
+    (_, schemaOf) => {
+      expect(codecOf(schemaOf("row")).encode({ value: { ...row, password: "secret" } })).not.toContain("secret")
+    }
+  )
 })

@@ -1,4 +1,7 @@
-/** Parts of a workflow that a journal could not store, and schemas for the values of branches. */
+/**
+ * `storageProblems` reports everything in a workflow that a journal could not store, including branch results without a
+ * schema.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -20,8 +23,8 @@ const bags = Trip.forEach(
   ({ item }) => item.length
 ).compensate(() => Effect.void)
 
-describe("a workflow that is to be durable", () => {
-  it("has a schema for all that a run stores", () => {
+describe("checking that a workflow can be stored", () => {
+  it("`storageProblems` reports each payload, signal, store key and failure that lacks a schema", () => {
     class Upload extends Workflow.define("Upload")
       .store({ seen: Workflow.type<Date>(), count: Schema.Number }, { seen: new Date(0) })
       .signal("More", Workflow.type<Blob>())
@@ -37,7 +40,7 @@ describe("a workflow that is to be durable", () => {
     ])
   })
 
-  it("keeps the values of the branches that it compensates", () => {
+  it("`storageProblems` reports branches and items that have a compensation but are not journaled", () => {
     const forgetful = Trip.implement({
       Book: rooms.journal({ hotel: Schema.String }).join(Join.all, ({ results, to }) => to.Pack([results.hotel])),
       Pack: bags.join(Join.all, ({ to }) => to.Done(1))
@@ -48,11 +51,11 @@ describe("a workflow that is to be durable", () => {
     ])
   })
 
-  it("has a schema for all that it keeps", () => {
-    // As a program without types may say it.
-    const notes = { hotel: "a text", flight: undefined } as never
+  it("`storageProblems` reports a `.journal` argument that is not a schema", () => {
+    // The cast imitates untyped JavaScript.
+    const notSchemas = { hotel: "a text", flight: undefined } as never
     const untyped = Trip.implement({
-      Book: rooms.journal(notes).join(Join.all, ({ to }) => to.Pack([])),
+      Book: rooms.journal(notSchemas).join(Join.all, ({ to }) => to.Pack([])),
       Pack: bags.journal("a number" as never).join(Join.all, ({ to }) => to.Done(1))
     })
     expect(storageProblems(untyped.graph)).toEqual([
@@ -62,7 +65,7 @@ describe("a workflow that is to be durable", () => {
     ])
   })
 
-  it.effect("runs in memory as if nothing was kept", () =>
+  it.effect("a workflow that uses `.journal` also runs in memory", () =>
     Effect.gen(function* () {
       const trip = Trip.implement({
         Book: rooms

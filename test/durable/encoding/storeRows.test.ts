@@ -1,4 +1,7 @@
-/** A row of the store is one object for an attempt, and a change to it stays with the function that has made it. */
+/**
+ * An object in the store (a "row") keeps its identity within an attempt. Mutating it in place affects only the function
+ * that mutates it.
+ */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { Join, Workflow } from "sluice"
@@ -15,7 +18,7 @@ const Plain = Schema.Struct({ to: Schema.String })
 const Zod = z.object({ to: z.string() })
 class Payout extends Schema.Class<Payout>("Payout")({ to: Schema.String }) {}
 
-/** Way to keep rows under one key. */
+/** One way to hold rows under a single store key. */
 interface Form {
   readonly schema: unknown
   of(rows: Array<Row>): unknown
@@ -57,7 +60,7 @@ const payrollOf = (form: Form, isDurable: boolean) => {
   class Payroll extends Workflow.define("Payroll")
     .failure(Schema.String)
     .signal("Go", Schema.Void)
-    // Only the form looks into the value.
+    // The cast is sound because only `form` inspects the value.
     .store({ due: form.schema as typeof Schema.Unknown }, { due })
     .state("Pay", Schema.Void, ["Report"])
     .state("Report", Schema.Void, ["Left"])
@@ -82,25 +85,28 @@ const payrollOf = (form: Form, isDurable: boolean) => {
   return { Payroll, Report, leaves, names, without }
 }
 
-describe.each(Object.entries(forms))("a row of %s", (_, form) => {
+describe.each(Object.entries(forms))("objects stored in %s", (_, form) => {
   const { rows } = form
 
-  describe.each(["memory", "a journal"])("in %s", (where) => {
+  describe.each(["memory", "a journal"])("object identity (run in %s)", (where) => {
     const { leaves, names, Payroll, Report, without } = payrollOf(form, where !== "memory")
 
-    it.effect("is found by each later update and get, also beside an equal one", () => {
-      const Pay = Payroll.task("Pay", function* ({ store, to }) {
-        const [first, second, third] = rows(yield* store.get("due"))
-        expect(names(yield* store.update("due", without(first)))).toBe("b,a")
-        expect(rows(yield* store.get("due")).indexOf(third!)).toBe(1)
-        yield* store.set("due", without(third)(yield* store.get("due")))
-        yield* store.update("due", without(second))
-        return to.Report()
-      })
-      return leaves("", Payroll.implement({ Pay, Report }))
-    })
+    it.effect(
+      "an object from `store.get` keeps its identity in later reads and updates, even next to an equal object",
+      () => {
+        const Pay = Payroll.task("Pay", function* ({ store, to }) {
+          const [first, second, third] = rows(yield* store.get("due"))
+          expect(names(yield* store.update("due", without(first)))).toBe("b,a")
+          expect(rows(yield* store.get("due")).indexOf(third!)).toBe(1)
+          yield* store.set("due", without(third)(yield* store.get("due")))
+          yield* store.update("due", without(second))
+          return to.Report()
+        })
+        return leaves("", Payroll.implement({ Pay, Report }))
+      }
+    )
 
-    it.effect("stays the same object through many readings", () => {
+    it.effect("repeated calls of `store.get` return the same object", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         for (const row of rows(yield* store.get("due"))) {
           for (let n = 0; n < 12; n++) expect(rows(yield* store.get("due"))[0]).toBe(row)
@@ -111,29 +117,32 @@ describe.each(Object.entries(forms))("a row of %s", (_, form) => {
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("is found as the item of a branch, also in what a signal handler reads meanwhile", () => {
-      const Pay = Payroll.forEach(
-        "Pay",
-        ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
-        function* ({ index, item, store }) {
-          expect(rows(yield* store.get("due"))).toContain(item)
-          yield* store.update("due", without(item))
-          yield* Effect.sleep(index === 2 ? "10 millis" : "2 seconds")
-        },
-        { name: ({ index }) => `row ${index}`, concurrency: 3 }
-      )
-        .journal(Schema.Void)
-        .join(Join.all, ({ to }) => to.Report())
-        .on({
-          *Go({ stay, store }) {
-            expect(names(yield* store.get("due"))).toBe(where === "memory" ? "" : "a,b")
-            return stay()
-          }
-        })
-      return leaves("", Payroll.implement({ Pay, Report }))
-    })
+    it.effect(
+      "a `forEach` item taken from the store keeps its identity inside its branch, while a signal handler also reads the key",
+      () => {
+        const Pay = Payroll.forEach(
+          "Pay",
+          ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
+          function* ({ index, item, store }) {
+            expect(rows(yield* store.get("due"))).toContain(item)
+            yield* store.update("due", without(item))
+            yield* Effect.sleep(index === 2 ? "10 millis" : "2 seconds")
+          },
+          { name: ({ index }) => `row ${index}`, concurrency: 3 }
+        )
+          .journal(Schema.Void)
+          .join(Join.all, ({ to }) => to.Report())
+          .on({
+            *Go({ stay, store }) {
+              expect(names(yield* store.get("due"))).toBe(where === "memory" ? "" : "a,b")
+              return stay()
+            }
+          })
+        return leaves("", Payroll.implement({ Pay, Report }))
+      }
+    )
 
-    it.effect("is found by the update of a signal handler beside work that changes the key", () => {
+    it.effect("a signal handler can remove an object by identity while the running step changes the same key", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.update("due", without(rows(yield* store.get("due"))[0]))
         yield* Effect.sleep("2 seconds")
@@ -148,10 +157,10 @@ describe.each(Object.entries(forms))("a row of %s", (_, form) => {
     })
   })
 
-  describe("that a durable run changes in place", () => {
+  describe("mutating a stored object in place in a durable run", () => {
     const { leaves, names, Payroll, Report } = payrollOf(form, true)
 
-    it.effect("reaches neither a later get, nor an update, nor the next attempt", () => {
+    it.effect("the mutation is not visible to a later `get`, an `update` or the next attempt", () => {
       let earlier: Row | undefined
       const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
         rows(yield* store.get("due"))[0]!.to = "x"
@@ -166,7 +175,7 @@ describe.each(Object.entries(forms))("a row of %s", (_, form) => {
       return leaves("a,b,a", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("reaches no other branch", () => {
+    it.effect("a mutation in one branch is not visible to another branch", () => {
       const Pay = Payroll.forEach(
         "Pay",
         () => ["x", "y"],
@@ -181,22 +190,25 @@ describe.each(Object.entries(forms))("a row of %s", (_, form) => {
       return leaves("a,b,a", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("reaches none of many attempts, the last of which finds its row in an update", () => {
-      const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
-        const due = yield* store.get("due")
-        expect(names(due)).toBe("a,b,a")
-        const [third, , first] = rows(due).reverse()
-        expect(rows(yield* store.get("due"))).toContain(first)
-        first!.to = "x"
-        expect(names(yield* store.get("due"))).toBe("a,b,a")
-        if (attempt < 20) return yield* Effect.fail("busy")
-        yield* store.update("due", (due) => form.of(rows(due).filter((row) => row !== third)))
-        return to.Report()
-      }).retry({ times: 20 })
-      return leaves("a,b", Payroll.implement({ Pay, Report }))
-    })
+    it.effect(
+      "mutations never leak across 20 attempts, and the last attempt can still remove an object by identity",
+      () => {
+        const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
+          const due = yield* store.get("due")
+          expect(names(due)).toBe("a,b,a")
+          const [third, , first] = rows(due).reverse()
+          expect(rows(yield* store.get("due"))).toContain(first)
+          first!.to = "x"
+          expect(names(yield* store.get("due"))).toBe("a,b,a")
+          if (attempt < 20) return yield* Effect.fail("busy")
+          yield* store.update("due", (due) => form.of(rows(due).filter((row) => row !== third)))
+          return to.Report()
+        }).retry({ times: 20 })
+        return leaves("a,b", Payroll.implement({ Pay, Report }))
+      }
+    )
 
-    it.effect("within an update that takes it out keeps the change", () => {
+    it.effect("an object that one `update` mutates and removes keeps the change when it is added back", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.get("due")
         const taken: Array<Row> = []
@@ -210,32 +222,38 @@ describe.each(Object.entries(forms))("a row of %s", (_, form) => {
       return leaves("b,a,x", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("within an update reaches the store and the result, but not an earlier get", () => {
-      const Pay = Payroll.task("Pay", function* ({ store, to }) {
-        const before = yield* store.get("due")
-        const after = yield* store.update("due", (due) => {
-          rows(due)[0]!.to = "x"
-          return due
+    it.effect(
+      "a mutation inside `update` changes the store and the returned value, but not the result of an earlier `get`",
+      () => {
+        const Pay = Payroll.task("Pay", function* ({ store, to }) {
+          const before = yield* store.get("due")
+          const after = yield* store.update("due", (due) => {
+            rows(due)[0]!.to = "x"
+            return due
+          })
+          const taken = yield* store.modify("due", (due) => [Object.assign(rows(due)[1]!, { to: "y" }), due])
+          expect([names(before), names(after), taken.to]).toEqual(["a,b,a", "x,b,a", "y"])
+          expect(rows(yield* store.get("due"))).toContain(taken)
+          return to.Report()
         })
-        const taken = yield* store.modify("due", (due) => [Object.assign(rows(due)[1]!, { to: "y" }), due])
-        expect([names(before), names(after), taken.to]).toEqual(["a,b,a", "x,b,a", "y"])
-        expect(rows(yield* store.get("due"))).toContain(taken)
-        return to.Report()
-      })
-      return leaves("x,y,a", Payroll.implement({ Pay, Report }))
-    })
+        return leaves("x,y,a", Payroll.implement({ Pay, Report }))
+      }
+    )
   })
 })
 
-it.effect("a durable get returns a list of its own, without the objects that the program has set", () => {
-  const { leaves, Payroll, Report } = payrollOf(forms["a list"]!, true)
-  const shared = { to: "x" }
-  const Pay = Payroll.task("Pay", function* ({ store, to }) {
-    yield* store.set("due", [shared])
-    const due = yield* store.get("due")
-    expect(due).not.toContain(shared)
-    expect(yield* store.get("due")).not.toBe(due)
-    return to.Report()
-  })
-  return leaves("x", Payroll.implement({ Pay, Report }))
-})
+it.effect(
+  "in a durable run, each `store.get` returns a new array that does not contain the objects passed to `store.set`",
+  () => {
+    const { leaves, Payroll, Report } = payrollOf(forms["a list"]!, true)
+    const shared = { to: "x" }
+    const Pay = Payroll.task("Pay", function* ({ store, to }) {
+      yield* store.set("due", [shared])
+      const due = yield* store.get("due")
+      expect(due).not.toContain(shared)
+      expect(yield* store.get("due")).not.toBe(due)
+      return to.Report()
+    })
+    return leaves("x", Payroll.implement({ Pay, Report }))
+  }
+)

@@ -29,12 +29,12 @@ const ordered = yup.object({ item: yup.string().required() })
 it.each([
   ["an object", ordered],
   ["a lazy schema", yup.lazy(() => ordered)]
-])("a durable run with %s of Yup accepts a valid value and rejects an invalid one", async (_, schema) => {
+])("a durable run accepts a valid input and rejects an invalid one when it uses Yup (%s)", async (_, schema) => {
   expect(await roundTrip(schema, "lamp")).toEqual({ item: "lamp" })
   await expect(roundTrip(schema, "")).rejects.toThrow("item is a required field")
 })
 
-it("an asynchronous test is rejected, and its own rejection does not end the process", async () => {
+it("a Yup schema with an asynchronous `test` is rejected, without causing an unhandled rejection", async () => {
   const schema = ordered.test("listed", () => Promise.reject(new Error("The catalogue is down")))
   await expect(roundTrip(schema, "lamp")).rejects.toThrow("The schema is asynchronous")
   // Vitest fails on an unhandled rejection, which Node reports in a later turn.

@@ -1,6 +1,6 @@
 /**
- * Every change of a table, wherever runs stand when it is deployed: what is said of them before is what happens, none is lost, and
- * what one version cannot go on with another one does.
+ * Deploys every kind of definition change while runs are at different stages. The pre-deploy check must predict what
+ * happens, no run may be lost, and a run that one version cannot continue must be picked up by another.
  */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
@@ -14,13 +14,16 @@ import { define, untyped } from "../../support/loose.ts"
 
 const Sum = Schema.Struct({ sum: Schema.Number })
 
-/** Orders that go from state to state: `Approve` and `Confirm` wait for the signal if there is one, and `Ship` for a day. */
+/**
+ * Describes a linear order workflow. `Approve` and `Confirm` wait for the signal, if one is declared, and `Ship` waits
+ * for a day.
+ */
 interface Table {
   readonly states: Readonly<Record<string, Schema.Top>>
   readonly exits: ReadonlyArray<string>
   readonly signals: Readonly<Record<string, Schema.Top>>
   readonly total: Schema.Top
-  /** The state whose step is undone. */
+  /** The state that has a compensation. */
   readonly compensated: string
 }
 
@@ -32,23 +35,26 @@ const before: Table = {
   compensated: "Charge"
 }
 
-/** The sums of the steps that were undone. */
+/** The sums of the steps that were compensated. */
 const undone: Array<number> = []
 const undo = ({ payload }: { readonly payload: { readonly sum: number } }) =>
   Effect.sync(() => void undone.push(payload.sum))
 
-/** Where runs stand, which are named for it. */
+/** The stages that runs are in at the time of the deploy. Each stage is also the id of its run. */
 const stands = ["at work", "waits for a signal", "has a signal", "waits for a time"] as const
 
 type Stand = (typeof stands)[number]
 
 interface Change {
   readonly table: Partial<Table>
-  /** What its migration says. */
+  /** The cases of the migration for this change. */
   readonly cases?: object
-  /** What is wrong with runs that it finds under its own version. */
+  /** The problem expected for each run if the change is deployed without a new version. */
   readonly problems?: { readonly [S in Stand]?: string }
-  /** Status of the run with a signal that the table cannot read. The signal does not block it. */
+  /**
+   * The final status of the run whose pending signal the new definition cannot read. Such a signal does not block the
+   * run.
+   */
   readonly withoutSignal?: Durable.RunStatus
 }
 
@@ -58,15 +64,15 @@ const changes: Readonly<Record<string, Change>> = {
   "nothing changes": { table: {} },
   "a state is added": {
     table: { states: { Charge: Sum, Check: Sum, Approve: Sum, Ship: Sum } },
-    // What is undone now is a step to another state.
+    // The step to compensate led to a different target in the old version.
     cases: { undo: { Charge: undo } }
   },
-  "a state is gone": {
+  "a state is removed": {
     table: { states: { Charge: Sum, Ship: Sum } },
     cases: { states: { Approve: ({ payload, to }: Context) => to.Ship!(payload) } },
     problems: both("'Approve' is not declared")
   },
-  "a state has another name": {
+  "a state is renamed": {
     table: { states: { Charge: Sum, Confirm: Sum, Ship: Sum } },
     cases: { states: { Approve: ({ payload, to }: Context) => to.Confirm!(payload) } },
     problems: both("'Approve' is not declared")
@@ -84,12 +90,12 @@ const changes: Readonly<Record<string, Change>> = {
     }
   },
   "an exit is added": { table: { exits: ["Done", "Refused"] } },
-  "a signal is gone": {
+  "a signal is removed": {
     table: { signals: {} },
     withoutSignal: "done",
     problems: { "has a signal": "'Approval' is not declared" }
   },
-  "a signal has another payload": {
+  "a signal's payload changes": {
     table: { signals: { Approval: Schema.Struct({ by: Schema.String }) } },
     withoutSignal: "waiting",
     cases: { signals: { Approval: ({ payload }: { readonly payload: string }) => ({ by: payload }) } },
@@ -97,12 +103,12 @@ const changes: Readonly<Record<string, Change>> = {
       "has a signal": "The stored value of 'Approval' does not match its schema: SchemaError: Expected object"
     }
   },
-  "a signal has another name": {
+  "a signal is renamed": {
     table: { signals: { Consent: Schema.String } },
     withoutSignal: "waiting",
     problems: { "has a signal": "'Approval' is not declared" }
   },
-  "a cell has another value": {
+  "a store key's type changes": {
     table: { total: Schema.String },
     cases: { cells: { total: ({ value }: { readonly value: number }) => `${value}` } },
     problems: {
@@ -110,7 +116,7 @@ const changes: Readonly<Record<string, Change>> = {
       "waits for a time": "The stored value of 'total' does not match its schema: SchemaError: Expected string"
     }
   },
-  "another state has the compensation": { table: { compensated: "Ship" }, cases: { undo: { Charge: undo } } }
+  "a compensation moves to another state": { table: { compensated: "Ship" }, cases: { undo: { Charge: undo } } }
 }
 
 type To = Readonly<Record<string, (payload: object) => object>>
@@ -121,7 +127,7 @@ interface Context {
   readonly to: To
 }
 
-/** The definition that all of them are taken for. */
+/** All generated definitions are cast to this type. */
 class Order extends Workflow.define("Order")
   .failure(CompensationFailed)
   .signal("Approval", Schema.String)
@@ -129,7 +135,9 @@ class Order extends Workflow.define("Order")
   .exit("Done", Sum)
   .start("Charge") {}
 
-/** A program with a table: its definition, and a Layer that goes on with its runs. With `isStuck`, the run at work stays so. */
+/**
+ * Builds a definition and its workflow from a table. With `isStuck`, the run "at work" never finishes its first step.
+ */
 const program = ({ compensated, exits, signals, states, total }: Table, version: number, isStuck = false) => {
   const names = [...Object.keys(states), "Done"]
   const targetOf = (state: string) => names[names.indexOf(state) + 1]!
@@ -171,19 +179,22 @@ const program = ({ compensated, exits, signals, states, total }: Table, version:
 
 type Program = ReturnType<typeof program>
 
-/** Sends its signal to runs that have not ended, if the table has one. */
+/** Sends the definition's signal, if it declares one, to the given runs. Runs that have ended are ignored. */
 const signal = ({ definition, payload, signal }: Program, ...stands: ReadonlyArray<Stand>) =>
   Effect.forEach(signal === undefined ? [] : stands, (id) =>
     Effect.ignore(Durable.signal(definition, id, untyped({ signal, payload })))
   )
 
-/** How the runs stand, and why if somebody says so. */
-const standings = ({ definition }: Program) =>
+/** Maps each run's id to its reason, or to its status if it has no reason. */
+const statusesById = ({ definition }: Program) =>
   Effect.map(Durable.list(definition), (runs) =>
     Object.fromEntries(runs.map(({ id, reason, status }) => [id, reason ?? status]))
   )
 
-/** Has a table follow the one before, which then comes back: what is said of the runs between them, and how they stand after each. */
+/**
+ * Deploys `table` and then reverts to the old definition. Returns the problems found by the pre-deploy check, and the
+ * runs' statuses after each deploy.
+ */
 const deploy = (table: Table, version: number, cases: object | undefined, isCancelled = false) =>
   Effect.gen(function* () {
     undone.length = 0
@@ -212,67 +223,75 @@ const deploy = (table: Table, version: number, cases: object | undefined, isCanc
 
     const after = yield* Effect.gen(function* () {
       yield* TestClock.adjust("1 hour")
-      // What is sent by one version another one may be unable to read.
+      // Without a migration, the old version might be unable to read a signal sent by the new version.
       if (version === 1 || cases !== undefined)
         yield* signal(next, ...stands.filter((stand) => stand === "waits for a signal" || !(stand in problems)))
       yield* TestClock.adjust("3 days")
-      return yield* standings(next)
+      return yield* statusesById(next)
     }).pipe(Effect.provide(Layer.provide(Durable.layer(next.workflow, untyped({ migrations })), journal)))
 
     const again = program(before, 1)
     const atLast = yield* Effect.gen(function* () {
       yield* signal(again, "at work", "waits for a signal")
       yield* TestClock.adjust("3 days")
-      return yield* standings(again)
+      return yield* statusesById(again)
     }).pipe(Effect.provide(Layer.provide(Durable.layer(again.workflow), journal)))
     return { problems, after, atLast }
   })
 
 const done = Object.fromEntries(stands.map((stand) => [stand, "done"]))
 
-describe.each(Object.entries(changes))("when %s", (_, { cases = {}, problems = {}, table, withoutSignal }) => {
-  it.effect("under the same version, runs go on that fit, and others are blocked until code comes that they fit", () =>
-    Effect.gen(function* () {
-      const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
-      expect(said).toEqual(problems)
-      expect(after).toEqual({ ...done, ...problems, ...(withoutSignal && { "has a signal": withoutSignal }) })
-      expect(atLast).toEqual(done)
-    })
-  )
+describe.each(Object.entries(changes))(
+  "a deploy in which %s",
+  (_, { cases = {}, problems = {}, table, withoutSignal }) => {
+    it.effect(
+      "without a new version, compatible runs continue, and the others finish once the old code is restored",
+      () =>
+        Effect.gen(function* () {
+          const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
+          expect(said).toEqual(problems)
+          expect(after).toEqual({ ...done, ...problems, ...(withoutSignal && { "has a signal": withoutSignal }) })
+          expect(atLast).toEqual(done)
+        })
+    )
 
-  it.effect("in a new version without a migration, all runs stay as they are", () =>
-    Effect.gen(function* () {
-      const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
-      expect(problems).toEqual(
-        Object.fromEntries(
-          stands.map((stand) => [stand, "No migration from version 1 to 2: add one to `migrations` of `Durable.layer`"])
+    it.effect("with a new version but no migration, all runs are left untouched until the old version returns", () =>
+      Effect.gen(function* () {
+        const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
+        expect(problems).toEqual(
+          Object.fromEntries(
+            stands.map((stand) => [
+              stand,
+              "No migration from version 1 to 2: add one to `migrations` of `Durable.layer`"
+            ])
+          )
         )
-      )
-      expect(after).toEqual({
-        "at work": "running",
-        "waits for a signal": "waiting",
-        "has a signal": "waiting",
-        "waits for a time": "waiting"
+        expect(after).toEqual({
+          "at work": "running",
+          "waits for a signal": "waiting",
+          "has a signal": "waiting",
+          "waits for a time": "waiting"
+        })
+        expect(atLast).toEqual(done)
       })
-      expect(atLast).toEqual(done)
-    })
-  )
+    )
 
-  it.effect("in a new version with a migration, all runs go on", () =>
-    Effect.gen(function* () {
-      const { after, problems } = yield* deploy({ ...before, ...table }, 2, cases)
-      expect(problems).toEqual({})
-      expect(after).toEqual(done)
-      expect(undone).toEqual([])
-    })
-  )
+    it.effect("with a new version and a migration, all runs complete", () =>
+      Effect.gen(function* () {
+        const { after, problems } = yield* deploy({ ...before, ...table }, 2, cases)
+        expect(problems).toEqual({})
+        expect(after).toEqual(done)
+        expect(undone).toEqual([])
+      })
+    )
 
-  it.effect("in a new version with a migration, runs are undone that are cancelled", () =>
-    Effect.gen(function* () {
-      const { after } = yield* deploy({ ...before, ...table }, 2, cases, true)
-      expect(after).toEqual(Object.fromEntries(stands.map((stand) => [stand, "interrupted"])))
-      // The one that was at work had completed nothing.
-      expect(undone).toEqual([1, 1, 1])
-    })
-  )
-})
+    it.effect("with a new version and a migration, runs cancelled before the deploy are rolled back", () =>
+      Effect.gen(function* () {
+        const { after } = yield* deploy({ ...before, ...table }, 2, cases, true)
+        expect(after).toEqual(Object.fromEntries(stands.map((stand) => [stand, "interrupted"])))
+        // The run that was still in its first step has nothing to compensate.
+        expect(undone).toEqual([1, 1, 1])
+      })
+    )
+  }
+)

@@ -1,4 +1,4 @@
-/** Fingerprint of a definition in a journal, and the warning when it has changed. */
+/** The journal stores a fingerprint of each definition, so that Sluice can warn when a definition changes. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Redacted, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -18,22 +18,24 @@ const order = (payload: Schema.Codec<unknown, unknown>) =>
     .exit("Done", Schema.Void)
 const charged = Schema.Struct({ sum: Schema.Number, at: Schema.Date })
 
-/** A fingerprint as it comes back from a journal. */
-const kept = ({ graph }: { readonly graph: Parameters<typeof fingerprint>[0] }) =>
+/** Returns a fingerprint as it would be read back from a journal. */
+const storedFingerprint = ({ graph }: { readonly graph: Parameters<typeof fingerprint>[0] }) =>
   JSON.parse(JSON.stringify(fingerprint(graph)))
 
 describe("the fingerprint of a definition", () => {
-  it("is the same for the same table, in whatever order that is written", () => {
+  it("declaring the same states and fields in a different order does not change the fingerprint", () => {
     const other = Workflow.define("Order", { version: 2 })
       .exit("Done", Schema.Void)
       .state("Charge", Schema.Struct({ at: Schema.Date, sum: Schema.Number }), ["Done"])
       .store({ total: Schema.Number })
       .signal("Approval", Schema.String)
-    expect(describeChanges(kept(order(charged).start("Charge")), fingerprint(other.start("Charge").graph))).toEqual([])
+    expect(
+      describeChanges(storedFingerprint(order(charged).start("Charge")), fingerprint(other.start("Charge").graph))
+    ).toEqual([])
   })
 
-  it("says what has changed", () => {
-    const before = kept(order(charged).start("Charge"))
+  it("`describeChanges` lists each change to the start, states, targets, signals, store keys and failures", () => {
+    const before = storedFingerprint(order(charged).start("Charge"))
     const sent = order(Schema.Struct({ sum: Schema.String, at: Schema.Date })).state("Send", Schema.Void, ["Charge"])
     expect(describeChanges(before, fingerprint(sent.start("Send").graph))).toEqual([
       "it starts at 'Send', not at 'Charge'",
@@ -58,13 +60,13 @@ describe("the fingerprint of a definition", () => {
     ])
   })
 
-  it("counts as the same when it says that a signal is dropped, which older releases have not written", () => {
+  it('`early: "drop"` on a signal is not reported as a change from an older release\'s fingerprint, which lacks that option', () => {
     const { graph } = order(charged).signal("Skip", Schema.Void, { early: "drop" }).start("Charge")
     const older = { ...graph, signals: graph.signals.map(({ early: _, ...signal }) => signal) }
-    expect(describeChanges(kept({ graph: older }), fingerprint(graph))).toEqual([])
+    expect(describeChanges(storedFingerprint({ graph: older }), fingerprint(graph))).toEqual([])
   })
 
-  it.effect("lets a program without the definition check what a user enters", () =>
+  it.effect("a client without the workflow's source can validate payloads against the stored fingerprint", () =>
     Effect.gen(function* () {
       const { graph } = Workflow.define("Stock")
         .signal("Count", Schema.Record(Schema.NonEmptyString, Schema.Int))
@@ -82,20 +84,23 @@ describe("the fingerprint of a definition", () => {
     })
   )
 
-  it.effect("of the latest version that has one stands for later versions, too", () =>
-    Effect.gen(function* () {
-      const journal = make(new MemoryDatabase())
-      for (const version of [1, 2, 3]) {
-        const Stock = Workflow.define("Stock", { version }).state("Open", Schema.Void, ["Closed"]).exit("Closed")
-        const { graph } = Stock.start("Open")
-        yield* new Client(graph, journal, () => ({})).begin(undefined, {})
-        if (version < 3) yield* journal.note(fingerprintNoteName("Stock", version), JSON.stringify(fingerprint(graph)))
-      }
-      expect(yield* loadStoredGraphs(journal)).toMatchObject([{ name: "Stock", version: 2 }])
-    })
+  it.effect(
+    "`loadStoredGraphs` falls back to the latest version with a stored fingerprint if a newer version has none",
+    () =>
+      Effect.gen(function* () {
+        const journal = make(new MemoryDatabase())
+        for (const version of [1, 2, 3]) {
+          const Stock = Workflow.define("Stock", { version }).state("Open", Schema.Void, ["Closed"]).exit("Closed")
+          const { graph } = Stock.start("Open")
+          yield* new Client(graph, journal, () => ({})).begin(undefined, {})
+          if (version < 3)
+            yield* journal.note(fingerprintNoteName("Stock", version), JSON.stringify(fingerprint(graph)))
+        }
+        expect(yield* loadStoredGraphs(journal)).toMatchObject([{ name: "Stock", version: 2 }])
+      })
   )
 
-  it("says of which branches and items a journal has other values, but for those of older releases", () => {
+  it("changed `.journal` schemas of branches and items are reported, unless one fingerprint predates their recording", () => {
     class Trip extends Workflow.define("Trip")
       .state("Book", Schema.Void, ["Pack"])
       .state("Pack", Schema.Void, ["Done"])
@@ -114,14 +119,14 @@ describe("the fingerprint of a definition", () => {
           .journal(bag as never)
           .join(Join.all, ({ to }) => to.Done())
       })
-    const before = kept(trip(Schema.String, { flight: Schema.String }, Schema.String))
+    const before = storedFingerprint(trip(Schema.String, { flight: Schema.String }, Schema.String))
     const now = fingerprint(trip(Schema.Number, { car: Schema.String }, Schema.Number).graph)
     expect(describeChanges(before, now)).toEqual([
       "the value of branch 'hotel' of 'Book' changed",
       "the value of each item of 'Pack' changed"
     ])
-    // Releases before have written the fingerprint of the definition alone.
-    expect(describeChanges(kept(Trip), now)).toEqual([])
-    expect(describeChanges(now, kept(Trip))).toEqual([])
+    // Earlier releases fingerprinted only the definition, without its handlers.
+    expect(describeChanges(storedFingerprint(Trip), now)).toEqual([])
+    expect(describeChanges(now, storedFingerprint(Trip))).toEqual([])
   })
 })

@@ -22,10 +22,10 @@ const old = Old.implement({
 })
 
 it.effect.each([
-  ["replaces an initial value that the new schema refuses", 10, null, { status: "done", store: { batch: 50 } }],
-  ["keeps an initial value that still fits", 0, null, { status: "done", store: { batch: 0 } }],
-  ["blocks a run that has set a refused value", 10, 5, { status: "blocked" }]
-] as const)("a migration without a function %s", ([, least, input, expected]) =>
+  ["replaces an initial value that the new schema rejects", 10, null, { status: "done", store: { batch: 50 } }],
+  ["keeps an initial value that the new schema accepts", 0, null, { status: "done", store: { batch: 0 } }],
+  ["blocks a run that has itself set a value that the new schema rejects", 10, 5, { status: "blocked" }]
+] as const)("a migration with no conversion function for a store key %s", ([, least, input, expected]) =>
   Effect.gen(function* () {
     const Next = Workflow.define("Job", { version: 2 })
       .store({ batch: z.int().min(least) }, { batch: 50 })

@@ -1,4 +1,7 @@
-/** Runs of older versions as runs of the present one: what is carried over by itself, what functions say, and what is refused. */
+/**
+ * Tests how runs of older versions are migrated: what carries over automatically, what migration functions convert, and
+ * what is rejected.
+ */
 import { assert, describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -54,7 +57,7 @@ const migrations = new Migrations(Order.graph, [fromV1, fromV2], codecs)
 
 const at = new Date("2026-12-24T00:00:00Z")
 
-/** A run as a journal gives it. */
+/** Builds a run as a journal would load it. */
 const runAt = (version: number, place: string, payload: unknown, rest: Partial<LoadedRun> = {}): LoadedRun => ({
   workflow: "Order",
   version,
@@ -86,8 +89,8 @@ const runAt = (version: number, place: string, payload: unknown, rest: Partial<L
 const part = { seq: 4, n: 0, state: "Pack", kind: "branch", name: "label", value: "1" } as const
 const message = { n: 1, run: 1, kind: "signal", name: "Approval", payload: '"Ada"', at: 0 } as const
 
-describe("a run of an older version", () => {
-  it("goes on where the migrations say, one after another", () => {
+describe("migrating a run of an older version", () => {
+  it("migrations are applied in order, and decide the run's new state and payload", () => {
     const charging = migrations.migrateRun(runAt(1, "Charge", { sum: 3 }))
     expect(charging).toMatchObject({ version: 3, visit: { seq: 4, place: "Pay", version: 3 }, notes: "notes" })
     expect(codecs.payload("Pay").decode(charging.visit.payload)).toEqual({ sum: 3, currency: "EUR" })
@@ -95,18 +98,18 @@ describe("a run of an older version", () => {
     expect(codecs.payload(packing.visit.place).decode(packing.visit.payload)).toEqual({ at })
   })
 
-  it("is carried over by itself where it fits, with what its visit remembers", () => {
+  it("a run whose state and payload are still valid needs no migration function, and keeps its checkpoint", () => {
     const reserving = migrations.migrateRun(runAt(1, "Reserve", { name: "lamp" }))
     expect(codecs.payload("Reserve").decode(reserving.visit.payload)).toEqual(new Item({ name: "lamp" }))
     const paying = migrations.migrateRun(runAt(2, "Pay", { sum: 3, currency: "EUR" }))
     expect(paying.visit.place).toBe("Pay")
     expect(paying.notes).toBe("notes")
-    const present = runAt(3, "Pay", { sum: 3, currency: "EUR" })
-    expect(migrations.migrateRun(present)).toBe(present)
+    const current = runAt(3, "Pay", { sum: 3, currency: "EUR" })
+    expect(migrations.migrateRun(current)).toBe(current)
   })
 
-  it("has its input and its store in the present version", () => {
-    // The one without a name has the deadlines of states that count from their first visits.
+  it("the run's input, store and state deadlines are converted to the current version", () => {
+    // The entry with the empty name holds the deadlines that count from the first time a state was entered.
     const cells = { total: "3", note: '"fragile"', old: '"gone"', "": '{"Pack":5,"Pack/after/1":6,"Packed":7}' }
     const migrated = migrations.migrateRun(runAt(1, "Pack", at, { cells }))
     expect(codecs.payload("Reserve").decode(migrated.input)).toEqual(new Item({ name: "lamp" }))
@@ -117,7 +120,7 @@ describe("a run of an older version", () => {
     })
   })
 
-  it("keeps what its visit has, also where the state has another name", () => {
+  it("the journaled branch results of the current step are kept when its state is renamed", () => {
     const parts = [
       { ...part, undo: false },
       { ...part, n: 1, undo: true }
@@ -125,40 +128,40 @@ describe("a run of an older version", () => {
     expect(migrations.migrateRun(runAt(1, "Pack", at, { parts })).parts.map(({ n }) => n)).toEqual([0, 1])
   })
 
-  it("says what does not fit", () => {
+  it("migration throws a descriptive error for an invalid payload or an undeclared state", () => {
     assert.throws(() => migrations.migrateRun(runAt(1, "Charge", { sum: "three" })), /sum/)
     assert.throws(() => migrations.migrateRun(runAt(1, "Ship", null)), /'Ship' is not declared/)
   })
 })
 
-describe("a signal", () => {
-  it("is read by whichever version it is of", () => {
+describe("migrating a pending signal", () => {
+  it("an old-format payload is converted, and a payload already in the current format is left unchanged", () => {
     const payload = '{"by":"Ada"}'
-    const present = { ...message, payload }
-    expect(migrations.migrateMessage(message)).toEqual(present)
-    expect(migrations.migrateMessage(present)).toBe(present)
+    const current = { ...message, payload }
+    expect(migrations.migrateMessage(message)).toEqual(current)
+    expect(migrations.migrateMessage(current)).toBe(current)
     expect(migrations.migrateRun(runAt(3, "Pay", { sum: 3, currency: "EUR" }, { inbox: [message] })).inbox).toEqual([
-      present
+      current
     ])
   })
 
-  it("is left out when it is gone, and left as it is when nobody can read it", () => {
+  it("a signal that is no longer declared is dropped, and a payload that no version can decode is left unchanged", () => {
     expect(migrations.migrateMessage({ ...message, name: "Withdrawal" })).toBeUndefined()
     const unreadable = { ...message, payload: "1" }
     expect(migrations.migrateMessage(unreadable)).toBe(unreadable)
   })
 })
 
-describe("a step that was completed in an older version", () => {
+describe("migrating a step that was completed in an older version", () => {
   const step = { seq: 1, n: 0, kind: "target", undo: true } as const
   const visitIn = (version: number) => ({ seq: 1, place: "Charge", payload: "{}", at: 0, version })
 
-  it("has the present payload of its target", () => {
+  it("the step's target and payload are converted to the current version", () => {
     const paid = { ...step, state: "Pay", name: "Pack", value: JSON.stringify(at) }
     expect(migrations.migrateStep(paid, visitIn(2))).toEqual({ ...paid, name: "Wrap", value: JSON.stringify({ at }) })
   })
 
-  it.effect("is undone by its migration when its state is gone", () =>
+  it.effect("a step whose state was removed is compensated by the migration's `undo` function", () =>
     Effect.gen(function* () {
       const charged = migrations.migrateStep(
         { ...step, state: "Charge", name: "Pack", value: JSON.stringify(at) },
@@ -202,15 +205,18 @@ describe("a branch that was completed two versions ago", () => {
   })
   const trips = new Migrations(Trip.graph, [toV2, toV3], codecsOf(Trip.graph))
 
-  it.each(["Book", "Rent"])("of '%s' is undone with the payload of the version whose migration undoes it", (state) => {
-    const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
-    const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }
-    expect(trips.migrateStep(booked, visit)).toMatchObject({ produced: { payload: { euros: 10 }, value: "Ritz" } })
-  })
+  it.each(["Book", "Rent"])(
+    "the compensation for a branch of '%s' gets the payload as of the version that last had the state",
+    (state) => {
+      const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
+      const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }
+      expect(trips.migrateStep(booked, visit)).toMatchObject({ produced: { payload: { euros: 10 }, value: "Ritz" } })
+    }
+  )
 })
 
-describe("the migrations of a workflow", () => {
-  it("lead to its version, each from one of its own", () => {
+describe("validating a workflow's migrations", () => {
+  it("`migrationProblems` reports gaps, duplicates, wrong target versions and migrations for another workflow", () => {
     class Cart extends Workflow.define("Cart").state("A", Schema.Void, ["B"]).exit("B", Schema.Void).start("A") {}
     expect(migrationProblems(Order.graph, [fromV1, fromV2])).toEqual([])
     expect(migrationProblems(Order.graph, [fromV1])).toEqual([
@@ -230,7 +236,7 @@ describe("the migrations of a workflow", () => {
     ])
   })
 
-  it("say where runs go on whose state is gone, and nothing of others", () => {
+  it("`migrationProblems` reports a removed state that has no case, and a case for a state that never existed", () => {
     const migration: AnyMigration = { ...fromV2, cases: { states: { Typo: () => null } } }
     expect(migrationProblems(Order.graph, [migration])).toEqual([
       "the migration from version 2 to 3: state 'Pack' no longer exists: add `states: { Pack: ({ to }) => ... }`",

@@ -1,4 +1,4 @@
-/** Each value of a migrated run is converted once, and whole, whatever happens to the run afterwards. */
+/** Each value of a migrated run is converted exactly once and without loss, whatever happens to the run afterwards. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Option, Schema, SchemaTransformation } from "effect"
 import { TestClock } from "effect/testing"
@@ -44,7 +44,10 @@ const go: Act = (Cart) => Durable.signal(Cart, "c", { signal: "Go" })
 const cancel: Act = (Cart) => Durable.cancel(Cart, "c")
 const retry: Act = (Cart) => Durable.retry(Cart, "c")
 
-/** Parks a run of version 1 with one item. Returns processes for its journal, and what their handlers see. */
+/**
+ * Parks a version 1 run with one item in its store. Returns workers and clients for its journal, and the values that
+ * their handlers see.
+ */
 const deploy = Effect.fnUntraced(function* (item: Schema.Codec<unknown>, cases: object) {
   const journal = yield* Effect.flatten(memoryJournal)
   const seen: Record<string, unknown> = {}
@@ -105,45 +108,51 @@ const toCents = {
 
 it.effect.each([
   {
-    what: "a further field",
+    what: "an extra field",
     item: Schema.Struct({ sum: Schema.Int, off: Schema.optionalKey(Schema.Int) }),
     added: { sum: 2, off: 1 }
   },
   { what: "a wider type", item: Schema.Struct({ sum: Schema.Finite }), added: { sum: 2.5 } }
-])("a run that stays keeps a value with $what, which needs no function", ({ added, item }) =>
-  Effect.gen(function* () {
-    const { present, seen } = yield* deploy(item, {})
-    yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
-    expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
-  })
+])(
+  "a migrated run that stays in its state can store a value with $what, without a conversion function",
+  ({ added, item }) =>
+    Effect.gen(function* () {
+      const { present, seen } = yield* deploy(item, {})
+      yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
+      expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
+    })
 )
 
 it.effect.each(
   (["present", "client", "oldClient"] as const).flatMap((by) => [true, false].map((hasLeft) => ({ by, hasLeft })))
-)("a retry by $by keeps the input and what signals have stored (state left: $hasLeft)", ({ by, hasLeft }) =>
-  Effect.gen(function* () {
-    const processes = yield* deploy(Item, toCents)
-    const { present, seen } = processes
-    yield* present(add({ sum: 250 }), ...(hasLeft ? [go] : []), cancel)
-    yield* processes[by](retry)
-    yield* present(cancel)
-    yield* processes[by](retry)
-    yield* present(add({ sum: 5 }), go)
-    expect(seen).toEqual({ charged: [1200, 1200], refunded: 1200, items: [{ sum: 100 }, { sum: 250 }, { sum: 5 }] })
-  })
+)(
+  "retrying a migrated run converts its input only once and keeps what signals stored (retried by: $by, state left: $hasLeft)",
+  ({ by, hasLeft }) =>
+    Effect.gen(function* () {
+      const processes = yield* deploy(Item, toCents)
+      const { present, seen } = processes
+      yield* present(add({ sum: 250 }), ...(hasLeft ? [go] : []), cancel)
+      yield* processes[by](retry)
+      yield* present(cancel)
+      yield* processes[by](retry)
+      yield* present(add({ sum: 5 }), go)
+      expect(seen).toEqual({ charged: [1200, 1200], refunded: 1200, items: [{ sum: 100 }, { sum: 250 }, { sum: 5 }] })
+    })
 )
 
-it.effect("a new key of the store keeps its value if the old version makes the next transition", () =>
-  Effect.gen(function* () {
-    const { old, present, seen } = yield* deploy(Item, {})
-    yield* present((Cart) => Durable.signal(Cart, "c", { signal: "Coupon", payload: "half" }))
-    yield* old(go)
-    yield* present(go)
-    expect(seen.coupon).toBe("half")
-  })
+it.effect(
+  "a store key added by the new version keeps its value when an old-version worker makes the next transition",
+  () =>
+    Effect.gen(function* () {
+      const { old, present, seen } = yield* deploy(Item, {})
+      yield* present((Cart) => Durable.signal(Cart, "c", { signal: "Coupon", payload: "half" }))
+      yield* old(go)
+      yield* present(go)
+      expect(seen.coupon).toBe("half")
+    })
 )
 
-it.effect("a fork by a client has the input of its run", () =>
+it.effect("when a client forks a migrated run, the fork's input is converted exactly once", () =>
   Effect.gen(function* () {
     const { client, present, seen } = yield* deploy(Item, toCents)
     yield* present(go)
@@ -153,7 +162,7 @@ it.effect("a fork by a client has the input of its run", () =>
   })
 )
 
-it.effect("a signal with a renamed field is converted, although the new schema would read it", () =>
+it.effect("an old signal with a renamed field is converted, even though the new schema would accept it as it is", () =>
   Effect.gen(function* () {
     const signals = { Add: ({ payload }: { payload: Item }) => ({ cents: payload.sum * 100 }) }
     const item = Schema.Struct({ cents: Schema.optionalKey(Schema.Int) })
@@ -164,38 +173,42 @@ it.effect("a signal with a renamed field is converted, although the new schema w
   })
 )
 
-it.effect("a refund waits for the deleted migration that converts its payload, and the check says so", () =>
-  Effect.gen(function* () {
-    const { check, present, seen, withoutMigration } = yield* deploy(Item, toCents)
-    yield* present(go)
-    expect((yield* check).stranded).toMatchObject([
-      { only: "rollback", problem: expect.stringContaining("restore the migration") }
-    ])
-    yield* withoutMigration(cancel)
-    expect(seen.refunded).toBeUndefined()
-    yield* present((Cart) => Durable.undoAgain(Cart, "c"))
-    expect(seen.refunded).toBe(1200)
-  })
+it.effect(
+  "a compensation that needs a deleted migration waits until the migration is restored, and `checkRuns` reports the problem",
+  () =>
+    Effect.gen(function* () {
+      const { check, present, seen, withoutMigration } = yield* deploy(Item, toCents)
+      yield* present(go)
+      expect((yield* check).stranded).toMatchObject([
+        { only: "rollback", problem: expect.stringContaining("restore the migration") }
+      ])
+      yield* withoutMigration(cancel)
+      expect(seen.refunded).toBeUndefined()
+      yield* present((Cart) => Durable.undoAgain(Cart, "c"))
+      expect(seen.refunded).toBe(1200)
+    })
 )
 
-it.effect("a refund needs no migration that has left its payload as it was", () =>
-  Effect.gen(function* () {
-    const { present, seen, withoutMigration } = yield* deploy(Item, {})
-    yield* present(go)
-    yield* withoutMigration(cancel)
-    expect(seen.refunded).toBe(12)
-  })
+it.effect(
+  "a compensation still runs after its migration is deleted, if that migration did not change the payload",
+  () =>
+    Effect.gen(function* () {
+      const { present, seen, withoutMigration } = yield* deploy(Item, {})
+      yield* present(go)
+      yield* withoutMigration(cancel)
+      expect(seen.refunded).toBe(12)
+    })
 )
 
 it.each<[string, unknown, unknown]>([
-  ["JSON in a text", Schema.fromJsonString(Schema.Unknown), { a: 1 }],
+  ["a JSON string", Schema.fromJsonString(Schema.Unknown), { a: 1 }],
   [
     "a renamed key",
     Schema.Struct({ aB: Schema.optionalKey(Schema.Int) }).pipe(Schema.encodeKeys({ aB: "a_b" })),
     { aB: 1 }
   ],
   ["a union", z.union([z.strictObject({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]), { a: 1, b: 2 }]
-])("a migration from a published definition leaves %s as it is", (_, given, value) => {
+])("a migration from a published definition leaves %s unchanged", (_, given, value) => {
   const schema = untyped<Schema.Top>(toEffectSchema(given))
   const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
   expect(codec.decode(convertStoredValue(published, codec, codec.encode(value)))).toEqual(value)
@@ -207,13 +220,13 @@ const Ruled = Schema.Finite.check(Schema.makeFilter((sum) => sum !== 0))
 const publish = (schema: Schema.Top) => Schema.make<Schema.Top>(storedForm(astOf(schema)))
 
 it.each<[string, Schema.Top]>([
-  ["a rule of Effect", Schema.Struct({ sum: Schema.Int, tax: Schema.Int })],
-  ["a rule of the program", Schema.Struct({ sum: Ruled, tax: Ruled })],
+  ["a built-in refinement", Schema.Struct({ sum: Schema.Int, tax: Schema.Int })],
+  ["a custom refinement", Schema.Struct({ sum: Ruled, tax: Ruled })],
   [
-    "a published rule beside it",
+    "a custom refinement on another field",
     Schema.Struct({ sum: Schema.Int, tax: Schema.Int.check(Schema.makeFilter(() => true)) })
   ]
-])("a value keeps its meaning if it gets a codec, and had %s", (_, old) => {
+])("a stored number keeps its meaning when a new version adds a codec to its field (old schema had %s)", (_, old) => {
   const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
   expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({ sum: 1200, tax: 1 })
 })
@@ -221,14 +234,17 @@ it.each<[string, Schema.Top]>([
 it.each<[string, unknown]>([
   ["Effect", Schema.Struct({ sum: Cents, at: Schema.Date })],
   ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
-  ["Zod without a rule", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
-])("a published value that a codec of %s may have encoded is not encoded again", (_, given) => {
-  const schema = untyped<Schema.Top>(toEffectSchema(given))
-  const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
-  const text = codec.encode({ sum: 1200, at })
-  const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
-  expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
-  expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
-  expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
-  expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
-})
+  ["Zod without a refinement", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
+])(
+  "migrating from a published definition throws rather than risk encoding a value twice with its codec (%s)",
+  (_, given) => {
+    const schema = untyped<Schema.Top>(toEffectSchema(given))
+    const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
+    const text = codec.encode({ sum: 1200, at })
+    const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
+    expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
+    expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
+    expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
+    expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
+  }
+)

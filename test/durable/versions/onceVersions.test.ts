@@ -1,4 +1,7 @@
-/** A result of `Durable.once` in euros never counts as cents. */
+/**
+ * A result that `Durable.once` recorded in an older version must be migrated before use. Here, an amount in euros must
+ * never be read as cents.
+ */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -31,8 +34,8 @@ const migrating = (convert: (euros: number) => number) => ({
 })
 const toCents = migrating((euros) => euros * 100)
 
-/** Writes the results of `once` as e4a4cf55 did, without their version. */
-const ofRelease = (journal: Durable.Journal): Durable.Journal => ({
+/** Writes the results of `Durable.once` as release 0.1.0c did, without their workflow version. */
+const withoutResultVersions = (journal: Durable.Journal): Durable.Journal => ({
   ...journal,
   commit: (change) => {
     const strip = (text: string | null, name: string) =>
@@ -74,7 +77,7 @@ const shop = (hasRefund = false) => {
     })
     const journal = Layer.effect(
       Durable.Journal,
-      Durable.Journal.useSync((own) => (isRelease ? ofRelease(own) : own))
+      Durable.Journal.useSync((own) => (isRelease ? withoutResultVersions(own) : own))
     )
     const layer = Layer.provide(Durable.layer(order, { ...options, migrations: untyped<[]>(migrations) }), [
       journal,
@@ -110,59 +113,69 @@ const database = Effect.provide(
 
 const migrations = [toCents]
 
-it.effect.each([1, 2])("a retry knows the result that an earlier release has recorded in version %d", (version) =>
-  Effect.gen(function* () {
-    const { booked, process } = shop()
-    yield* process(V1, {}, "start")
-    yield* process(
-      version === 1 ? V1 : V2,
-      { isRelease: true, end: "fails", migrations: version === 1 ? [] : migrations },
-      "go"
-    )
-    yield* process(V2, { migrations }, "retry", "go")
-    expect(booked).toEqual([1200])
-  }).pipe(database)
+it.effect.each([1, 2])(
+  "a retry reuses the `Durable.once` result that release 0.1.0c recorded under workflow version %d",
+  (version) =>
+    Effect.gen(function* () {
+      const { booked, process } = shop()
+      yield* process(V1, {}, "start")
+      yield* process(
+        version === 1 ? V1 : V2,
+        { isRelease: true, end: "fails", migrations: version === 1 ? [] : migrations },
+        "go"
+      )
+      yield* process(V2, { migrations }, "retry", "go")
+      expect(booked).toEqual([1200])
+    }).pipe(database)
 )
 
 it.effect.each([
   ["is deleted", []],
   ["throws", [migrating(() => JSON.parse("?"))]]
-] as const)("a result waits for a migration that %s", ([, broken]) =>
-  Effect.gen(function* () {
-    const { booked, process } = shop()
-    yield* process(V1, { end: "fails" }, "start", "go")
-    yield* process(V2, { migrations }, "retry")
-    assertBlocked(yield* process(V2, { migrations: broken }, "go", "retry"), /a result of version 1/)
-    yield* process(V2, { migrations }, "retry")
-    expect(booked).toEqual([1200])
-  }).pipe(database)
+] as const)(
+  "a run with an old `Durable.once` result stays blocked until its migration works again (the migration %s)",
+  ([, broken]) =>
+    Effect.gen(function* () {
+      const { booked, process } = shop()
+      yield* process(V1, { end: "fails" }, "start", "go")
+      yield* process(V2, { migrations }, "retry")
+      assertBlocked(yield* process(V2, { migrations: broken }, "go", "retry"), /a result of version 1/)
+      yield* process(V2, { migrations }, "retry")
+      expect(booked).toEqual([1200])
+    }).pipe(database)
 )
 
-it.effect("a result of an unknown version blocks its run, and a rollback neither uses nor forgets it", () =>
-  Effect.gen(function* () {
-    const { booked, process } = shop(true)
-    yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
-    assertBlocked(yield* process(V2, { migrations }, "retry"), /version 1 or of a later one/)
-    const { toUndo } = yield* process(V2, { migrations }, "cancel")
-    expect([booked, toUndo]).toMatchObject([[], [{ state: "Price" }]])
-  }).pipe(database)
+it.effect(
+  "a `Durable.once` result of unknown version blocks its run, and cancelling leaves the step listed in `toUndo`",
+  () =>
+    Effect.gen(function* () {
+      const { booked, process } = shop(true)
+      yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
+      assertBlocked(yield* process(V2, { migrations }, "retry"), /version 1 or of a later one/)
+      const { toUndo } = yield* process(V2, { migrations }, "cancel")
+      expect([booked, toUndo]).toMatchObject([[], [{ state: "Price" }]])
+    }).pipe(database)
 )
 
-it.effect.each([true, false])("an operator gives the result of an unknown version (refund: %s)", (hasRefund) =>
-  Effect.gen(function* () {
-    const { booked, process } = shop(hasRefund)
-    yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
-    const { status } = yield* process(V2, { migrations }, "skip")
-    expect([status, booked]).toEqual(["done", [1200]])
-  }).pipe(database)
+it.effect.each([true, false])(
+  "an operator can get past a `Durable.once` result of unknown version by retrying with `from` (has compensation: %s)",
+  (hasRefund) =>
+    Effect.gen(function* () {
+      const { booked, process } = shop(hasRefund)
+      yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
+      const { status } = yield* process(V2, { migrations }, "skip")
+      expect([status, booked]).toEqual(["done", [1200]])
+    }).pipe(database)
 )
 
-it.effect("a step that has waited for its migration is undone once, in cents", () =>
-  Effect.gen(function* () {
-    const { booked, process } = shop(true)
-    yield* process(V1, { end: "crashes" }, "start", "go")
-    assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
-    const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
-    expect([booked, toUndo]).toEqual([[-1200], []])
-  }).pipe(database)
+it.effect(
+  "a step that was blocked by a broken migration is later compensated once, with its converted `Durable.once` result",
+  () =>
+    Effect.gen(function* () {
+      const { booked, process } = shop(true)
+      yield* process(V1, { end: "crashes" }, "start", "go")
+      assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
+      const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
+      expect([booked, toUndo]).toEqual([[-1200], []])
+    }).pipe(database)
 )

@@ -16,7 +16,7 @@ class Order extends Workflow.define("Order", { version: 2 })
   .exit("Sent")
   .start("Pack") {}
 
-it.effect("a run warns of the signals that it had accepted, and that its migration removes", () => {
+it.effect("a warning is logged when a migration drops a pending signal that the new version no longer declares", () => {
   const warnings: Array<string> = []
   const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
   const order = Order.implement({ Pack: ({ to }) => to.Sent() })

@@ -1,4 +1,4 @@
-/** A run has ended at an exit that the next deploy has renamed. */
+/** Tests reading a run that ended at an exit that a later deploy has renamed. */
 import { expect, it } from "@effect/vitest"
 import { Cause, Effect, Schema } from "effect"
 import { Workflow } from "sluice"

@@ -1,4 +1,7 @@
-/** Annotations of a schema are no change of its definition, also for a fingerprint that was stored with them. */
+/**
+ * Changing a schema's annotations does not count as changing the definition, even if the stored fingerprint includes
+ * them.
+ */
 import { expect, it } from "@effect/vitest"
 import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { type } from "arktype"
@@ -19,8 +22,8 @@ const storedOf = (given: Given) => {
 
 const changesOf = (before: Given, now: Given) => describeChanges(storedOf(before), storedOf(now))
 
-const notes = { description: "d", title: "t", examples: [] }
-const noted = <S extends Schema.Top>(schema: S) => schema.annotate(notes) as Schema.Top
+const annotations = { description: "d", title: "t", examples: [] }
+const annotated = <S extends Schema.Top>(schema: S) => schema.annotate(annotations) as Schema.Top
 const { Int, Literal, NullOr, Struct, Union } = Schema
 
 const tree = (identifier: string, leaf: Schema.Top): Schema.Top => {
@@ -29,29 +32,33 @@ const tree = (identifier: string, leaf: Schema.Top): Schema.Top => {
 }
 
 it.each<readonly [string, Given, Given]>([
-  ["Zod", z.object({ a: z.int() }).describe("one"), z.object({ a: z.int().meta({ ...notes, id: "A", unit: "cent" }) })],
+  [
+    "Zod",
+    z.object({ a: z.int() }).describe("one"),
+    z.object({ a: z.int().meta({ ...annotations, id: "A", unit: "cent" }) })
+  ],
   [
     "Valibot",
     toStandardJsonSchema(v.object({ a: v.string() })),
     toStandardJsonSchema(v.object({ a: v.pipe(v.string(), v.description("d"), v.title("t")) }))
   ],
   ["ArkType", type({ a: "string" }), type({ a: type("string").describe("d") })],
-  ["a property of Effect", Struct({ a: Int }), noted(Struct({ a: noted(Int).annotateKey(notes) }))],
+  ["a property of Effect", Struct({ a: Int }), annotated(Struct({ a: annotated(Int).annotateKey(annotations) }))],
   [
     "a check",
     Schema.String.check(Schema.isMinLength(1)),
-    Schema.String.annotate(notes).check(Schema.isMinLength(1, notes))
+    Schema.String.annotate(annotations).check(Schema.isMinLength(1, annotations))
   ],
-  ["a literal", Schema.Literals(["a", "b"]), Union([noted(Literal("a")), Literal("b")])],
+  ["a literal", Schema.Literals(["a", "b"]), Union([annotated(Literal("a")), Literal("b")])],
   [
     "a union in a union",
     Struct({ a: Schema.optional(NullOr(Int)) }),
-    Struct({ a: Schema.optional(noted(NullOr(Int))) })
+    Struct({ a: Schema.optional(annotated(NullOr(Int))) })
   ],
-  ["literals in a union", NullOr(Schema.Literals(["a", "b"])), NullOr(noted(Schema.Literals(["a", "b"])))],
+  ["literals in a union", NullOr(Schema.Literals(["a", "b"])), NullOr(annotated(Schema.Literals(["a", "b"])))],
   ["an identifier", Struct({ a: Int }), Struct({ a: Int.annotate({ identifier: "a/b c" }) })],
-  ["a schema that contains itself", tree("One", Int), tree("Other", noted(Int))]
-])("annotations are no change: %s", (_, before, now) => {
+  ["a schema that contains itself", tree("One", Int), tree("Other", annotated(Int))]
+])("changing only a schema's annotations is not reported as a change to the definition (%s)", (_, before, now) => {
   expect([changesOf(before, now), changesOf(now, before)]).toEqual([[], []])
 })
 
@@ -64,8 +71,8 @@ it.each<readonly [string, Given, Given]>([
     Schema.String.check(Schema.isPattern(/a/u)),
     Schema.String.check(Schema.isPattern(/a/u), Schema.isPattern(/b/u))
   ],
-  ["a literal", Schema.Literals(["a", "b"]), Union([noted(Literal("a")), Literal("c")])],
+  ["a literal", Schema.Literals(["a", "b"]), Union([annotated(Literal("a")), Literal("c")])],
   ["a schema that contains itself", tree("One", Int), tree("One", Schema.String)]
-])("this is a change: %s", (_, before, now) => {
+])("a real change to a schema is reported everywhere the schema is used (%s)", (_, before, now) => {
   expect(changesOf(before, now)).toHaveLength(4)
 })

@@ -1,4 +1,4 @@
-/** Timeouts that a run waits within while a deploy changes them. */
+/** Tests deploys that change a state's timeouts while runs are waiting in that state. */
 import { expect, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -16,7 +16,7 @@ class Mail extends Workflow.define("Mail")
 
 const Ask = Mail.wait("Ask", { Answer: ({ to }) => to.Answered() })
 
-/** A wait with a reminder after some seconds, an end after some, or both. */
+/** Builds a wait with an inner timeout (`remind`), an outer timeout (`expire`), or both, in seconds. */
 const within = ({ expire, remind }: { readonly remind?: number; readonly expire?: number }) => {
   const reminding =
     remind === undefined ? Ask : Ask.timeout(remind * 1000).catchTags({ StateTimeout: ({ to }) => to.Remind() })
@@ -26,60 +26,50 @@ const within = ({ expire, remind }: { readonly remind?: number; readonly expire?
 }
 
 it.effect.each([
-  ["another one is put within it", { expire: 6 }, { remind: 3, expire: 6 }, "Expired", 6],
-  ["another one is put around it", { remind: 6 }, { remind: 6, expire: 8 }, "Remind", 6],
-  ["the one within it is taken away", { remind: 6, expire: 8 }, { expire: 8 }, "Expired", 8],
-  ["the one around it is taken away", { remind: 8, expire: 6 }, { remind: 8 }, "Remind", 8],
-  ["its duration is another one", { expire: 6 }, { expire: 60 }, "Expired", 6],
+  ["an inner timeout is added", { expire: 6 }, { remind: 3, expire: 6 }, "Expired", 6],
+  ["an outer timeout is added", { remind: 6 }, { remind: 6, expire: 8 }, "Remind", 6],
+  ["the inner timeout is removed", { remind: 6, expire: 8 }, { expire: 8 }, "Expired", 8],
+  ["the outer timeout is removed", { remind: 8, expire: 6 }, { remind: 8 }, "Remind", 8],
+  ["the duration changes", { expire: 6 }, { expire: 60 }, "Expired", 6],
+  ["only the outer duration changes", { remind: 7, expire: 8 }, { remind: 7, expire: 60 }, "Remind", 7],
   [
-    "its duration is another one, and the one within it stays",
-    { remind: 7, expire: 8 },
-    { remind: 7, expire: 60 },
-    "Remind",
-    7
-  ],
-  [
-    "its duration is another one, and one without an end is taken away",
+    "the duration changes and an infinite timeout is removed",
     { remind: Infinity, expire: 6 },
     { expire: 60 },
     "Expired",
     6
   ],
-  [
-    "its duration and that of the one within it are others",
-    { remind: 6, expire: 8 },
-    { remind: 60, expire: 80 },
-    "Remind",
-    65
-  ]
-] as const)("a timeout ends when it was to when %s", ([, before, after, exit, seconds]) =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    const messages: Array<unknown> = []
-    const services = Layer.merge(
-      Layer.fresh(Layer.sync(Durable.Journal, () => make(memory))),
-      Logger.layer([Logger.make(({ logLevel, message }) => void (logLevel === "Warn" && messages.push(message)))])
-    )
-    const program = (limits: Parameters<typeof within>[0]) =>
-      Layer.provide(Durable.layer(Mail.implement({ Ask: within(limits) })), services)
-    yield* Effect.gen(function* () {
-      for (const id of ["m-1", "m-2"]) yield* Durable.start(Mail, undefined, { id })
-      yield* TestClock.adjust("5 seconds")
-    }).pipe(Effect.provide(program(before)))
-    yield* Effect.gen(function* () {
-      yield* TestClock.adjust("2 minutes")
-      for (const id of ["m-1", "m-2"]) {
-        const { since, state } = yield* Durable.get(Mail, id)
-        expect([state, since.epochMilliseconds]).toEqual([exit, seconds * 1000])
-      }
-    }).pipe(Effect.provide(program(after)))
-    expect(messages.flat()).toEqual(
-      seconds < 10
-        ? []
-        : [
-            "Several timeouts of state 'Ask' in workflow 'Mail' changed in one deploy, and cannot be matched to the old ones. They start again for runs that wait in this state"
-          ]
-    )
-    expect(yield* Clock.currentTimeMillis).toBe(125_000)
-  })
+  ["both durations change", { remind: 6, expire: 8 }, { remind: 60, expire: 80 }, "Remind", 65]
+] as const)(
+  "a waiting run keeps its deadline across a deploy, unless several timeouts change and must restart (%s)",
+  ([, before, after, exit, seconds]) =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const messages: Array<unknown> = []
+      const services = Layer.merge(
+        Layer.fresh(Layer.sync(Durable.Journal, () => make(memory))),
+        Logger.layer([Logger.make(({ logLevel, message }) => void (logLevel === "Warn" && messages.push(message)))])
+      )
+      const program = (limits: Parameters<typeof within>[0]) =>
+        Layer.provide(Durable.layer(Mail.implement({ Ask: within(limits) })), services)
+      yield* Effect.gen(function* () {
+        for (const id of ["m-1", "m-2"]) yield* Durable.start(Mail, undefined, { id })
+        yield* TestClock.adjust("5 seconds")
+      }).pipe(Effect.provide(program(before)))
+      yield* Effect.gen(function* () {
+        yield* TestClock.adjust("2 minutes")
+        for (const id of ["m-1", "m-2"]) {
+          const { since, state } = yield* Durable.get(Mail, id)
+          expect([state, since.epochMilliseconds]).toEqual([exit, seconds * 1000])
+        }
+      }).pipe(Effect.provide(program(after)))
+      expect(messages.flat()).toEqual(
+        seconds < 10
+          ? []
+          : [
+              "Several timeouts of state 'Ask' in workflow 'Mail' changed in one deploy, and cannot be matched to the old ones. They start again for runs that wait in this state"
+            ]
+      )
+      expect(yield* Clock.currentTimeMillis).toBe(125_000)
+    })
 )
