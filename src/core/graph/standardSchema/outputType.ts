@@ -51,7 +51,7 @@ export const outputTypeOf = Function.memoize((schema: ForeignSchema): OutputType
 const getProperty = (value: unknown, key: string): unknown =>
   Predicate.hasProperty(value, key) ? value[key] : undefined
 
-const valuesOf = (value: unknown): ReadonlyArray<unknown> => Object.values(value ?? [])
+const memberValues = (value: unknown): ReadonlyArray<unknown> => Object.values(value ?? [])
 
 type Read = (node: unknown) => OutputType
 
@@ -61,11 +61,11 @@ const lazyReader = (read: (node: object) => OutputType): Read => {
   return (node) => (Predicate.isObjectKeyword(node) ? lazily(node) : opaque)
 }
 
-const unionType = (read: Read, nodes: unknown): OutputType => union(() => valuesOf(nodes).map(read))
+const unionType = (read: Read, nodes: unknown): OutputType => union(() => memberValues(nodes).map(read))
 
 const listType = (read: Read, items: unknown, rest: unknown): UnionMember => ({
   _tag: "List",
-  items: valuesOf(items).map(read),
+  items: memberValues(items).map(read),
   rest: read(rest)
 })
 
@@ -75,7 +75,7 @@ const objectType = (read: Read, fields: unknown, others: ObjectType["others"]): 
   others
 })
 
-const literals = (values: unknown): UnionMember => ({ _tag: "Primitive", literals: valuesOf(values) })
+const literals = (values: unknown): UnionMember => ({ _tag: "Primitive", literals: memberValues(values) })
 
 const callIfFunction = (getter: unknown): unknown => (Predicate.isFunction(getter) ? getter() : undefined)
 
@@ -169,7 +169,9 @@ const isTransform = (action: unknown): boolean =>
 
 const readValibotType: Read = lazyReader((schema) => {
   const field = (name: string): unknown => getProperty(schema, name)
-  const last = valuesOf(field("pipe")).findLast((item) => getProperty(item, "kind") === "schema" || isTransform(item))
+  const last = memberValues(field("pipe")).findLast(
+    (item) => getProperty(item, "kind") === "schema" || isTransform(item)
+  )
   if (last !== undefined) return isTransform(last) ? opaque : readValibotType(last)
   switch (field("type")) {
     case "object":
@@ -256,7 +258,7 @@ const readJsonSchemaType = (schema: ForeignSchema): OutputType => {
     if (types.includes("array")) return listType(read, field("prefixItems"), field("items"))
     if (!types.includes("object")) return "type" in node ? primitive : unknown
     const others = othersOf("patternProperties" in node || field("additionalProperties"))
-    return others === "kept" && valuesOf(field("properties")).length === 0
+    return others === "kept" && memberValues(field("properties")).length === 0
       ? unknown
       : objectType(read, field("properties"), others)
   })
