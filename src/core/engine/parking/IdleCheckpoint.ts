@@ -16,7 +16,7 @@ export interface Position {
   readonly count?: number
   /** When the retry schedule first advanced. */
   readonly since?: number
-  /** Set if this record is for an attempt by a `.guard` policy, and that attempt has nothing left to undo. */
+  /** Set if this record describes a failed attempt inside a `.guard` policy, and the attempt has been undone. */
   readonly isUndone?: true
 }
 
@@ -44,8 +44,8 @@ class ResumableRecords<A> {
 export class IdleCheckpoint {
   readonly positions: ResumableRecords<Position>
   /**
-   * Why work failed or was undone, and why compensations gave up. A restart replays these causes instead of repeating
-   * the work.
+   * The causes with which work failed or was interrupted, or a compensation gave up. A restart replays these causes
+   * instead of repeating the work.
    */
   readonly failures: ResumableRecords<Cause.Cause<unknown>>
   readonly activeTimeouts: Set<Position> = new Set()
