@@ -31,8 +31,8 @@ export interface WorkId {
   /** Names the call of a signal or timer handler that has its own idempotency key, such as `signal/12`. */
   readonly call?: string | undefined
   /**
-   * Starts at 1, and increases each time that this branch or handler call is undone. For the state's own work, it
-   * equals the `state` field.
+   * Starts at 1, and increases each time that the branch or handler call is undone. If neither `branch` nor `call` is
+   * set, `number` equals `state`.
    */
   readonly number: number
 }
@@ -93,9 +93,8 @@ export const possibleParentIds = (id: string): ReadonlyArray<string> => {
 }
 
 /**
- * Which kind of handler owns a wait state's idempotency key. The owner is the first handler that returned `stay`, and
- * later handlers get their own keys. Only an older release wrote `both`, meaning the first signal handler and the
- * deadline handler.
+ * Which kind of handler owns a wait state's idempotency key. The first handler to return `stay` owns that key, and
+ * later handlers get their own keys. `both` comes from an older release, which did not record the kind of handler.
  */
 export type KeyHolder = "signal" | "time" | "both"
 
@@ -139,8 +138,8 @@ export interface GuardAttempt {
   readonly outer: GuardAttempt | undefined
   readonly numbers: Map<string, number>
   /**
-   * Set if the `.guard` policy wraps a single branch. `state` is the state's undo counter, which is the same in every
-   * attempt's idempotency key.
+   * Set if the `.guard` policy wraps a single branch. `state` is the value of `WorkId.state` that all of the policy's
+   * attempts use in their idempotency keys.
    */
   readonly branch?: { readonly state: number | undefined } | undefined
   /** Whether any function in this attempt has been given an idempotency key. */
@@ -168,8 +167,8 @@ export class Generations {
   }
 
   /**
-   * Whether some of the state's work was undone. Always false once a child workflow has been replaced by a new child
-   * run, because the old child's steps may still be in effect.
+   * Whether some of the state's work was undone. However, if a child run was replaced by a new run, this is always
+   * false, because the old child's steps may still be in effect.
    */
   get hasUndoneWork(): boolean {
     const names = [...this.ended.keys()]
@@ -223,8 +222,8 @@ export class Generations {
     const name = counterName(branch)
     const next = withNumber(generation, number + 1)
     const attemptNumbers = [...this.openAttempts].map(({ numbers }) => numbers)
-    // The work can keep its idempotency key only by moving to the next counter value, which a concurrent attempt may
-    // have reserved.
+    // To keep its idempotency key, the work must move to the next counter value. If another attempt has reserved or
+    // used up that value, the work gets a new key instead.
     if (attemptNumbers.some((numbers) => numbers.get(name) === next.number)) return [generation]
     if (this.hasEnded(next) && !this.isContinued(next)) return [generation]
     for (const numbers of attemptNumbers) if (numbers.get(name) === number) numbers.set(name, next.number)
@@ -233,8 +232,8 @@ export class Generations {
   }
 
   /**
-   * Marks the idempotency key of undone work as used up, along with any later counter values that share the key.
-   * Returns the changes to write to the journal.
+   * Marks the idempotency key of undone work as used up. A failed child workflow advances the counter without changing
+   * the key, so those later counter values are marked too. Returns the changes to write to the journal.
    */
   endWork(generation: WorkId): ReadonlyArray<WorkId> {
     let last = generation
@@ -256,10 +255,10 @@ export class Generations {
   }
 
   /**
-   * Yields the earlier attempts at a child call, newest first, stopping at the first one that was undone.
+   * Yields the earlier attempts at a child call, newest first. Stops before the first attempt that was undone.
    *
-   * An older release did not record whether an attempt was undone or merely failed. For its records, we assume an undo
-   * if the work has a compensation.
+   * An older release recorded failed and undone attempts in the same way. We treat such an attempt as undone if
+   * `hasCompensation` is true.
    */
   *repeatedGenerations(generation: WorkId, hasCompensation: boolean): Generator<WorkId> {
     for (let number = generation.number - 1; number > 0; number--) {
@@ -285,8 +284,8 @@ export class Generations {
   }
 
   /**
-   * Returns the counter value that `attempt` should use in the idempotency key for the work called `name`. Starts from
-   * the enclosing attempt's value, if any. Skips values that are used up or reserved by another attempt.
+   * Returns the current value of the counter `name`, for use in an idempotency key. Skips values that are used up, or
+   * that another `.guard` attempt has reserved. If guards are nested, the search starts at the outer attempt's value.
    */
   private currentNumber(name: string, attempt: GuardAttempt | undefined): number {
     const reserved = attempt?.numbers.get(name)
@@ -314,8 +313,8 @@ const withNumber = ({ branch, state }: WorkId, number: number): WorkId =>
   branch === undefined ? { state: number, number } : { state, branch, number }
 
 /**
- * Builds a record which says that work keeps its idempotency key although its child workflow was replaced. The record
- * imitates a handler call's `WorkId`, so that `Generations` can store it.
+ * Builds a marker that means "the child run was replaced, but its caller keeps the same idempotency key". `Generations`
+ * can only store `WorkId`s, so the marker is a `WorkId` with a special `call` name.
  */
 const toContinuationMarker = ({ branch, number }: WorkId): WorkId => ({
   state: 1,
