@@ -10,9 +10,9 @@ import { type Fingerprint, readFingerprint } from "../versions/fingerprint.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
 /**
- * Returns a function that reads a step's payload as JSON, hiding whatever is secret in either the step's version of the
- * definition or the current version. Without a migration from the step's version, we only know whether the payload has
- * secrets, not where. A payload with secrets is then hidden entirely.
+ * Returns a function that reads a step's payload as JSON. It hides every field that is secret in the step's version of
+ * the definition, or in the current version. Finding those fields requires a migration from the step's version. If
+ * there is no migration, a payload that has any secret is hidden entirely.
  */
 export const makeRawPayloadReader = (
   journal: Journal,

@@ -13,15 +13,15 @@ import { encodedResultOf, isDoneByWork } from "./storedBranches.ts"
 export type StoredValue = readonly [codec: ValueCodec, text: string]
 
 /**
- * The values that a run has already validated against schemas with refinements. When a refinement later rejects some
- * data, we look for that data among these values.
+ * The values that a run has already validated against schemas with refinements. If a refinement later rejects data from
+ * one of these values, we ignore the error.
  */
 export class ValidatedValues {
   private readonly loaded: () => Iterable<StoredValue>
   private readonly seq: () => number
   /**
-   * The last two values written to each store key or payload. The older value is needed because one write may move a
-   * value to another store key while overwriting the original.
+   * The last two values written to each store key or payload. One write may overwrite key `a` and move its old value to
+   * key `b`. That old value must still count as validated.
    */
   private readonly written = new Map<string, readonly [StoredValue, StoredValue?]>()
   /**

@@ -207,7 +207,8 @@ const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown
   return (value) => {
     const [first, ...later] = members.flatMap((member) => {
       const json = member.write(value)
-      // An `Any` member rejects values that are not JSON, so a later member will encode them.
+      // Skip a member whose output is not valid JSON, such as `Any` given a Map. The real encoder rejects that output
+      // too, and tries the next member.
       const isWritten = Result.isSuccess(json) && !(isJson && findJsonLoss(json.success))
       return isWritten ? [{ member, json: json.success }] : []
     })

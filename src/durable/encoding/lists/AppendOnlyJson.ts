@@ -1,7 +1,7 @@
 /**
  * A JSON array that can be appended to in constant time. JavaScript engines concatenate strings lazily, and only copy
- * them once a character is read. Code that appends must therefore not read the characters of `text`, only its length
- * and identity.
+ * them once a character is read. Code that appends must therefore not read the characters of `text`. Reading its length
+ * is fine.
  */
 
 export class AppendOnlyJson {
