@@ -1,4 +1,7 @@
-/** Winners and prices of auctions: examples worked out by hand, and rules that hold for all. */
+/**
+ * Tests who wins an auction in the ad exchange example, and at what price: first with cases worked out by hand, then
+ * with properties that hold for any bids.
+ */
 
 import { Schema } from "effect"
 import * as fc from "fast-check"
@@ -11,7 +14,10 @@ import { BidRequest } from "../../examples/ad-exchange/openrtb.ts"
 
 const decode = Schema.decodeUnknownSync(BidRequest)
 
-/** A request for an impression with a floor of 1, unless told otherwise. */
+/**
+ * Builds a request for one impression with a floor of 1. The arguments override fields of the request and of the
+ * impression.
+ */
 const requestOf = (more: object = {}, imp: object = {}) =>
   decode({ id: "r", site: {}, imp: [{ id: "1", banner: {}, bidfloor: 1, ...imp }], ...more })
 
@@ -22,7 +28,7 @@ interface Offer {
   readonly [field: string]: unknown
 }
 
-/** A bid of a price for impression 1, of a seat and a lot that are named as the bid is, unless told otherwise. */
+/** Builds a bid on impression 1. By default, its seat and its lot have the same name as the bid. */
 const offer = (id: string, price: number, { cur = "USD", group, seat = id, ...bid }: Offer = {}): PartnerBid => ({
   partner: id,
   cur,
@@ -35,8 +41,8 @@ const interested: Profile = { interests: ["IAB2"] }
 
 const scored = (bid: PartnerBid): ScoredBid => ({ ...bid, score: scoreOf(bid, interested) })
 
-/** What was sold, and why the others lost, in a line each. */
-const hold = (request: BidRequest, offers: ReadonlyArray<PartnerBid>) => {
+/** Runs an auction, and returns one line per bid: the price that it pays, or the reason why it lost. */
+const auctionResults = (request: BidRequest, offers: ReadonlyArray<PartnerBid>) => {
   const { losers, sales } = runAuction(request, offers.map(scored))
   return [
     ...sales.map(({ bid, price }) => `${bid.id} ${price}`),
@@ -64,162 +70,196 @@ type Auction = readonly [
 ]
 
 const prices: ReadonlyArray<Auction> = [
-  ["first price: the bid", requestOf(first), [offer("a", 3), offer("b", 2)], "a 3", `b ${outbid}`],
-  ["first price: to the last digit", requestOf(first), [offer("a", 1.23456789)], "a 1.23456789"],
   [
-    "first price: not rounded below the floor",
+    "the winner of a first-price auction pays its own bid",
+    requestOf(first),
+    [offer("a", 3), offer("b", 2)],
+    "a 3",
+    `b ${outbid}`
+  ],
+  [
+    "the winner of a first-price auction pays its exact bid, without rounding",
+    requestOf(first),
+    [offer("a", 1.23456789)],
+    "a 1.23456789"
+  ],
+  [
+    "a tiny price in a first-price auction is not rounded to below the floor price",
     requestOf(first, { bidfloor: 0.00004 }),
     [offer("a", 0.00004)],
     "a 0.00004"
   ],
   [
-    "first price: at the floor",
+    "in a first-price auction, a bid equal to the floor price wins and a lower bid is rejected",
     requestOf(first),
     [offer("a", 1), offer("b", 0.99)],
     "a 1",
     "b lost: no bid above the floor"
   ],
-  ["second price: the second bid", requestOf(), [offer("a", 3), offer("b", 2)], "a 2", `b ${outbid}`],
-  ["second price: the floor when alone", requestOf(), [offer("a", 3)], "a 1"],
   [
-    "second price: the floor when the second is below it",
+    "the winner of a second-price auction pays the second-highest bid",
+    requestOf(),
+    [offer("a", 3), offer("b", 2)],
+    "a 2",
+    `b ${outbid}`
+  ],
+  ["the only bidder in a second-price auction pays the floor price", requestOf(), [offer("a", 3)], "a 1"],
+  [
+    "the winner of a second-price auction pays the floor price if the second bid is below the floor",
     requestOf(),
     [offer("a", 3), offer("b", 0.5)],
     "a 1",
     "b lost: no bid above the floor"
   ],
   [
-    "second price: no less than a floor of many digits",
+    "the price in a second-price auction is not rounded to below a floor price with many decimals",
     requestOf({}, { bidfloor: 1.00001 }),
     [offer("a", 3)],
     "a 1.00001"
   ],
   [
-    "second price: no more than the bid",
+    "the price in a second-price auction is not rounded to above the winning bid",
     requestOf({}, { bidfloor: 0 }),
     [offer("a", 0.00008), offer("b", 0.00007)],
     "a 0.00008",
     `b ${outbid}`
   ],
-  ["second price: of equal bids the first to come", requestOf(), [offer("a", 2), offer("b", 2)], "a 2", `b ${outbid}`],
   [
-    "second price: what interests the user counts 1.3 times",
+    "the earlier of two equal bids wins a second-price auction",
+    requestOf(),
+    [offer("a", 2), offer("b", 2)],
+    "a 2",
+    `b ${outbid}`
+  ],
+  [
+    "a bid that matches the user's interests counts 1.3 times, and so can beat a higher bid",
     requestOf(),
     [offer("a", 2.4), offer("b", 2, relevant)],
     "b 1.8462",
     `a ${outbid}`
   ],
   [
-    "second price: against what interests the user",
+    "if the runner-up matches the user's interests, the winner of a second-price auction pays 1.3 times the runner-up's bid",
     requestOf(),
     [offer("a", 3), offer("b", 2, relevant)],
     "a 2.6",
     `b ${outbid}`
   ],
   [
-    "first price: what interests pays its bid, not its score",
+    "a first-price winner that matches the user's interests pays its bid, not its boosted score",
     requestOf(first),
     [offer("a", 2.4), offer("b", 2, relevant)],
     "b 2",
     `a ${outbid}`
   ],
   [
-    "what interests the user need not meet less of the floor",
+    "a bid below the floor price loses even if it matches the user's interests",
     requestOf(),
     [offer("a", 0.9, relevant)],
     "a lost: no bid above the floor"
   ],
-  ["nothing for nothing", requestOf({}, { bidfloor: 0 }), [offer("a", 0), offer("b", 0)], "a 0", `b ${outbid}`],
   [
-    "deals without a floor",
+    "a bid of zero can win if the floor price is zero",
+    requestOf({}, { bidfloor: 0 }),
+    [offer("a", 0), offer("b", 0)],
+    "a 0",
+    `b ${outbid}`
+  ],
+  [
+    "a bid of zero can win on a deal that has no floor price",
     requestOf({}, { bidfloor: 0, ...deals(1, { id: "D" }, { id: "E" }) }),
     [offer("a", 0, { dealid: "D" }), offer("b", 0, { dealid: "E" })],
     "a 0",
     `b ${outbid}`
   ],
   [
-    "the smallest bid there is",
+    "a bid of `Number.MIN_VALUE` wins and pays exactly that amount",
     requestOf(first, { bidfloor: 0 }),
     [offer("a", Number.MIN_VALUE)],
     `a ${Number.MIN_VALUE}`
   ],
   [
-    "a price that cannot be meant",
+    "an absurdly high bid is rejected, and the next bid wins",
     requestOf(),
     [offer("a", 1e308), offer("b", 2)],
     "b 1",
     "a lost: a price that cannot be meant"
   ],
-  ["a floor nobody can meet", requestOf({}, { bidfloor: 1e308 }), [offer("a", 5)], "a lost: no bid above the floor"]
+  [
+    "nothing is sold if the floor price is absurdly high",
+    requestOf({}, { bidfloor: 1e308 }),
+    [offer("a", 5)],
+    "a lost: no bid above the floor"
+  ]
 ]
 
 const ofDeals: ReadonlyArray<Auction> = [
   [
-    "a deal of one seat, first price",
+    "in a private auction, a bid on a deal beats a higher bid that names no deal",
     requestOf({}, deals(1, { id: "D", bidfloor: 2.5, at: 1, wseat: ["a"] })),
     [offer("a", 2.6, { dealid: "D" }), offer("b", 99)],
     "a 2.6",
     "b lost: no deal in a private auction"
   ],
   [
-    "a deal takes the type of the request",
+    "a deal without an auction type uses the auction type of the request",
     requestOf(first, deals(1, { id: "D", bidfloor: 2.5 })),
     [offer("a", 2.6, { dealid: "D" })],
     "a 2.6"
   ],
   [
-    "a deal, second price",
+    "a deal's second-price auction type overrides the first-price type of the request",
     requestOf(first, deals(1, { id: "D", bidfloor: 2.5, at: 2 })),
     [offer("a", 2.6, { dealid: "D" })],
     "a 2.5"
   ],
   [
-    "an agreed price",
+    "the winner of a fixed-price deal pays the agreed price, even if it bid more",
     requestOf(first, deals(1, { id: "D", bidfloor: 2.00001, at: 3 })),
     [offer("a", 5, { dealid: "D" })],
     "a 2.00001"
   ],
   [
-    "an agreed price is to be met",
+    "a bid on a fixed-price deal loses if it is below the agreed price",
     requestOf(first, deals(1, { id: "D", bidfloor: 2, at: 3 })),
     [offer("a", 1.9, { dealid: "D" })],
     "a lost: no bid above the floor of its deal"
   ],
   [
-    "an agreed price against a higher open bid",
+    "a bid on a fixed-price deal loses to a higher bid in the open auction",
     requestOf(first, deals(0, { id: "D", bidfloor: 2, at: 3 })),
     [offer("a", 5, { dealid: "D" }), offer("b", 6)],
     "b 6",
     `a ${outbid}`
   ],
   [
-    "a deal's floor is its own",
+    "a bid on a deal must meet the deal's floor price, not the impression's",
     requestOf({}, { bidfloor: 9, ...deals(0, { id: "D", bidfloor: 2 }) }),
     [offer("a", 3, { dealid: "D" }), offer("b", 8)],
     "a 2",
     "b lost: no bid above the floor"
   ],
   [
-    "a deal without wseat is open to all",
+    "any buyer may bid on a deal that has no list of allowed buyers (`wseat`)",
     requestOf({}, deals(1, { id: "D", bidfloor: 2 })),
     [offer("a", 3, { dealid: "D" }), offer("b", 2.5, { dealid: "D" })],
     "a 2.5",
     `b ${outbid}`
   ],
   [
-    "a deal for other seats",
+    "a bid on a deal loses if the deal is reserved for other buyers",
     requestOf({}, deals(1, { id: "D", wseat: ["b"] })),
     [offer("a", 3, { dealid: "D" })],
     "a lost: a deal for other seats"
   ],
   [
-    "a deal for seats, and a bid of none",
+    "a bid that names no buyer loses on a deal that is reserved for certain buyers",
     requestOf({}, deals(1, { id: "D", wseat: ["b"] })),
     [{ ...offer("a", 3, { dealid: "D" }), seatbid: {} }],
     "a lost: a deal for other seats"
   ],
   [
-    "a deal for one advertiser",
+    "a deal that is reserved for one advertiser accepts only bids for that advertiser's domain or its subdomains",
     requestOf({}, deals(1, { id: "D", wadomain: ["ford.com"] })),
     [
       offer("a", 2, { dealid: "D", adomain: ["shop.Ford.com"] }),
@@ -231,14 +271,14 @@ const ofDeals: ReadonlyArray<Auction> = [
     "c lost: a deal for other advertisers"
   ],
   [
-    "a deal that is not offered",
+    "a bid loses if it names a deal that the request does not offer",
     requestOf({}, deals(1, { id: "D" })),
     [offer("a", 3, { dealid: "E" }), offer("b", 3, { dealid: "" })],
     "a lost: no such deal",
     "b lost: no such deal"
   ],
   [
-    "a deal of another impression",
+    "a bid loses if it names a deal that belongs to another impression",
     requestOf({
       imp: [
         { id: "1", banner: {} },
@@ -249,7 +289,7 @@ const ofDeals: ReadonlyArray<Auction> = [
     "a lost: no such deal"
   ],
   [
-    "a type of auction of another exchange",
+    "a bid loses if its auction type is one that the exchange does not support",
     requestOf({ at: 500 }, deals(0, { id: "D", at: 1 }, { id: "E", at: 600 })),
     [offer("a", 3), offer("b", 2, { dealid: "D" }), offer("c", 2, { dealid: "E" })],
     "b 2",
@@ -260,60 +300,65 @@ const ofDeals: ReadonlyArray<Auction> = [
 
 const ofCurrencies: ReadonlyArray<Auction> = [
   [
-    "a floor of 5 EUR is above 5 USD",
+    "a bid of 5 USD does not meet a floor price of 5 EUR",
     requestOf({}, { bidfloor: 5, bidfloorcur: "EUR" }),
     [offer("a", 5)],
     "a lost: no bid above the floor"
   ],
-  ["a floor of 5 EUR is met by 6 USD", requestOf({}, { bidfloor: 5, bidfloorcur: "EUR" }), [offer("a", 6)], "a 5.5"],
   [
-    "a deal's floor has a currency",
+    "a bid of 6 USD meets a floor price of 5 EUR",
+    requestOf({}, { bidfloor: 5, bidfloorcur: "EUR" }),
+    [offer("a", 6)],
+    "a 5.5"
+  ],
+  [
+    "a bid of 5 USD does not meet a deal's floor price of 5 EUR",
     requestOf({}, deals(1, { id: "D", bidfloor: 5, bidfloorcur: "EUR" })),
     [offer("a", 5, { dealid: "D" })],
     "a lost: no bid above the floor of its deal"
   ],
   [
-    "100 JPY do not beat 2 USD",
+    "a bid of 100 JPY loses to a bid of 2 USD",
     requestOf({ cur: ["USD", "JPY"] }, { bidfloor: 0.5 }),
     [offer("a", 100, { cur: "JPY" }), offer("b", 2)],
     "b 0.67",
     `a ${outbid}`
   ],
   [
-    "a bid pays in its own currency",
+    "the winner's price is converted to the currency of its bid",
     requestOf({ cur: ["USD", "EUR"] }),
     [offer("a", 3, { cur: "EUR" }), offer("b", 2.2)],
     "a 2",
     `b ${outbid}`
   ],
   [
-    "first price in another currency",
+    "a first-price winner that bids in EUR pays its exact bid, without conversion errors",
     requestOf({ cur: ["USD", "EUR"], ...first }),
     [offer("a", 1.23456, { cur: "EUR" })],
     "a 1.23456"
   ],
   [
-    "an agreed price in another currency",
+    "the winner of a fixed-price deal in EUR pays exactly the agreed price",
     requestOf({ cur: ["USD", "EUR"] }, deals(1, { id: "D", at: 3, bidfloor: 2.2, bidfloorcur: "EUR" })),
     [offer("a", 3, { cur: "EUR", dealid: "D" })],
     "a 2.2"
   ],
   [
-    "a currency that is not allowed",
+    "a bid loses if the request does not allow its currency",
     requestOf(),
     [offer("a", 5, { cur: "EUR" }), offer("b", 2)],
     "b 1",
     "a lost: a currency that the request does not allow"
   ],
   [
-    "a currency that nobody knows",
+    "a bid in an unknown currency loses, even if the request lists that currency",
     requestOf({ cur: ["USD", "XXX"] }),
     [offer("a", 5, { cur: "XXX" }), offer("b", 2)],
     "b 1",
     "a lost: a currency that the request does not allow"
   ],
   [
-    "a floor in a currency that nobody knows",
+    "nothing is sold if the floor price is in an unknown currency",
     requestOf({}, { bidfloorcur: "constructor" }),
     [offer("a", 5)],
     "a lost: no rate for the currency of the floor"
@@ -322,7 +367,7 @@ const ofCurrencies: ReadonlyArray<Auction> = [
 
 const ofLists: ReadonlyArray<Auction> = [
   [
-    "wseat",
+    "only the buyers listed in `wseat` may win",
     requestOf({ wseat: ["b"] }),
     [offer("a", 3), offer("b", 2), { ...offer("c", 4), seatbid: {} }],
     "b 1",
@@ -330,7 +375,7 @@ const ofLists: ReadonlyArray<Auction> = [
     "c lost: a seat that may not buy"
   ],
   [
-    "bseat",
+    "the buyers listed in `bseat` may not win",
     requestOf({ bseat: ["a"] }),
     [offer("a", 3), offer("b", 2), { ...offer("c", 1.5), seatbid: {} }],
     "b 1.5",
@@ -338,7 +383,7 @@ const ofLists: ReadonlyArray<Auction> = [
     `c ${outbid}`
   ],
   [
-    "badv, and what is below it",
+    "`badv` blocks an advertiser's domain and its subdomains",
     requestOf({ badv: ["ford.com"] }),
     [
       offer("a", 5, { adomain: ["ford.com"] }),
@@ -352,7 +397,7 @@ const ofLists: ReadonlyArray<Auction> = [
     `d ${outbid}`
   ],
   [
-    "bcat, and what is part of it",
+    "`bcat` blocks an ad category and its subcategories",
     requestOf({ bcat: ["IAB25", "IAB7-3"] }),
     [
       offer("a", 5, { cat: ["IAB25"] }),
@@ -366,7 +411,7 @@ const ofLists: ReadonlyArray<Auction> = [
     `d ${outbid}`
   ],
   [
-    "acat",
+    "`acat` allows only the listed ad categories and their subcategories",
     requestOf({ acat: ["IAB3"] }),
     [offer("a", 3, { cat: ["IAB4"] }), offer("b", 2, { cat: ["IAB3-1"] }), offer("c", 4)],
     "b 1",
@@ -374,14 +419,14 @@ const ofLists: ReadonlyArray<Auction> = [
     "c lost: a blocked category"
   ],
   [
-    "bapp",
+    "`bapp` blocks ads for the listed apps",
     requestOf({ bapp: ["com.foo"] }),
     [offer("a", 3, { bundle: "com.foo" }), offer("b", 2)],
     "b 1",
     "a lost: a blocked app"
   ],
   [
-    "empty lists restrict nobody",
+    "empty allow lists and block lists exclude no bid",
     requestOf(
       { wseat: [], bseat: [], acat: [], bcat: [], badv: [], bapp: [], cur: [] },
       deals(1, { id: "D", wseat: [], wadomain: [] })
@@ -390,7 +435,7 @@ const ofLists: ReadonlyArray<Auction> = [
     "a 0"
   ],
   [
-    "a deal does not excuse",
+    "a blocked advertiser loses even if it bids on a deal",
     requestOf({ badv: ["ford.com"] }, deals(1, { id: "D" })),
     [offer("a", 3, { dealid: "D", adomain: ["ford.com"] })],
     "a lost: a blocked advertiser"
@@ -399,7 +444,7 @@ const ofLists: ReadonlyArray<Auction> = [
 
 const ofImpressions: ReadonlyArray<Auction> = [
   [
-    "each is sold on its own",
+    "each impression of a request is auctioned separately",
     requestOf({ ...two, ...first }),
     [offer("a", 1), offer("b", 2, { impid: "2" }), offer("c", 1.5, { impid: "2" })],
     "a 1",
@@ -407,14 +452,14 @@ const ofImpressions: ReadonlyArray<Auction> = [
     `c ${outbid}`
   ],
   [
-    "one that is not offered",
+    "a bid loses if it names an impression that the request does not offer",
     requestOf(),
     [offer("a", 5, { impid: "2" }), offer("b", 5, { impid: "__proto__" })],
     "a lost: no such impression",
     "b lost: no such impression"
   ],
   [
-    "names that objects have",
+    "impressions with the ids `__proto__` and `constructor` are sold like any other",
     requestOf({
       imp: [
         { id: "__proto__", banner: {} },
@@ -427,7 +472,7 @@ const ofImpressions: ReadonlyArray<Auction> = [
     "b 2"
   ],
   [
-    "a group that wins all",
+    "an all-or-nothing group of bids wins if each of its bids is the highest",
     requestOf({ ...two, ...first }),
     [offer("a1", 3, { group: 1, lot: "a" }), offer("a2", 3, { group: 1, lot: "a", impid: "2" }), offer("b", 2)],
     "a1 3",
@@ -435,7 +480,7 @@ const ofImpressions: ReadonlyArray<Auction> = [
     `b ${outbid}`
   ],
   [
-    "a group that wins one only",
+    "an all-or-nothing group of bids wins nothing if one of its bids is outbid",
     requestOf({ ...two, ...first }),
     [
       offer("a1", 3, { group: 1, lot: "a" }),
@@ -449,7 +494,7 @@ const ofImpressions: ReadonlyArray<Auction> = [
     "a2 lost: a group that does not win as a whole"
   ],
   [
-    "a group of which one bid may not take part",
+    "an all-or-nothing group of bids wins nothing if one of its bids is blocked",
     requestOf({ ...two, ...first, badv: ["ford.com"] }),
     [
       offer("a1", 3, { group: 1, lot: "a" }),
@@ -461,7 +506,7 @@ const ofImpressions: ReadonlyArray<Auction> = [
     "a2 lost: a blocked advertiser"
   ],
   [
-    "a group that wants one impression twice",
+    "an all-or-nothing group wins nothing if it has two bids on the same impression",
     requestOf(first),
     [offer("a1", 3, { group: 1, lot: "a" }), offer("a2", 2, { group: 1, lot: "a" }), offer("b", 1)],
     "b 1",
@@ -469,7 +514,7 @@ const ofImpressions: ReadonlyArray<Auction> = [
     "a2 lost: a group that does not win as a whole"
   ],
   [
-    "a group that loses leaves its place to another group",
+    "when an all-or-nothing group of bids loses, another group can win the impression on which it was highest",
     requestOf({ ...first, imp: ["1", "2", "3"].map((id) => ({ id, banner: {} })) }),
     [
       offer("a1", 10, { group: 1, lot: "a" }),
@@ -485,7 +530,7 @@ const ofImpressions: ReadonlyArray<Auction> = [
     "a2 lost: a group that does not win as a whole"
   ],
   [
-    "a group that lost sets no price",
+    "the bids of an all-or-nothing group that lost do not count as the second price",
     requestOf({ ...two }),
     [
       offer("a1", 3, { group: 1, lot: "a" }),
@@ -500,16 +545,22 @@ const ofImpressions: ReadonlyArray<Auction> = [
   ]
 ]
 
-for (const [kind, auctions] of Object.entries({ prices, ofDeals, ofCurrencies, ofLists, ofImpressions })) {
+for (const [kind, auctions] of Object.entries({
+  "auction prices": prices,
+  "pre-arranged deals": ofDeals,
+  currencies: ofCurrencies,
+  "allow lists and block lists": ofLists,
+  "several ad impressions": ofImpressions
+})) {
   describe(kind, () => {
     for (const [what, request, offers, ...expected] of auctions) {
-      it(what, () => expect(hold(request, offers)).toEqual(expected))
+      it(what, () => expect(auctionResults(request, offers)).toEqual(expected))
     }
   })
 }
 
-describe("the price in the currency of the exchange", () => {
-  it("is the price converted, and between floor and bid whatever the rate makes of it", () => {
+describe("converting prices to USD", () => {
+  it("a sale in EUR reports its price both in EUR and converted to USD", () => {
     const request = requestOf({ cur: ["USD", "EUR"] }, { bidfloor: 3, bidfloorcur: "EUR" })
     const [sale] = runAuction(request, [scored(offer("a", 3, { cur: "EUR" }))]).sales
     expect(sale).toMatchObject({ price: 3, usd: convert(3, "EUR", "USD") })
@@ -579,11 +630,11 @@ const anyOffers = fc
   )
   .map((offers) => offers.map(({ more, price }, i) => scored(offer(`${i}`, price, more))))
 
-describe("whatever is bid", () => {
+describe("properties of randomly generated auctions", () => {
   const check = (property: (request: BidRequest, offers: ReadonlyArray<ScoredBid>) => void) =>
     fc.assert(fc.property(anyRequest, anyOffers, property), { numRuns: 500 })
 
-  it("nobody pays more than the bid or less than the floor, in either currency", () => {
+  it("a winner never pays more than its bid or less than the floor price, in its own currency or in USD", () => {
     let sold = 0
     check((request, offers) => {
       for (const { bid, cur, price, usd } of runAuction(request, offers).sales) {
@@ -600,7 +651,7 @@ describe("whatever is bid", () => {
     expect(sold).toBeGreaterThan(50)
   })
 
-  it("every bid has won or lost, and an impression is sold once, to the best that may have it", () => {
+  it("every bid either wins or loses, and each impression is sold at most once, to the best eligible bid", () => {
     check((request, offers) => {
       const { losers, sales } = runAuction(request, offers)
       expect([...sales, ...losers].map(({ bid }) => bid.id).toSorted()).toEqual(
@@ -620,7 +671,7 @@ describe("whatever is bid", () => {
     })
   })
 
-  it("a winner that bids what it needed to win is level with the next or the floor", () => {
+  it("the reported minimum bid to win never exceeds the winning bid, and equals the price in an open second-price auction", () => {
     check((request, offers) => {
       for (const { bid, minToWin, price } of runAuction(request, offers).sales) {
         expect(minToWin).toBeLessThanOrEqual(bid.price)
@@ -631,7 +682,7 @@ describe("whatever is bid", () => {
   })
 })
 
-describe("macros", () => {
+describe("OpenRTB substitution macros", () => {
   const request = requestOf({ id: "r-1", cur: ["USD", "EUR"] })
   const offers = [
     { ...offer("a", 4, { cur: "EUR", adid: "ad-7", seat: "s" }), bidid: "b-9" },
@@ -658,27 +709,27 @@ describe("macros", () => {
   ]
   const text = all.map((name) => `\${AUCTION_${name}}`).join("|")
 
-  it("say of a sale what is paid, in the currency of the bid", () => {
+  it("the macros for a winning bid give the price paid, in the currency of the bid", () => {
     expect(substitute(text, winValues(request, sale!))).toBe("r-1|b-9|1|s|ad-7|2|EUR|0.5|0|2||")
   })
 
-  it("say of a loss why, at what price it was sold, and what would have been level with the winner", () => {
+  it("the macros for a losing bid give the reason, the sale price and the minimum bid to win", () => {
     expect(substitute(text, lossValues(request, outbid!))).toBe("r-1||1|b||2.2|USD|1|102|4.4||")
     expect(substitute(text, lossValues(request, low!))).toBe("r-1||1|c||2.2|USD|4.4|100|||")
   })
 
-  it("say to who bids nothing, or next to it, what would have been level", () => {
+  it("a loser that bid zero or almost zero is still told the correct minimum bid to win", () => {
     const free = requestOf({}, { bidfloor: 0 })
     const { losers } = runAuction(free, [offer("a", 2), offer("b", 0), offer("c", Number.MIN_VALUE)].map(scored))
     expect(losers.map(({ minToWin }) => minToWin)).toEqual([2, 2])
   })
 
-  it("say nothing of a price when nothing was sold", () => {
+  it("the price macros are empty if nothing was sold", () => {
     const [unsold] = runAuction(request, [scored(offer("c", 0.5))]).losers
     expect(substitute(`\${AUCTION_PRICE}.\${AUCTION_MBR}.\${AUCTION_LOSS}`, lossValues(request, unsold!))).toBe("..100")
   })
 
-  it("give the reasons of a loss as the codes of the specification", () => {
+  it("`AUCTION_LOSS` gives the reason for a loss as the code from the OpenRTB specification", () => {
     const deal = { id: "D", bidfloor: 2, wadomain: ["a.example"], wseat: ["a", "b", "c"] }
     const sold = requestOf({ badv: ["bad.example"], bcat: ["IAB25"] }, { bidfloor: 1, ...deals(0, deal) })
     const forDeal = { dealid: "D", adomain: ["a.example"] }
@@ -711,19 +762,19 @@ describe("macros", () => {
     })
   })
 
-  it("are removed where they have no value", () => {
+  it("a macro that has no value is replaced by an empty string", () => {
     const values = winValues(request, sale!)
     expect(substitute(`<\${AUCTION_IMP_TS}\${AUCTION_MINIMUM_BID}\${AUCTION_PRICE:AES-128}>`, values)).toBe("<>")
   })
 
-  it("are encoded as they ask, and left alone when they are none", () => {
+  it("a macro with the suffix `:B64` is encoded in Base64, and an unknown macro is left unchanged", () => {
     const values = winValues(request, sale!)
     expect(substitute(`\${AUCTION_PRICE:B64} \${AUCTION_PRICE:XOR} \${AUCTION_toString} \${OTHER} $&`, values)).toBe(
       `Mg==  \${AUCTION_toString} \${OTHER} $&`
     )
   })
 
-  it("write numbers without an exponent", () => {
+  it("a macro writes a tiny price as a decimal number, without an exponent", () => {
     const cheap = runAuction(requestOf(first, { bidfloor: 0 }), [scored(offer("a", 1e-7))]).sales[0]!
     expect(substitute(`\${AUCTION_PRICE}`, winValues(request, cheap))).toBe("0.0000001")
   })

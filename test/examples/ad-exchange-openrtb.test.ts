@@ -1,5 +1,6 @@
 /**
- * Requests and answers that the exchange reads: as strictly as the specification, no more, and without losing anything.
+ * Tests how the ad exchange example parses bid requests and bid responses. It must be exactly as strict as the OpenRTB
+ * specification, and must not lose any field.
  */
 import { readdirSync, readFileSync } from "node:fs"
 import { Effect, Schema } from "effect"
@@ -15,20 +16,23 @@ const passOn = (request: unknown) => Schema.encodeSync(BidRequest)(decode(reques
 
 const request = { id: "r", imp: [{ id: "1", banner: {} }], site: { id: "s" } }
 
-describe("a bid request", () => {
+describe("parsing an OpenRTB bid request", () => {
   it.each([
-    ["a site without id", { site: {} }],
-    ["an app without id", { site: undefined, app: { bundle: "b" } }],
-    ["a user without id", { user: { buyeruid: "u" } }],
-    ["a screen out of home", { site: undefined, dooh: { id: "d" } }],
-    ["neither site nor app", { site: undefined }],
-    ["a type of auction of an exchange", { at: 500 }],
-    ["a deal with such a type", { imp: [{ id: "1", video: {}, pmp: { deals: [{ id: "D", at: 501 }] } }] }],
-    ["an agreed price", { imp: [{ id: "1", audio: {}, pmp: { private_auction: 1, deals: [{ id: "D", at: 3 }] } }] }],
-    ["two formats", { imp: [{ id: "1", banner: {}, native: { request: "{}" } }] }],
-    ["a limit of time", { tmax: 120 }],
+    ["a site without an id", { site: {} }],
+    ["an app without an id", { site: undefined, app: { bundle: "b" } }],
+    ["a user without an id", { user: { buyeruid: "u" } }],
+    ["a digital out-of-home screen instead of a site", { site: undefined, dooh: { id: "d" } }],
+    ["neither a site nor an app", { site: undefined }],
+    ["an exchange-specific auction type", { at: 500 }],
     [
-      "null for whatever is optional",
+      "a deal with an exchange-specific auction type",
+      { imp: [{ id: "1", video: {}, pmp: { deals: [{ id: "D", at: 501 }] } }] }
+    ],
+    ["a fixed-price deal", { imp: [{ id: "1", audio: {}, pmp: { private_auction: 1, deals: [{ id: "D", at: 3 }] } }] }],
+    ["two ad formats for one impression", { imp: [{ id: "1", banner: {}, native: { request: "{}" } }] }],
+    ["a time limit", { tmax: 120 }],
+    [
+      "null in its optional fields",
       {
         ...Object.fromEntries(
           ["app", "device", "user", "regs", "at", "tmax", "test", "cur", "wseat", "badv"].map((key) => [key, null])
@@ -37,7 +41,7 @@ describe("a bid request", () => {
         imp: [{ id: "1", banner: null, video: {}, bidfloor: null, bidfloorcur: null, pmp: null }]
       }
     ]
-  ])("may have %s", (_, more) => {
+  ])("a request is accepted if it has %s", (_, more) => {
     expect(() => decode(JSON.parse(JSON.stringify({ ...request, ...more })))).not.toThrow()
   })
 
@@ -46,17 +50,17 @@ describe("a bid request", () => {
     ["an empty id", { id: "" }, 'Expected a value with a length of at least 1 at ["id"]'],
     ["no impression", { imp: [] }, 'Expected a value with a length of at least 1 at ["imp"]'],
     [
-      "an impression of no type",
+      "an impression without an ad format",
       { imp: [{ id: "1" }] },
       'Expected one of banner, video, audio, native at least at ["imp"][0]'
     ],
     [
-      "one of type null",
+      "an impression whose only ad format is null",
       { imp: [{ id: "1", banner: null }] },
       'Expected one of banner, video, audio, native at least at ["imp"][0]'
     ],
     [
-      "two impressions of one id",
+      "two impressions with the same id",
       {
         imp: [
           { id: "1", banner: {} },
@@ -65,26 +69,26 @@ describe("a bid request", () => {
       },
       'Expected an id of its own, got "1" again at ["imp"][1]["id"]'
     ],
-    ["site and app together", { app: {} }, "Expected no more than one of site, app, dooh"],
-    ["an agreed price without a deal", { at: 3 }, 'Expected 1, 2 or at least 500 at ["at"]'],
-    ["a type of auction that is none", { at: 499 }, 'Expected 1, 2 or at least 500 at ["at"]'],
+    ["both a site and an app", { app: {} }, "Expected no more than one of site, app, dooh"],
+    ["the fixed-price auction type outside a deal", { at: 3 }, 'Expected 1, 2 or at least 500 at ["at"]'],
+    ["an invalid auction type", { at: 499 }, 'Expected 1, 2 or at least 500 at ["at"]'],
     [
-      "a deal without a name",
+      "a deal with an empty id",
       { imp: [{ id: "1", banner: {}, pmp: { deals: [{ id: "" }] } }] },
       'Expected a value with a length of at least 1 at ["imp"][0]["pmp"]["deals"][0]["id"]'
     ],
     [
-      "a floor below nothing",
+      "a negative floor price",
       { imp: [{ id: "1", banner: {}, bidfloor: -1 }] },
       'Expected a value greater than or equal to 0 at ["imp"][0]["bidfloor"]'
     ],
-    ["a text for a number", { tmax: "120" }, 'Expected number | null at ["tmax"]']
-  ])("may not have %s", async (_, more, issue) => {
+    ["a string in place of a number", { tmax: "120" }, 'Expected number | null at ["tmax"]']
+  ])("a request is rejected if it has %s", async (_, more, issue) => {
     const malformed = await Effect.runPromise(Effect.flip(parseRequest(JSON.stringify({ ...request, ...more }))))
     expect(malformed.issues).toEqual([issue])
   })
 
-  it("tells all that is wrong with it, but no more than anybody reads", async () => {
+  it("the error message lists every problem of a request, but cuts a very long list short", async () => {
     const wrong = (count: number) =>
       JSON.stringify({ at: 3, imp: Array.from({ length: count }, (_, id) => ({ id, banner: {} })) })
     const messageOf = (text: string) => Effect.runPromise(Effect.map(Effect.flip(parseRequest(text)), (_) => _.message))
@@ -103,7 +107,7 @@ describe("a bid request", () => {
     ['{"id": "a\tb"}', '"\\t" is not expected at line 1, column 10'],
     ['{"at": 01}', '"1" is not expected at line 1, column 9'],
     [`{"id": "${"r".repeat(100_000)}", nil: 1}`, '"n" is not expected at line 1, column 100012']
-  ])("that is no JSON is told where: %s", async (text, issue) => {
+  ])("the error for invalid JSON gives the line and column of the problem: %s", async (text, issue) => {
     const malformed = await Effect.runPromise(Effect.flip(parseRequest(text)))
     expect(malformed.message).toBe(`No JSON: ${issue}`)
   })
@@ -111,19 +115,19 @@ describe("a bid request", () => {
   it.each([
     ["with a byte order mark", (text: string) => Buffer.from(`\uFEFF${text}`)],
     ["in UTF-16", (text: string) => Buffer.from(`\uFEFF${text}`, "utf16le")],
-    ["with the line ends of Windows", (text: string) => Buffer.from(text.replaceAll("\n", "\r\n"))]
-  ])("is read from a file %s", async (_, save) => {
+    ["with Windows line endings", (text: string) => Buffer.from(text.replaceAll("\n", "\r\n"))]
+  ])("a request can be read from a file that was saved %s", async (_, save) => {
     const text = JSON.stringify(request, null, 2)
     const saved = await Effect.runPromise(parseRequest(textOf(save(text))))
     expect(saved).toEqual(await Effect.runPromise(parseRequest(text)))
   })
 
-  it("is read from a body with a byte order mark", async () => {
+  it("a request body that starts with a byte order mark is parsed normally", async () => {
     const text = JSON.stringify(request)
     expect(await Effect.runPromise(parseRequest(`\uFEFF${text}`))).toEqual(await Effect.runPromise(parseRequest(text)))
   })
 
-  it("is passed on with all that it came with", () => {
+  it("decoding and re-encoding a request preserves all of its fields, including extensions", () => {
     const more = {
       regs: { coppa: 1, ext: { gdpr: 1, us_privacy: "1YNN" }, gpp: "x" },
       bcat: ["IAB25"],
@@ -147,7 +151,7 @@ describe("a bid request", () => {
     for (const sent of [...samples, { ...request, ...more }]) expect(passOn(sent)).toMatchObject(sent)
   })
 
-  it("is passed on with the defaults of the specification, and no facts that nobody knows", () => {
+  it("decoding and re-encoding a request adds the specification's defaults, but invents no other values", () => {
     expect(passOn({ ...request, regs: {}, device: { dnt: null } })).toEqual({
       ...request,
       imp: [{ id: "1", banner: {}, bidfloor: 0, bidfloorcur: "USD" }],
@@ -160,20 +164,20 @@ describe("a bid request", () => {
   })
 })
 
-describe("an answer", () => {
+describe("parsing an OpenRTB bid response", () => {
   const read = Schema.decodeUnknownSync(BidResponse)
   const bid = { id: "b", impid: "1", price: 1 }
 
   it.each([
-    ["nothing", {}],
-    ["no bids", { id: "r", seatbid: [] }],
-    ["a reason", { id: "r", nbr: 2 }],
-    ["nulls", { id: "r", seatbid: null, nbr: 2, cur: null }]
-  ])("of %s is a no-bid", (_, answer) => {
+    ["no fields", {}],
+    ["an empty list of bids", { id: "r", seatbid: [] }],
+    ["only a reason for not bidding", { id: "r", nbr: 2 }],
+    ["null in its optional fields", { id: "r", seatbid: null, nbr: 2, cur: null }]
+  ])("a response with %s is read as having no bids", (_, answer) => {
     expect(read(answer).seatbid).toEqual([])
   })
 
-  it("may be without seat, and keeps all that comes with a bid", () => {
+  it("a response need not name a buyer, and keeps all the extra fields of its bids", () => {
     const answer = {
       id: "r",
       cur: "EUR",
@@ -188,7 +192,7 @@ describe("an answer", () => {
     ["price", { price: null }],
     ["price", { price: -1 }],
     ["impid", { impid: 1 }]
-  ])("with a wrong %s is none", (_, wrong) => {
+  ])("a response is rejected if a bid has an invalid `%s`", (_, wrong) => {
     expect(() => read({ id: "r", seatbid: [{ bid: [{ ...bid, ...wrong }] }] })).toThrow()
   })
 })

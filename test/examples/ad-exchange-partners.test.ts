@@ -1,4 +1,7 @@
-/** Work that partners can cause in the exchange, over real sockets: bounded, and given up when the auction is over. */
+/**
+ * Tests how the ad exchange example talks to its bidding partners over real sockets. The work that a partner can cause
+ * must be bounded, and must be abandoned when the auction is over.
+ */
 import { once } from "node:events"
 import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from "node:http"
 import { type AddressInfo, connect } from "node:net"
@@ -16,7 +19,7 @@ import { Devices, Geo, Profiles, Sites, Tracking } from "../../examples/ad-excha
 const requestOf = (more: object = {}) =>
   Schema.decodeUnknownSync(BidRequest)({ id: "r", site: { id: "102855" }, imp: [{ id: "1", banner: {} }], ...more })
 
-/** A server of a partner; its address. */
+/** Starts a partner's server, and returns its URL. */
 const serve = (listener: RequestListener) =>
   Effect.acquireRelease(
     Effect.promise(async () => {
@@ -45,8 +48,8 @@ const clients = [
   ["undici", NodeHttpClient.layerUndici]
 ] as const
 
-describe.each(clients)("over %s", (_, client) => {
-  /** The partners at some addresses, named p0, p1, ... */
+describe.each(clients)("calling bidding partners with %s", (_, client) => {
+  /** Builds a `Partners` layer for the given URLs. The partners are named p0, p1 and so on. */
   const partnersAt = (...urls: ReadonlyArray<string>) =>
     Layer.build(Layer.provide(Partners.layer(urls.map((url, i) => ({ name: `p${i}`, url }))), client)).pipe(
       Effect.map((context) => Layer.succeedContext(context))
@@ -60,28 +63,38 @@ describe.each(clients)("over %s", (_, client) => {
   })
 
   it.live.each([
-    ["204", answering("", 204)],
+    ["status 204", answering("", 204)],
     ["an empty object", answering({})],
-    ["no seatbids", answering(answer([]))],
-    ["a reason", answering({ id: "r", nbr: 2 })],
-    ["a seatbid without bids", answering(answer([{ bid: [] }]))]
-  ] as const)("%s is a no-bid", ([, listener]) => Effect.map(ask(listener), (bids) => expect(bids).toEqual([])))
+    ["an empty `seatbid` list", answering(answer([]))],
+    ["only a reason for not bidding", answering({ id: "r", nbr: 2 })],
+    ["a `seatbid` without bids", answering(answer([{ bid: [] }]))]
+  ] as const)("a partner that responds with %s has made no bid", ([, listener]) =>
+    Effect.map(ask(listener), (bids) => expect(bids).toEqual([]))
+  )
 
   it.live.each([
-    ["another request's id", answering({ ...answer([{ bid: [bid] }]), id: "s" }), "an answer to another request, s"],
-    ["bids without an id", answering({ seatbid: [{ bid: [bid] }] }), "an answer to another request, undefined"],
-    ["no JSON", answering("<html>"), ""],
-    ["nothing", answering(""), ""],
-    ["a list", answering([]), "Expected object"],
-    ["a price that is a text", answering(answer([{ bid: [{ ...bid, price: "1" }] }])), "Expected number"],
-    ["an error", answering(answer([{ bid: [bid] }]), 500), "500"],
     [
-      "more than anybody needs",
+      "responds with the id of another request",
+      answering({ ...answer([{ bid: [bid] }]), id: "s" }),
+      "an answer to another request, s"
+    ],
+    [
+      "responds without a request id",
+      answering({ seatbid: [{ bid: [bid] }] }),
+      "an answer to another request, undefined"
+    ],
+    ["responds with invalid JSON", answering("<html>"), ""],
+    ["responds with an empty body", answering(""), ""],
+    ["responds with an array", answering([]), "Expected object"],
+    ["sends a price as a string", answering(answer([{ bid: [{ ...bid, price: "1" }] }])), "Expected number"],
+    ["responds with status 500", answering(answer([{ bid: [bid] }]), 500), "500"],
+    [
+      "responds with more than 1 MiB",
       answering(JSON.stringify(answer([{ bid: [{ ...bid, adm: "x".repeat(2 ** 20) }] }]))),
       "an answer of more than 1 MiB"
     ],
-    ["no answer", (request: IncomingMessage) => void request.socket.destroy(), ""]
-  ] as const)("%s fails, and says so", ([, listener, reason]) =>
+    ["closes the connection without responding", (request: IncomingMessage) => void request.socket.destroy(), ""]
+  ] as const)("`requestBids` fails with `PartnerFailed` if the partner %s", ([, listener, reason]) =>
     Effect.gen(function* () {
       const error = yield* Effect.flip(ask(listener))
       expect(error._tag).toBe("PartnerFailed")
@@ -90,7 +103,7 @@ describe.each(clients)("over %s", (_, client) => {
     })
   )
 
-  it.live("bids come with what the answer says of them", () =>
+  it.live("each bid is returned with the currency, buyer and bid id from the partner's response", () =>
     Effect.gen(function* () {
       const seats = [
         { seat: "s", bid: [bid], ext: 1 },
@@ -103,16 +116,18 @@ describe.each(clients)("over %s", (_, client) => {
     })
   )
 
-  it.live("of too many bids the first count, and of a group that is cut off none", () =>
-    Effect.gen(function* () {
-      const taken = yield* ask(answering(answer([{ bid: bids(5_000) }])))
-      expect(taken.map(({ bid }) => bid.id)).toEqual(bids(100).map(({ id }) => id))
-      const grouped = yield* ask(answering(answer([{ bid: bids(60) }, { group: 1, bid: bids(60) }])))
-      expect(grouped).toHaveLength(60)
-    })
+  it.live(
+    "only a partner's first 100 bids count, and an all-or-nothing group that crosses this limit is dropped entirely",
+    () =>
+      Effect.gen(function* () {
+        const taken = yield* ask(answering(answer([{ bid: bids(5_000) }])))
+        expect(taken.map(({ bid }) => bid.id)).toEqual(bids(100).map(({ id }) => id))
+        const grouped = yield* ask(answering(answer([{ bid: bids(60) }, { group: 1, bid: bids(60) }])))
+        expect(grouped).toHaveLength(60)
+      })
   )
 
-  it.live("a partner gets the request as the seller sent it", () =>
+  it.live("a partner receives the bid request with the fields that the seller sent", () =>
     Effect.gen(function* () {
       const seen = yield* Queue.unbounded<readonly [version: unknown, body: string]>()
       const url = yield* serve(async (request, response) => {
@@ -130,38 +145,40 @@ describe.each(clients)("over %s", (_, client) => {
     })
   )
 
-  /** A body that never ends, and a signal when nobody listens to it any more. */
+  /** Responds with a body that never ends, and adds the request's URL to `closed` when the client disconnects. */
   const endless =
     (status: number, closed: Queue.Enqueue<string>) => (request: IncomingMessage, response: ServerResponse) => {
       response.writeHead(status).write("x")
       response.on("close", () => Queue.offerUnsafe(closed, request.url!))
     }
 
-  it.live("what is not read to its end is closed: errors, and whatever a notice is answered", () =>
-    Effect.gen(function* () {
-      const closed = yield* Queue.unbounded<string>()
-      expect((yield* Effect.flip(ask(endless(500, closed)))).reason).toContain("500")
-      yield* Queue.take(closed)
-      const url = yield* serve(endless(200, closed))
-      const there = yield* partnersAt(url)
-      yield* Partners.use(({ notify }) => notify("p0", `${url}/win`)).pipe(Effect.provide(there))
-      expect(yield* Queue.take(closed)).toBe("/win")
-      yield* Partners.use(({ notified }) => notified).pipe(Effect.provide(there))
-    })
+  it.live(
+    "the exchange closes the connection instead of reading an endless error response or an endless response to a win notice",
+    () =>
+      Effect.gen(function* () {
+        const closed = yield* Queue.unbounded<string>()
+        expect((yield* Effect.flip(ask(endless(500, closed)))).reason).toContain("500")
+        yield* Queue.take(closed)
+        const url = yield* serve(endless(200, closed))
+        const there = yield* partnersAt(url)
+        yield* Partners.use(({ notify }) => notify("p0", `${url}/win`)).pipe(Effect.provide(there))
+        expect(yield* Queue.take(closed)).toBe("/win")
+        yield* Partners.use(({ notified }) => notified).pipe(Effect.provide(there))
+      })
   )
 
   it.effect(
-    "notices of one partner are called four at a time, and held back to a thousand; others do not wait for them",
+    "each partner is sent at most four win or loss notices at a time and 1,000 are queued, without delaying other partners",
     () =>
       Effect.gen(function* () {
         const open: Array<ServerResponse> = []
         const came = yield* Queue.unbounded<string>()
-        let most = 0
+        let maxOpenRequests = 0
         const url = yield* serve((request, response) => {
           Queue.offerUnsafe(came, request.url!)
           if (request.url === "/quick") return void response.end()
           open.push(response)
-          most = Math.max(most, open.length)
+          maxOpenRequests = Math.max(maxOpenRequests, open.length)
         })
         yield* Effect.gen(function* () {
           const { notified, notify } = yield* Partners
@@ -177,46 +194,48 @@ describe.each(clients)("over %s", (_, client) => {
           }
           yield* notified
         }).pipe(Effect.provide(yield* partnersAt(url, url)))
-        expect(most).toBe(4)
+        expect(maxOpenRequests).toBe(4)
         expect(yield* Queue.size(came)).toBe(0)
       })
   )
 
-  it.effect("a notice that nobody takes, or that is no address, keeps nobody", () =>
-    Effect.gen(function* () {
-      const came = yield* Queue.unbounded<void>()
-      const url = yield* serve(() => Queue.offerUnsafe(came, undefined))
-      const scope = yield* Scope.make()
-      yield* Effect.gen(function* () {
-        const { notified, notify } = yield* Partners
-        yield* notify("p0", url)
-        yield* notify("p0", "http: //adserver.example/win")
-        yield* notify("nobody", url)
-        yield* Queue.take(came)
-        const waiting = yield* Effect.forkChild(notified)
+  it.effect(
+    "a win notice that gets no response, or has an invalid URL, does not block the exchange or its shutdown",
+    () =>
+      Effect.gen(function* () {
+        const came = yield* Queue.unbounded<void>()
+        const url = yield* serve(() => Queue.offerUnsafe(came, undefined))
+        const scope = yield* Scope.make()
+        yield* Effect.gen(function* () {
+          const { notified, notify } = yield* Partners
+          yield* notify("p0", url)
+          yield* notify("p0", "http: //adserver.example/win")
+          yield* notify("nobody", url)
+          yield* Queue.take(came)
+          const waiting = yield* Effect.forkChild(notified)
+          yield* TestClock.adjust("1 second")
+          yield* Fiber.join(waiting)
+          yield* notify("p0", url)
+          yield* Queue.take(came)
+        }).pipe(Effect.provide(yield* Scope.provide(partnersAt(url), scope)))
+        // The last notice is still in flight while the exchange shuts down.
+        const closing = yield* Effect.forkChild(Scope.close(scope, Exit.void))
         yield* TestClock.adjust("1 second")
-        yield* Fiber.join(waiting)
-        yield* notify("p0", url)
-        yield* Queue.take(came)
-      }).pipe(Effect.provide(yield* Scope.provide(partnersAt(url), scope)))
-      // It is being called while the exchange closes.
-      const closing = yield* Effect.forkChild(Scope.close(scope, Exit.void))
-      yield* TestClock.adjust("1 second")
-      yield* Fiber.join(closing)
-    })
+        yield* Fiber.join(closing)
+      })
   )
 })
 
 const bidder = { name: "a", delay: 0, cpm: { banner: 1, video: 1, native: 1 }, category: "IAB1" }
 
-it.live("bidders do not wait for connections on which nothing was asked", () =>
+it.live("the simulated bidders shut down without waiting for idle connections", () =>
   Effect.gen(function* () {
     const scope = yield* Scope.make()
     const context = yield* Layer.buildWithScope(Bidders.layer([bidder]), scope)
     const [partner] = yield* Bidders.useSync(({ partners }) => partners).pipe(Effect.provideContext(context))
     const socket = connect(Number(new URL(partner!.url).port), "127.0.0.1")
     yield* Effect.promise(() => once(socket, "connect"))
-    // What has been accepted has been connected before.
+    // Connections are accepted in order, so once this request is answered, the idle socket has been accepted too.
     yield* Effect.promise(() => fetch(new URL("/win?price=1&reason=0", partner!.url)))
     const closed = once(socket, "close")
     yield* Scope.close(scope, Exit.void)
@@ -224,22 +243,24 @@ it.live("bidders do not wait for connections on which nothing was asked", () =>
   })
 )
 
-it.live("bidders bid on a deal that is open to them, or to all", () =>
-  Effect.gen(function* () {
-    const deals = [
-      { id: "theirs", bidfloor: 9, wseat: ["b"] },
-      { id: "open", bidfloor: 2, bidfloorcur: "EUR" }
-    ]
-    const request = requestOf({ imp: [{ id: "1", banner: {}, pmp: { private_auction: 1, deals } }] })
-    const bids = yield* Partners.use(({ all, requestBids }) => requestBids(all[0]!, request)).pipe(
-      Effect.provide(Layer.unwrap(Bidders.useSync(({ partners }) => Partners.layer(partners)))),
-      Effect.provide([Bidders.layer([bidder]), FetchHttpClient.layer])
-    )
-    expect(bids.map(({ bid }) => [bid.dealid, bid.price])).toEqual([["open", 2 * 1.1 * 1.2]])
-  })
+it.live(
+  "a simulated bidder bids on a deal that is open to everyone, but not on a deal reserved for another buyer",
+  () =>
+    Effect.gen(function* () {
+      const deals = [
+        { id: "theirs", bidfloor: 9, wseat: ["b"] },
+        { id: "open", bidfloor: 2, bidfloorcur: "EUR" }
+      ]
+      const request = requestOf({ imp: [{ id: "1", banner: {}, pmp: { private_auction: 1, deals } }] })
+      const bids = yield* Partners.use(({ all, requestBids }) => requestBids(all[0]!, request)).pipe(
+        Effect.provide(Layer.unwrap(Bidders.useSync(({ partners }) => Partners.layer(partners)))),
+        Effect.provide([Bidders.layer([bidder]), FetchHttpClient.layer])
+      )
+      expect(bids.map(({ bid }) => [bid.dealid, bid.price])).toEqual([["open", 2 * 1.1 * 1.2]])
+    })
 )
 
-it.live("bidders answer each format with its markup, and decline those that they do not buy", () =>
+it.live("a simulated bidder returns the right markup for each ad format, and skips formats that it does not buy", () =>
   Effect.gen(function* () {
     const imp = formats.map((format) => ({ id: format, [format]: {} }))
     const request = requestOf({ imp })
@@ -263,17 +284,20 @@ it.live("bidders answer each format with its markup, and decline those that they
   })
 )
 
-describe("the time that a request leaves", () => {
+describe("the time limit of a bid request", () => {
   const facts = Layer.mergeAll(Sites.layer, Profiles.layer, Geo.layer, Devices.layer, Tracking.layer)
 
-  /** What comes of a request when a partner takes so long, how long that took, and what the partner was told. */
+  /**
+   * Runs an auction with the given delays. Returns the result, the elapsed milliseconds, and the time limit that the
+   * partner was sent.
+   */
   const run = Effect.fnUntraced(function* (more: object, partnerTakes: number, lookupTakes = 0) {
-    const told: Array<unknown> = []
+    const sentLimits: Array<unknown> = []
     const partners = Layer.mock(Partners)({
       all: [{ name: "p", url: "http://p" }],
       requestBids: (_, { tmax }) =>
         Effect.suspend(() => {
-          told.push(tmax)
+          sentLimits.push(tmax)
           return Effect.succeed([{ partner: "p", cur: "USD", seatbid: {}, lot: "p/0", bid }])
         }).pipe(Effect.tap(Effect.sleep(partnerTakes)))
     })
@@ -283,19 +307,43 @@ describe("the time that a request leaves", () => {
       .pipe(Effect.timed, Effect.provide([partners, slow]), Effect.provide(facts), Effect.forkChild)
     yield* TestClock.adjust(1_000)
     const [took, outcome] = yield* Fiber.join(running)
-    return [outcome._tag === "NoFill" ? outcome.payload.cause : outcome._tag, Duration.toMillis(took), ...told]
+    return [outcome._tag === "NoFill" ? outcome.payload.cause : outcome._tag, Duration.toMillis(took), ...sentLimits]
   })
 
   it.effect.each([
-    ["without a limit, 200 ms", {}, 199, 0, ["Filled", 199, 200]],
-    ["without a limit, no more", {}, 201, 0, ["no partner answered", 200, 200]],
-    ["less than 200 ms, but for what the exchange needs itself", { tmax: 120 }, 99, 0, ["Filled", 99, 100]],
-    ["and no more", { tmax: 120 }, 101, 0, ["no partner answered", 100, 100]],
-    ["less what came before", { tmax: 120 }, 60, 50, ["no partner answered", 100, 50]],
-    ["a lookup included", { tmax: 60 }, 0, 50, ["JoinTimeout", 40]],
-    ["none at all: nobody is asked", { tmax: 20 }, 0, 0, ["no time left", 0]],
-    ["more than 200 ms: the exchange does not need it", { tmax: 5_000 }, 201, 0, ["no partner answered", 200, 200]]
-  ] as const)("is %s", ([, more, partnerTakes, lookupTakes, expected]) =>
+    ["without `tmax`, a bid that arrives within 200 ms is accepted", {}, 199, 0, ["Filled", 199, 200]],
+    ["without `tmax`, a bid that takes more than 200 ms is too late", {}, 201, 0, ["no partner answered", 200, 200]],
+    [
+      "with a `tmax` of 120 ms, a bid that arrives within 100 ms is accepted",
+      { tmax: 120 },
+      99,
+      0,
+      ["Filled", 99, 100]
+    ],
+    [
+      "with a `tmax` of 120 ms, a bid that takes more than 100 ms is too late",
+      { tmax: 120 },
+      101,
+      0,
+      ["no partner answered", 100, 100]
+    ],
+    [
+      "time spent on looking up the user is deducted from the time that partners get",
+      { tmax: 120 },
+      60,
+      50,
+      ["no partner answered", 100, 50]
+    ],
+    ["a slow lookup of the user's location times out when `tmax` is used up", { tmax: 60 }, 0, 50, ["JoinTimeout", 40]],
+    ["no partner is asked if `tmax` leaves no time for bidding", { tmax: 20 }, 0, 0, ["no time left", 0]],
+    [
+      "partners get only 200 ms even if `tmax` allows much more",
+      { tmax: 5_000 },
+      201,
+      0,
+      ["no partner answered", 200, 200]
+    ]
+  ] as const)("%s", ([, more, partnerTakes, lookupTakes, expected]) =>
     Effect.map(run(more, partnerTakes, lookupTakes), (ended) => expect(ended).toEqual(expected))
   )
 })

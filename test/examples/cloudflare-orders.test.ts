@@ -1,4 +1,7 @@
-/** Orders on Cloudflare: the demonstration prints what its page says. It waits for a real alarm, so it is a long test. */
+/**
+ * Checks that the cloudflare-orders example matches its documentation. Running the example waits for a real alarm, so
+ * that test is a long test.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
@@ -8,14 +11,14 @@ import { isLong } from "../support/long.ts"
 const root = join(import.meta.dirname, "../..")
 const read = (path: string) => readFileSync(join(root, path), "utf8")
 
-it("has the configuration that the page shows", () => {
+it("the serverless page of the manual shows the example's actual `wrangler.jsonc`", () => {
   expect(read("docs/production/serverless.md")).toContain(
     `\`\`\`jsonc\n${read("examples/cloudflare-orders/wrangler.jsonc")}\`\`\``
   )
 })
 
 if (isLong)
-  it("charges once, although workerd is killed during the charge", async () => {
+  it("the example prints what its README shows: one charge, although the Workers runtime is killed during the charge", async () => {
     const output = await execute(process.execPath, ["examples/cloudflare-orders/main.ts"], { cwd: root })
     expect(read("examples/cloudflare-orders/README.md")).toContain(`\`\`\`text\n${output}\`\`\``)
   })

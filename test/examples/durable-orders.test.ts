@@ -1,4 +1,7 @@
-/** Orders in a file: what a shop that is killed leaves to the next one, approval and its limit, and suppliers that are away. */
+/**
+ * Tests the durable-orders example, which stores its runs in a file: recovery after the process is killed, approval and
+ * its deadline, and supplier outages.
+ */
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "@effect/vitest"
@@ -12,7 +15,7 @@ const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
 const lamp = { item: "a lamp", price: "40 euros" }
 
-/** Suppliers that note what they are asked for, and fail the first so many times. */
+/** Fake suppliers that record each request, after failing the first `failures` calls. */
 const suppliers = (failures = 0) => {
   const asked: Array<string> = []
   let left = failures
@@ -29,8 +32,8 @@ const suppliers = (failures = 0) => {
   return { asked, layer }
 }
 
-describe("the program", () => {
-  it("goes on with orders whose shop was killed, as its page says", () => {
+describe("the example program", () => {
+  it("the program resumes its orders after its process is killed, and prints what its README shows", () => {
     const register = fileOf("../support/register.mjs")
     const main = fileOf("../../examples/durable-orders/main.ts")
     const output = executeSync(process.execPath, ["--import", register, main], { stdio: "pipe" })
@@ -38,8 +41,8 @@ describe("the program", () => {
   })
 })
 
-describe("an order", () => {
-  it.effect("is shipped once it is approved, and asks for each thing under a key of its own", () =>
+describe("the order workflow", () => {
+  it.effect("an approved order is shipped, and each call to a supplier has its own idempotency key", () =>
     Effect.gen(function* () {
       const { asked, layer } = suppliers()
       const report = yield* Testing.run(order, lamp, {
@@ -51,31 +54,35 @@ describe("an order", () => {
     })
   )
 
-  it.effect("that nobody approves for three days gives everything back", () =>
-    Effect.gen(function* () {
-      const { asked, layer } = suppliers()
-      const report = yield* Testing.run(order, lamp, { id: "7" }).pipe(Effect.provide(layer))
-      Testing.assertReport(report, {
-        outcome: { _tag: "Cancelled", payload: { reason: "nobody approved it" } },
-        compensations: ["Charge", "Reserve"],
-        duration: "3 days"
+  it.effect(
+    "an order that nobody approves within three days is cancelled, and its charge and reservation are undone",
+    () =>
+      Effect.gen(function* () {
+        const { asked, layer } = suppliers()
+        const report = yield* Testing.run(order, lamp, { id: "7" }).pipe(Effect.provide(layer))
+        Testing.assertReport(report, {
+          outcome: { _tag: "Cancelled", payload: { reason: "nobody approved it" } },
+          compensations: ["Charge", "Reserve"],
+          duration: "3 days"
+        })
+        expect(asked).toEqual(["reservations 7/0", "charges 7/1", "no charges 7/1", "no reservations 7/0"])
       })
-      expect(asked).toEqual(["reservations 7/0", "charges 7/1", "no charges 7/1", "no reservations 7/0"])
-    })
   )
 
-  it.effect("waits for suppliers that are away, and gives up after more than an hour", () =>
-    Effect.gen(function* () {
-      const late = suppliers(12)
-      const report = yield* Testing.run(order, lamp, { id: "7", limit: "4 days" }).pipe(Effect.provide(late.layer))
-      expect(late.asked[0]).toBe("reservations 7/0")
-      Testing.assertReport(report, { path: ["Reserve", "Charge", "Approve", "Cancelled"] })
+  it.effect(
+    "an order retries while its suppliers are unavailable, and is cancelled after more than an hour of failures",
+    () =>
+      Effect.gen(function* () {
+        const late = suppliers(12)
+        const report = yield* Testing.run(order, lamp, { id: "7", limit: "4 days" }).pipe(Effect.provide(late.layer))
+        expect(late.asked[0]).toBe("reservations 7/0")
+        Testing.assertReport(report, { path: ["Reserve", "Charge", "Approve", "Cancelled"] })
 
-      const away = yield* Testing.run(order, lamp).pipe(Effect.provide(suppliers(13).layer))
-      Testing.assertReport(away, {
-        outcome: { _tag: "Cancelled", payload: { reason: "closed" } },
-        duration: "4095 seconds"
+        const away = yield* Testing.run(order, lamp).pipe(Effect.provide(suppliers(13).layer))
+        Testing.assertReport(away, {
+          outcome: { _tag: "Cancelled", payload: { reason: "closed" } },
+          duration: "4095 seconds"
+        })
       })
-    })
   )
 })

@@ -1,11 +1,11 @@
-/** Programs of users of Temporal and XState, written with states that hear signals and times. */
+/** Typical Temporal and XState programs, rewritten with states that handle signals and timers. */
 import { assert, describe, it } from "@effect/vitest"
 import { DateTime, Effect, Exit, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 
-// Several clients of one run: each has its reply, in the order in which they came, and none has to ask again.
+// Several clients send requests to one run. Each gets its own reply, in order of arrival, and none has to retry.
 const Job = Schema.Struct({ job: Schema.String })
 class Cluster extends Workflow.define("Cluster")
   .signal("Assign", Job, { reply: Schema.Array(Schema.Int), early: "keep" })
@@ -34,7 +34,7 @@ const cluster = Cluster.implement({
   })
 })
 
-// Work with a reminder, and a deadline that can be moved.
+// A task with a reminder, and a deadline that can be extended.
 class Delivery extends Workflow.define("Delivery")
   .signal("Extend", Schema.DateTimeUtc)
   .state("Deliver", Schema.Struct({ order: Schema.String, until: Schema.DateTimeUtc }), [
@@ -57,7 +57,7 @@ const makeDelivery = (deliver: Effect.Effect<void>, remind: (order: string) => E
       )
   })
 
-// A media player with two regions: two machines side by side, in one scope.
+// A media player with two parallel regions, modelled as two workflows that run in one scope.
 class Track extends Workflow.define("Track")
   .signal("Toggle", Schema.Void)
   .state("Paused", Schema.Void, ["Playing"])
@@ -84,7 +84,7 @@ const volume = Volume.implement({
 })
 const player = Effect.all({ track: track.fork(), volume: volume.fork(5) })
 
-// A friend in a list: edited, saved, and cancelled while it is saved.
+// An entry in a list of friends. It can be edited and saved, and the save can be cancelled while it is in progress.
 class Friend extends Workflow.define("Friend")
   .signal("Edit", Schema.String, { early: "drop" })
   .signal("Save", Schema.Void, { early: "drop" })
@@ -110,39 +110,43 @@ const makeFriend = (save: (name: string) => Effect.Effect<void>) =>
     })
   })
 
-describe("a program with states that hear", () => {
-  it.effect("answers several clients at once, also those that come before it has started", () =>
-    Effect.gen(function* () {
-      const run = yield* cluster.fork(4)
-      const ask = (job: string) => Effect.forkChild(run.signal("Assign", { job }))
-      const asked = yield* Effect.forEach(["a", "b", "c"], ask)
-      yield* TestClock.adjust("10 seconds")
-      assert.deepStrictEqual(yield* Effect.forEach(asked, Fiber.join), [[0, 1], [2, 3], []])
-      assert.strictEqual(yield* run.signal("Free", { job: "a" }), 2)
-      yield* run.signal("Shutdown")
-      assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Down", payload: 2 })
-      assert.instanceOf(yield* Effect.flip(Effect.asVoid(run.signal("Free", { job: "b" }))), Error)
-    })
+describe("example workflows that handle signals and timers", () => {
+  it.effect(
+    "a cluster manager replies to concurrent requests in order, including requests that arrive while it is still starting",
+    () =>
+      Effect.gen(function* () {
+        const run = yield* cluster.fork(4)
+        const ask = (job: string) => Effect.forkChild(run.signal("Assign", { job }))
+        const asked = yield* Effect.forEach(["a", "b", "c"], ask)
+        yield* TestClock.adjust("10 seconds")
+        assert.deepStrictEqual(yield* Effect.forEach(asked, Fiber.join), [[0, 1], [2, 3], []])
+        assert.strictEqual(yield* run.signal("Free", { job: "a" }), 2)
+        yield* run.signal("Shutdown")
+        assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Down", payload: 2 })
+        assert.instanceOf(yield* Effect.flip(Effect.asVoid(run.signal("Free", { job: "b" }))), Error)
+      })
   )
 
-  it.effect("reminds once, and has its deadline moved while it works", () =>
-    Effect.gen(function* () {
-      const reminded: Array<string> = []
-      const delivery = makeDelivery(Effect.sleep("10 days"), (order) => Effect.sync(() => void reminded.push(order)))
-      const at = (day: number) =>
-        Schema.decodeSync(Schema.DateTimeUtcFromString)(new Date(day * 86_400_000).toISOString())
-      const late = yield* delivery.fork({ order: "pen", until: at(3) })
-      const extended = yield* delivery.fork({ order: "book", until: at(3) })
-      yield* TestClock.adjust("2 days")
-      yield* extended.signal("Extend", at(20))
-      yield* TestClock.adjust("10 days")
-      assert.deepStrictEqual(yield* Fiber.join(late.fiber), { _tag: "Late", payload: "pen" })
-      assert.deepStrictEqual(yield* Fiber.join(extended.fiber), { _tag: "Delivered", payload: "book" })
-      assert.deepStrictEqual(reminded, ["pen", "book"])
-    })
+  it.effect(
+    "a delivery workflow sends one reminder, and a signal can extend its deadline while the delivery is in progress",
+    () =>
+      Effect.gen(function* () {
+        const reminded: Array<string> = []
+        const delivery = makeDelivery(Effect.sleep("10 days"), (order) => Effect.sync(() => void reminded.push(order)))
+        const at = (day: number) =>
+          Schema.decodeSync(Schema.DateTimeUtcFromString)(new Date(day * 86_400_000).toISOString())
+        const late = yield* delivery.fork({ order: "pen", until: at(3) })
+        const extended = yield* delivery.fork({ order: "book", until: at(3) })
+        yield* TestClock.adjust("2 days")
+        yield* extended.signal("Extend", at(20))
+        yield* TestClock.adjust("10 days")
+        assert.deepStrictEqual(yield* Fiber.join(late.fiber), { _tag: "Late", payload: "pen" })
+        assert.deepStrictEqual(yield* Fiber.join(extended.fiber), { _tag: "Delivered", payload: "book" })
+        assert.deepStrictEqual(reminded, ["pen", "book"])
+      })
   )
 
-  it.effect("plays, and is turned down, side by side", () =>
+  it.effect("a media player's playback and volume workflows run side by side, and each handles its own signals", () =>
     Effect.gen(function* () {
       const { track, volume } = yield* player
       yield* track.signal("Toggle")
@@ -155,7 +159,7 @@ describe("a program with states that hear", () => {
     })
   )
 
-  it.effect("is cancelled while it saves", () =>
+  it.effect("a `Cancel` signal interrupts a save in progress, and restores the name from before the edit", () =>
     Effect.gen(function* () {
       const saved: Array<string> = []
       const friend = makeFriend((name) =>
@@ -177,8 +181,8 @@ describe("a program with states that hear", () => {
   )
 })
 
-describe("a durable run of such a program survives the death of its process", () => {
-  it.effect("with several clients, who have the same replies", () =>
+describe("crash recovery of example workflows that handle signals and timers", () => {
+  it.effect("the clients of a cluster manager get the same replies wherever its process crashes", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(cluster, 4, {
         signals: [
@@ -196,7 +200,7 @@ describe("a durable run of such a program survives the death of its process", ()
     })
   )
 
-  it.effect("with a reminder, and a deadline that is moved", () =>
+  it.effect("a delivery workflow honours its original or extended deadline wherever its process crashes", () =>
     Effect.gen(function* () {
       const delivery = makeDelivery(Effect.sleep("10 days"), () => Effect.void)
       const order = { order: "book", until: DateTime.makeUnsafe(3 * 86_400_000) }
@@ -210,7 +214,7 @@ describe("a durable run of such a program survives the death of its process", ()
     })
   )
 
-  it.effect("with two regions, which have no end", () =>
+  it.effect("a media player's playback and volume workflows reach the same states wherever their process crashes", () =>
     Effect.gen(function* () {
       const toggles = yield* Testing.crashes(track, undefined, { signals: [{ at: "1 second", signal: "Toggle" }] })
       Testing.assertSurvives(toggles)
@@ -227,7 +231,7 @@ describe("a durable run of such a program survives the death of its process", ()
     })
   )
 
-  it.effect("with a cancellation while it saves", () =>
+  it.effect("a save that is cancelled by a signal restores the old name wherever the process crashes", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(
         makeFriend(() => Effect.sleep("1 hour")),

@@ -1,4 +1,7 @@
-/** The observable exchange as a process: what it tells a real OTLP/HTTP receiver and a scraper of Prometheus, and how it stops. */
+/**
+ * Runs the observability example (the ad exchange with telemetry) as a process. Tests what it exports to a real
+ * OTLP/HTTP receiver and to a Prometheus scraper, and how it shuts down.
+ */
 import { type ChildProcess, spawn } from "node:child_process"
 import { once } from "node:events"
 import { readFile } from "node:fs/promises"
@@ -10,7 +13,7 @@ import { parsePrometheus, type Sample } from "../support/prometheus.ts"
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
-/** Samples as text, in order. */
+/** Formats metric samples as sorted lines of text. */
 const linesOf = (samples: ReadonlyArray<Sample>): ReadonlyArray<string> =>
   samples
     .map(({ labels, name, value }) => {
@@ -19,7 +22,7 @@ const linesOf = (samples: ReadonlyArray<Sample>): ReadonlyArray<string> =>
     })
     .toSorted()
 
-/** The caller's span of a request: the exchange is told of it by a header. */
+/** The client's span for the nth request, which is sent to the exchange in the `traceparent` header. */
 const callerOf = (nth: number) => ({ traceId: `${nth}`.padStart(32, "ab"), spanId: `${nth}`.padStart(16, "cd") })
 
 const receiver = new Receiver()
@@ -50,7 +53,7 @@ const isActive = async () =>
 const banner = await readFile(fileOf("../../examples/ad-exchange/openrtb/6.3.1_simple_banner.json"), "utf8")
 const requestOf = (more: object) => JSON.stringify({ ...JSON.parse(banner), ...more })
 
-/** The requests, by their place among the answers; one is in progress when the exchange is told to stop. */
+/** The index of each request in `answers`. The last request is still in progress when the exchange receives SIGTERM. */
 const [sold, unsold, invalid, malformed, broken, tooLong, inProgress] = [0, 1, 2, 3, 4, 5, 6] as const
 
 beforeAll(async () => {
@@ -63,7 +66,7 @@ beforeAll(async () => {
       OTEL_TRACES_EXPORTER: "otlp",
       OTEL_LOGS_EXPORTER: "otlp",
       OTEL_METRICS_EXPORTER: "otlp",
-      // Nothing is exported but what is flushed in the end.
+      // Disables periodic exports, so that only the flush at shutdown exports anything.
       OTEL_BSP_SCHEDULE_DELAY: never,
       OTEL_BLRP_SCHEDULE_DELAY: never,
       OTEL_METRIC_EXPORT_INTERVAL: never
@@ -109,10 +112,13 @@ const childrenOf = (spans: ReadonlyArray<Span>, spanId: string) =>
     .filter(({ parentSpanId }) => parentSpanId === spanId)
     .toSorted((a, b) => (BigInt(a.startTimeUnixNano) < BigInt(b.startTimeUnixNano) ? -1 : 1))
 
-/** By their code. Effect 4.1 exports a success with 1, and later versions with 0, "unset". */
+/**
+ * Span statuses, indexed by status code. Effect 4.1 exports a success as 1, and later versions export it as 0
+ * ("unset").
+ */
 const statuses = ["ok", "ok", "error"]
 
-/** A span in a line: its name, its status, and what its attributes say of it. */
+/** Formats a span as one line, with its name, status and main attributes. */
 const lineOf = ({ attributes, name, status }: Span): string => {
   const { "effect.fiber.interrupted": interrupted, "error.type": error, ...values } = valuesOf(attributes)
   const own = ["attempt", "branch", "target", "exit"].filter((key) => `workflow.${key}` in values)
@@ -125,19 +131,19 @@ const lineOf = ({ attributes, name, status }: Span): string => {
   ].join(" ")
 }
 
-/** The spans below one as a tree. */
+/** Formats the descendants of a span as an indented tree. */
 const treeOf = (spans: ReadonlyArray<Span>, spanId: string, indent = ""): ReadonlyArray<string> =>
   childrenOf(spans, spanId).flatMap((span) => [
     `${indent}${lineOf(span)}`,
     ...treeOf(spans, span.spanId, `${indent}  `)
   ])
 
-const isOfRun = ({ attributes }: Span) => "workflow.name" in valuesOf(attributes)
+const isWorkflowSpan = ({ attributes }: Span) => "workflow.name" in valuesOf(attributes)
 const runOf = (nth: number) => traceOf(nth).find(({ name }) => name === "run AdExchange")!
 const idOf = (span: Span) => valuesOf(span.attributes)["workflow.run.id"]
 
-describe("the exchange", () => {
-  it("answers bid requests", () => {
+describe("the ad exchange server with telemetry", () => {
+  it("the server answers sold, unsold, invalid and oversized bid requests with the right status and body", () => {
     expect(answers.map(({ status }) => status)).toEqual([200, 204, 400, 400, 400, 413, 200])
     expect(JSON.parse(answers[sold]!.body).seatbid).toEqual([
       { seat: "Retarget", bid: [expect.objectContaining({ price: 0.9 })] }
@@ -150,12 +156,12 @@ describe("the exchange", () => {
     expect(JSON.parse(answers[tooLong]!.body)).toEqual({ reason: "A bid request of more than 1 MiB" })
   })
 
-  it("exports JSON to the endpoint that the environment gives, as its own service", () => {
+  it("the server exports valid OTLP JSON to the endpoint set in the environment, under the service name `ad-exchange`", () => {
     expect(receiver.faults).toEqual([])
     expect([...receiver.services]).toEqual(["ad-exchange"])
   })
 
-  it("stops gracefully: the run in progress is finished, and all that was buffered is exported", () => {
+  it("on SIGTERM, the server finishes the run in progress and exports all buffered telemetry", () => {
     expect(exitCode).toBe(130)
     expect(answers[inProgress]).toMatchObject({ status: 200, body: expect.stringContaining(`"id":`) })
     expect(lineOf(runOf(inProgress))).toBe("run AdExchange: ok exit=Filled")
@@ -166,13 +172,13 @@ describe("the exchange", () => {
   })
 })
 
-describe("the spans of a run", () => {
-  it("are a tree under the caller's: run, states, attempts, branches; losers are marked as interrupted", () => {
+describe("exported trace spans", () => {
+  it("the spans of a run, its states, attempts and branches form a tree under the client's span, with interrupted branches marked", () => {
     const spans = traceOf(sold)
     const [request, ...others] = childrenOf(spans, callerOf(sold).spanId)
     expect(others).toEqual([])
     expect([request!.kind, statuses[request!.status.code]]).toEqual([2, "ok"])
-    expect(treeOf(spans.filter(isOfRun), request!.spanId)).toEqual([
+    expect(treeOf(spans.filter(isWorkflowSpan), request!.spanId)).toEqual([
       "run AdExchange: ok exit=Filled",
       "  state Validate: ok target=GatherContext",
       "    attempt Validate: ok attempt=1",
@@ -205,7 +211,7 @@ describe("the spans of a run", () => {
     ])
   })
 
-  it("have what the handlers do below them: every partner that is asked, interrupted with its branch", () => {
+  it("each HTTP call to a partner is a child span of its branch, and is interrupted when the branch is", () => {
     const spans = traceOf(sold)
     const branches = spans.filter(({ name }) => name === "branch RequestBids")
     const calls = branches.flatMap(({ spanId }) => childrenOf(spans, spanId))
@@ -213,8 +219,8 @@ describe("the spans of a run", () => {
     expect(calls.filter((call) => "effect.fiber.interrupted" in valuesOf(call.attributes))).toHaveLength(2)
   })
 
-  it("say of which run and state they are, and lie within their parents", () => {
-    const spans = traceOf(sold).filter(isOfRun)
+  it("every span carries its workflow name and run id, and starts and ends within its parent span", () => {
+    const spans = traceOf(sold).filter(isWorkflowSpan)
     const id = idOf(runOf(sold))
     expect(id).toMatch(/^[0-9a-f-]{36}$/)
     for (const span of spans) {
@@ -231,8 +237,8 @@ describe("the spans of a run", () => {
     ).toEqual(expect.arrayContaining(["GatherContext", "RequestBids", "ScoreBids", "TrackResults"]))
   })
 
-  it("hold the error where something failed", () => {
-    const failed = traceOf(sold).filter((span) => isOfRun(span) && span.status.code === 2)
+  it("the span of a failed branch has an exception event with the error's type and message", () => {
+    const failed = traceOf(sold).filter((span) => isWorkflowSpan(span) && span.status.code === 2)
     expect(failed).toHaveLength(1)
     const [{ events, status }] = failed as [Span]
     expect(events.map(({ name }) => name)).toEqual(["exception"])
@@ -242,12 +248,12 @@ describe("the spans of a run", () => {
     })
   })
 
-  it("show the way of every run", () => {
-    const way = (nth: number) =>
-      treeOf(traceOf(nth).filter(isOfRun), runOf(nth).parentSpanId!)
+  it("the spans show the states that each run passed through and the exit that it reached", () => {
+    const pathOf = (nth: number) =>
+      treeOf(traceOf(nth).filter(isWorkflowSpan), runOf(nth).parentSpanId!)
         .filter((line) => /^(run| {2}state)/.test(line))
         .map((line) => line.trim())
-    expect(way(unsold)).toEqual([
+    expect(pathOf(unsold)).toEqual([
       "run AdExchange: ok exit=NoFill",
       "state Validate: ok target=GatherContext",
       "state GatherContext: ok target=RequestBids",
@@ -256,13 +262,13 @@ describe("the spans of a run", () => {
       "state RunAuction: ok target=TrackError",
       "state TrackError: ok target=NoFill"
     ])
-    expect(way(invalid)).toEqual(["run AdExchange: ok exit=Invalid", "state Validate: ok target=Invalid"])
-    // What is no bid request is no run.
-    expect(traceOf(malformed).filter(isOfRun)).toEqual([])
+    expect(pathOf(invalid)).toEqual(["run AdExchange: ok exit=Invalid", "state Validate: ok target=Invalid"])
+    // A malformed request starts no run.
+    expect(traceOf(malformed).filter(isWorkflowSpan)).toEqual([])
     expect(traceOf(malformed)).toHaveLength(1)
   })
 
-  it("are of the exchange only: neither its bidders nor a scrape is traced", () => {
+  it("only bid requests produce server spans, not the simulated bidders or Prometheus scrapes", () => {
     const servers = receiver.spans.filter(({ kind }) => kind === 2)
     expect(servers.map(({ traceId }) => traceId).toSorted()).toEqual(
       answers.map((_, nth) => callerOf(nth).traceId).toSorted()
@@ -270,13 +276,13 @@ describe("the spans of a run", () => {
   })
 })
 
-describe("the log lines of a run", () => {
+describe("exported log records", () => {
   const linesOf = (nth: number) =>
     receiver.logs
       .filter(({ attributes, traceId }) => traceId === callerOf(nth).traceId && "workflow.name" in valuesOf(attributes))
       .map((log) => ({ message: log.body.stringValue, values: valuesOf(log.attributes), spanId: log.spanId }))
 
-  it("carry its workflow, its id and its state, and the span they were logged in", () => {
+  it("each log record carries the workflow name, run id and state, and the span in which it was logged", () => {
     const spans = traceOf(sold)
     const spanOf = (name: string) => spans.find((span) => span.name === name)!.spanId
     const run = {
@@ -302,12 +308,12 @@ describe("the log lines of a run", () => {
     ])
   })
 
-  it("are those of the console", () => {
+  it("log lines are also printed to the console, with the run id", () => {
     expect(stdout).toContain(`'workflow.run.id': '${idOf(runOf(sold))}'`)
   })
 })
 
-/** What is counted of so many runs by their exits. */
+/** The expected metric samples, given the number of runs that reached each exit. */
 const expectedOf = (exits: { readonly Filled: number; readonly NoFill: number; readonly Invalid: number }) => {
   const { Filled, Invalid, NoFill } = exits
   const auctioned = Filled + NoFill
@@ -342,7 +348,7 @@ const expectedOf = (exits: { readonly Filled: number; readonly NoFill: number; r
     ["RequestBids", "succeeded", 3 * auctioned],
     ["RequestBids", "interrupted", 2 * auctioned],
     ["RequestBids", "failed", auctioned],
-    // What can be shown in any format gets more bids.
+    // A request that accepts any ad format gets more bids.
     ["ScoreBids", "succeeded", 2 * Filled + 4 * NoFill]
   ] as const
   const states = Object.entries(visits)
@@ -376,7 +382,7 @@ const expectedOf = (exits: { readonly Filled: number; readonly NoFill: number; r
   ]
 }
 
-/** Names as Prometheus has them. */
+/** Converts the names in a sample to their Prometheus form. */
 const sanitized = ({ labels, name, value }: Sample): Sample => ({
   name: Metrics.prometheusName(name).replaceAll(".", "_"),
   labels: Object.fromEntries(Object.entries(labels).map(([key, value]) => [key.replaceAll(".", "_"), value])),
@@ -393,12 +399,12 @@ const exported = (): ReadonlyArray<Sample> =>
     })
   )
 
-describe("metrics", () => {
-  it("arrive with exactly these labels and values", () => {
+describe("exported metrics", () => {
+  it("the OTLP receiver gets exactly the expected metrics, labels and values", () => {
     expect(linesOf(exported())).toEqual(linesOf(expectedOf({ Filled: 2, NoFill: 1, Invalid: 1 })))
   })
 
-  it("arrive as what they are: sums that only grow, a gauge, and seconds", () => {
+  it("the run count is a monotonic sum, active runs are a gauge, and state durations are in seconds", () => {
     const named = (name: string) => receiver.metrics.find((metric) => metric.name === name)!
     expect(named("workflow.runs").sum).toMatchObject({ isMonotonic: true })
     expect(named("workflow.active_runs").gauge).toBeDefined()
@@ -406,12 +412,13 @@ describe("metrics", () => {
     const bids = pointsOf(named("workflow.state.duration")).find(
       ({ attributes }) => valuesOf(attributes)["workflow.state"] === "RequestBids"
     )!
-    // It takes its limit in each of the three runs, but not as a number of milliseconds.
+    // `RequestBids` waits for its full time limit in each of the three runs. The upper bound would fail if the unit
+    // were milliseconds.
     expect(bids.sum).toBeGreaterThan(3 * 3.9)
     expect(bids.sum).toBeLessThan(3_000)
   })
 
-  it("are the same for Prometheus, in its format", () => {
+  it("the Prometheus endpoint reports the same metrics as OTLP, with Prometheus names and types", () => {
     const { samples, types } = parsePrometheus(metricsText)
     const before = expectedOf({ Filled: 1, NoFill: 1, Invalid: 1 }).map(sanitized)
     const counted = samples
@@ -429,19 +436,19 @@ describe("metrics", () => {
     })
   })
 
-  it("have buckets that add up", () => {
+  it("the Prometheus histogram of state durations has cumulative buckets that end with the total count", () => {
     const { samples } = parsePrometheus(metricsText)
-    const ofBids = samples.filter(({ labels }) => labels.workflow_state === "RequestBids")
-    const buckets = ofBids.filter(({ name }) => name === "workflow_state_duration_seconds_bucket")
+    const bidSamples = samples.filter(({ labels }) => labels.workflow_state === "RequestBids")
+    const buckets = bidSamples.filter(({ name }) => name === "workflow_state_duration_seconds_bucket")
     const values = buckets.map(({ value }) => value)
     expect(values).toEqual(values.toSorted((a, b) => a - b))
     expect(buckets.at(-1)).toMatchObject({ labels: { le: "+Inf" }, value: 2 })
     expect(buckets.find(({ labels }) => labels.le === "2.5")?.value).toBe(0)
   })
 
-  it("have no label that holds an id", () => {
+  it("no metric label contains a run id, trace id, span id or request id", () => {
     const ids = [
-      ...receiver.spans.filter(isOfRun).map((span) => String(idOf(span))),
+      ...receiver.spans.filter(isWorkflowSpan).map((span) => String(idOf(span))),
       ...receiver.spans.flatMap(({ spanId, traceId }) => [spanId, traceId]),
       JSON.parse(banner).id
     ]

@@ -1,4 +1,7 @@
-/** The onboarding: what comes of a registration, and the service over HTTP, which is killed and started again meanwhile. */
+/**
+ * Tests the onboarding example: the outcomes of a registration, and the HTTP service, which is killed and restarted in
+ * the middle of one.
+ */
 import { type ChildProcess, spawn } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
@@ -18,7 +21,7 @@ const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
 const ada = { name: "Ada", email: "ada@example.com" }
 
-/** Neighbours that note what they are asked for; one of them may refuse. */
+/** Fake external services that record each request. The service named by the argument rejects its requests. */
 const neighbours = (unwilling?: Neighbour) => {
   const asked: Array<string> = []
   const layer = Layer.succeed(Neighbours)({
@@ -31,7 +34,7 @@ const neighbours = (unwilling?: Neighbour) => {
   return { asked, layer }
 }
 
-/** A registration that is confirmed in the last hour, after somebody has guessed the token. */
+/** Runs a registration that is confirmed in its last hour, after an attempt with a wrong token. */
 const confirmed = (layer: Layer.Layer<Neighbours>) =>
   Testing.run(onboarding, ada, {
     id: "ada",
@@ -42,8 +45,8 @@ const confirmed = (layer: Layer.Layer<Neighbours>) =>
     ]
   }).pipe(Effect.provide(layer))
 
-describe("a registration", () => {
-  it.effect("that nobody confirms has two reminders, and expires after three days", () =>
+describe("the registration workflow", () => {
+  it.effect("a registration that nobody confirms sends two reminders, and expires after three days", () =>
     Effect.gen(function* () {
       const { asked, layer } = neighbours()
       const report = yield* Testing.run(onboarding, ada, { id: "ada" }).pipe(Effect.provide(layer))
@@ -52,22 +55,24 @@ describe("a registration", () => {
     })
   )
 
-  it.effect("has accounts in both systems once it is confirmed, or in none", () =>
-    Effect.gen(function* () {
-      const willing = neighbours()
-      const opened = yield* confirmed(willing.layer)
-      Testing.assertReport(opened, { outcome: { _tag: "Opened", payload: undefined }, duration: "71 hours" })
-      expect(willing.asked.slice(3).toSorted()).toEqual(["billing ada", "forum ada"])
+  it.effect(
+    "a confirmed registration opens both a billing and a forum account, or neither if one service rejects it",
+    () =>
+      Effect.gen(function* () {
+        const willing = neighbours()
+        const opened = yield* confirmed(willing.layer)
+        Testing.assertReport(opened, { outcome: { _tag: "Opened", payload: undefined }, duration: "71 hours" })
+        expect(willing.asked.slice(3).toSorted()).toEqual(["billing ada", "forum ada"])
 
-      const unwilling = neighbours("forum")
-      const refused = yield* confirmed(unwilling.layer)
-      Testing.assertReport(refused, { outcome: { _tag: "Refused", payload: { reason: "too old" } } })
-      expect(unwilling.asked.slice(3)).toEqual(["billing ada", "no forum ada", "no billing ada"])
-    })
+        const unwilling = neighbours("forum")
+        const refused = yield* confirmed(unwilling.layer)
+        Testing.assertReport(refused, { outcome: { _tag: "Refused", payload: { reason: "too old" } } })
+        expect(unwilling.asked.slice(3)).toEqual(["billing ada", "no forum ada", "no billing ada"])
+      })
   )
 })
 
-/** The program, and what it has said so far. */
+/** The example's process, and its output so far. */
 class Program {
   output = ""
   readonly process: ChildProcess
@@ -84,7 +89,7 @@ class Program {
     onTestFinished(() => kill(this.process))
   }
 
-  /** Waits until it has said something. */
+  /** Waits until the output matches the pattern, and returns the match. */
   async says(pattern: RegExp): Promise<string> {
     for (;;) {
       const [found] = pattern.exec(this.output) ?? []
@@ -94,7 +99,7 @@ class Program {
   }
 }
 
-it("the service goes on after it was killed, as its page says", async () => {
+it("the onboarding service completes a registration after being killed and restarted, as its README describes", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-onboarding-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const port = await freePort()
@@ -116,7 +121,8 @@ it("the service goes on after it was killed, as its page says", async () => {
 
   const second = new Program(join(folder, "onboarding.db"), port)
   await second.says(/the registration continues\.\n/)
-  // The first may have been killed before it had written down that the mail was sent: then that is done again.
+  // The first process may have been killed before it recorded that the mail was sent. The second then repeats that
+  // step, so wait for it.
   await vi.waitUntil(async () => (await post("/confirm/ada/guessed")) === 403, { timeout: 300_000 })
   expect(await post("/confirm/eve/guessed")).toBe(404)
   expect(await (await fetch(link)).text()).toContain("<button>")

@@ -1,4 +1,4 @@
-/** The order fulfilment: every exit and the ways to it, single handlers, the table, and the program. */
+/** Tests the order-fulfilment example: the paths to each exit, individual handlers, the definition, and the program. */
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "@effect/vitest"
 import { Duration, Effect, Exit, Layer, Option } from "effect"
@@ -37,7 +37,7 @@ interface Overrides {
   readonly couriers?: Partial<Couriers["Service"]>
 }
 
-/** A shop in which everything goes well, except for what is overridden, and which notes what was done. */
+/** Fake services that succeed unless they are overridden, and that record their actions in `done`. */
 const openShop = ({ couriers, customers, payments, stock, warehouse }: Overrides = {}) => {
   const done: Array<string> = []
   const note = (what: string) => Effect.sync(() => void done.push(what))
@@ -97,7 +97,7 @@ const request: OrderRequest = {
 
 const order = Order.implement({ ...Selling, ...Shipping })
 
-/** Places an order. Gives how it ended, the states it went through, how long it took and what was done. */
+/** Runs an order, and returns its outcome, the states that it passed through, its duration and the recorded actions. */
 const fulfil = (overrides: Overrides = {}, changes: Partial<OrderRequest> = {}) => {
   const { done, services } = openShop(overrides)
   return Testing.run(order, { ...request, ...changes }, { limit: "60 days" }).pipe(
@@ -112,7 +112,7 @@ const fulfil = (overrides: Overrides = {}, changes: Partial<OrderRequest> = {}) 
 const down = Effect.fail(new Unavailable({ service: "test" }))
 const declined = Effect.fail(new CardDeclined({ reason: "no money" }))
 
-/** Reserves each product once. */
+/** A `reserve` function that succeeds only once for each product. */
 const inStockOnce = () => {
   const reserved = new Set<string>()
   return (line: Line) =>
@@ -127,8 +127,8 @@ const toPayment = ["Validate", "Screen", "Price", "Reserve", "Authorise"] as con
 const toParcel = [...toPayment, "Confirm", "Pick", "Pack", "Label", "ChooseCourier"] as const
 const toTransit = [...toParcel, "Capture", "HandOver", "InTransit"] as const
 
-describe("an order that is delivered", () => {
-  it.effect("is priced, reserved, paid for and sent by the cheapest courier", () =>
+describe("delivered orders", () => {
+  it.effect("an order is priced, reserved, paid for and sent by the cheapest courier", () =>
     Effect.gen(function* () {
       const { done, outcome, states, took } = yield* fulfil()
       expect(outcome).toEqual({ _tag: "Delivered", payload: { paid: 1_600, tracking: "Steady-200" } })
@@ -147,7 +147,7 @@ describe("an order that is delivered", () => {
     })
   )
 
-  it.effect("waits for stock, and asks again for what was missing only", () =>
+  it.effect("an order waits for missing stock, and tries again to reserve only the missing items", () =>
     Effect.gen(function* () {
       const asked: Array<string> = []
       const ink = inTurn(
@@ -180,10 +180,13 @@ describe("an order that is delivered", () => {
   )
 
   it.effect.each([
-    ["the score cannot be had", { fraudScore: () => down }],
-    ["the score takes too long", { fraudScore: () => Effect.never }],
-    ["a stranger is doubtful", { fraudScore: () => Effect.succeed(0.6), isTrusted: () => Effect.succeed(false) }]
-  ] as const)("was accepted on review when %s", ([, customers]) =>
+    ["the fraud check is unavailable", { fraudScore: () => down }],
+    ["the fraud check times out", { fraudScore: () => Effect.never }],
+    [
+      "an untrusted customer has a borderline fraud score",
+      { fraudScore: () => Effect.succeed(0.6), isTrusted: () => Effect.succeed(false) }
+    ]
+  ] as const)("an order goes through manual review before delivery if %s", ([, customers]) =>
     Effect.gen(function* () {
       const { outcome, states } = yield* fulfil({ customers })
       expect(outcome?._tag).toBe("Delivered")
@@ -191,7 +194,7 @@ describe("an order that is delivered", () => {
     })
   )
 
-  it.effect("is not reviewed for a customer who is trusted", () =>
+  it.effect("an order from a trusted customer skips manual review despite a borderline fraud score", () =>
     Effect.gen(function* () {
       const { states } = yield* fulfil({ customers: { fraudScore: () => Effect.succeed(0.6) } })
       expect(states.slice(0, 3)).toEqual(["Validate", "Screen", "Price"])
@@ -199,7 +202,7 @@ describe("an order that is delivered", () => {
     })
   )
 
-  it.effect("is paid for with another card", () =>
+  it.effect("an order is paid for with another card after the first card is declined", () =>
     Effect.gen(function* () {
       const { done, states } = yield* fulfil({
         customers: { anotherCard: () => Effect.delay(Effect.succeed("green"), "1 day") },
@@ -210,7 +213,7 @@ describe("an order that is delivered", () => {
     })
   )
 
-  it.effect("is paid for when the gateway answers again", () =>
+  it.effect("payment authorisation is retried within one step until the gateway answers again", () =>
     Effect.gen(function* () {
       const authorise = inTurn(down, Effect.never, Effect.succeed("late"))
       const { outcome, states } = yield* fulfil({ payments: { authorise: () => authorise } })
@@ -220,16 +223,16 @@ describe("an order that is delivered", () => {
   )
 
   it.effect.each([
-    ["cannot be reached", down],
-    ["is never reached", Effect.never]
-  ] as const)("goes on when its customer %s", ([, unreachable]) =>
+    ["fail", down],
+    ["hang", Effect.never]
+  ] as const)("an order is still delivered if notifications to the customer %s", ([, unreachable]) =>
     Effect.gen(function* () {
       const { outcome } = yield* fulfil({ customers: { email: () => unreachable, message: () => unreachable } })
       expect(outcome?._tag).toBe("Delivered")
     })
   )
 
-  it.effect("has its damaged items replaced", () =>
+  it.effect("a damaged item is replaced and picked again before the order is packed", () =>
     Effect.gen(function* () {
       const pen = inTurn(Effect.fail(new ItemDamaged({ sku: "pen" })), Effect.void)
       const picked: Array<string> = []
@@ -248,7 +251,7 @@ describe("an order that is delivered", () => {
     })
   )
 
-  it.effect("is sent by the cheapest courier that answers in time", () =>
+  it.effect("an order is sent by the cheapest courier that gives a quote in time", () =>
     Effect.gen(function* () {
       const { outcome } = yield* fulfil({
         couriers: {
@@ -262,7 +265,7 @@ describe("an order that is delivered", () => {
     })
   )
 
-  it.effect("waits hours for the courier to collect it", () =>
+  it.effect("an order retries for hours until the courier collects the parcel", () =>
     Effect.gen(function* () {
       const collect = inTurn(down, down, Effect.succeed("collected"))
       const { outcome, took } = yield* fulfil({ couriers: { collect: () => collect } })
@@ -271,7 +274,7 @@ describe("an order that is delivered", () => {
     })
   )
 
-  it.effect("is followed until it arrives", () =>
+  it.effect("a parcel is tracked until it arrives, despite a tracking outage and a missed delivery", () =>
     Effect.gen(function* () {
       const track = inTurn<Tracking, Unavailable>(
         Effect.succeed("moving"),
@@ -294,7 +297,7 @@ describe("an order that is delivered", () => {
   )
 })
 
-describe("an order that is rejected", () => {
+describe("rejected orders", () => {
   it.effect.each([
     ["the order is empty", { lines: [] }, {}],
     ["0 of pen cannot be ordered", { lines: [{ sku: "pen", quantity: 0 }] }, {}],
@@ -311,35 +314,39 @@ describe("an order that is rejected", () => {
     ],
     ["nobody reviewed the order", {}, { customers: { fraudScore: () => down, review: () => Effect.never } }],
     ["pen is not for sale", {}, { stock: { price: (sku: string) => Effect.fail(new ProductUnknown({ sku })) } }]
-  ] as const)("is told that %s", ([reason, changes, overrides]) =>
-    Effect.gen(function* () {
-      const { done, outcome, states } = yield* fulfil(overrides, changes)
-      expect(outcome).toEqual({ _tag: "Rejected", payload: { reason } })
-      expect(done).toEqual([`email: order 7 is rejected: ${reason}`])
-      expect(states).not.toContain("Reserve")
-    })
+  ] as const)(
+    "an order is rejected before any stock is reserved, and the customer is emailed the reason: %s",
+    ([reason, changes, overrides]) =>
+      Effect.gen(function* () {
+        const { done, outcome, states } = yield* fulfil(overrides, changes)
+        expect(outcome).toEqual({ _tag: "Rejected", payload: { reason } })
+        expect(done).toEqual([`email: order 7 is rejected: ${reason}`])
+        expect(states).not.toContain("Reserve")
+      })
   )
 })
 
-describe("an order that is cancelled", () => {
+describe("cancelled orders", () => {
   const released = ["released pen", "released ink"]
 
-  it.effect("waited for stock in vain, and releases what it had", () =>
-    Effect.gen(function* () {
-      const { done, outcome, states, took } = yield* fulfil({
-        stock: {
-          reserve: (line) =>
-            line.sku === "pen" ? Effect.fail(new OutOfStock({ sku: "pen" })) : Effect.succeed({ id: "1", line })
-        }
+  it.effect(
+    "an order is cancelled and releases its reserved items if one item is still out of stock after five attempts",
+    () =>
+      Effect.gen(function* () {
+        const { done, outcome, states, took } = yield* fulfil({
+          stock: {
+            reserve: (line) =>
+              line.sku === "pen" ? Effect.fail(new OutOfStock({ sku: "pen" })) : Effect.succeed({ id: "1", line })
+          }
+        })
+        expect(outcome).toEqual({ _tag: "Cancelled", payload: { reason: "out of stock: pen" } })
+        expect(states.filter((state) => state === "Reserve")).toHaveLength(5)
+        expect(Duration.toHours(took)).toBe(4 * 12)
+        expect(done).toEqual(["released ink", "email: order 7 is cancelled: out of stock: pen"])
       })
-      expect(outcome).toEqual({ _tag: "Cancelled", payload: { reason: "out of stock: pen" } })
-      expect(states.filter((state) => state === "Reserve")).toHaveLength(5)
-      expect(Duration.toHours(took)).toBe(4 * 12)
-      expect(done).toEqual(["released ink", "email: order 7 is cancelled: out of stock: pen"])
-    })
   )
 
-  it.effect("has no card that is accepted", () =>
+  it.effect("an order is cancelled and releases its stock after three cards are declined", () =>
     Effect.gen(function* () {
       let cards = 0
       const { done, outcome } = yield* fulfil({
@@ -352,7 +359,7 @@ describe("an order that is cancelled", () => {
     })
   )
 
-  it.effect("waits two days for another card", () =>
+  it.effect("an order is cancelled if the customer provides no other card within two days of a declined payment", () =>
     Effect.gen(function* () {
       const { outcome, took } = yield* fulfil({ payments: { authorise: () => declined } })
       expect(outcome).toEqual({ _tag: "Cancelled", payload: { reason: "the customer named no other card" } })
@@ -363,7 +370,7 @@ describe("an order that is cancelled", () => {
   it.effect.each([
     ["is down", down, 1 + 2 + 4],
     ["hangs", Effect.never, 4 * 10 + 1 + 2 + 4]
-  ] as const)("gets no payment while the gateway %s, after four attempts", ([, gateway, seconds]) =>
+  ] as const)("an order is cancelled after four payment attempts if the gateway %s", ([, gateway, seconds]) =>
     Effect.gen(function* () {
       let attempts = 0
       const { done, outcome, took } = yield* fulfil({
@@ -396,24 +403,30 @@ describe("an order that is cancelled", () => {
     ],
     ["no courier answers", { couriers: { quote: () => Effect.never } }],
     ["no money", { payments: { capture: () => declined } }]
-  ] as const)("gives up the payment because %s", ([reason, overrides]) =>
-    Effect.gen(function* () {
-      const { done, outcome, states } = yield* fulfil(overrides)
-      expect(outcome).toEqual({ _tag: "Cancelled", payload: { reason } })
-      expect(states.slice(-3)).toEqual(["VoidPayment", "ReleaseStock", "Cancel"])
-      expect(done.slice(-4)).toEqual(["gave up 1600 from blue", ...released, `email: order 7 is cancelled: ${reason}`])
-    })
+  ] as const)(
+    "an order voids its payment, releases its stock and is cancelled with the reason: %s",
+    ([reason, overrides]) =>
+      Effect.gen(function* () {
+        const { done, outcome, states } = yield* fulfil(overrides)
+        expect(outcome).toEqual({ _tag: "Cancelled", payload: { reason } })
+        expect(states.slice(-3)).toEqual(["VoidPayment", "ReleaseStock", "Cancel"])
+        expect(done.slice(-4)).toEqual([
+          "gave up 1600 from blue",
+          ...released,
+          `email: order 7 is cancelled: ${reason}`
+        ])
+      })
   )
 })
 
-describe("an order that is returned", () => {
+describe("returned orders", () => {
   const restocked = ["restocked pen", "restocked ink"]
   const ending = (reason: string) => ["refunded 1600", `email: we are sorry about order 7: ${reason}`]
 
   it.effect.each([
-    ["goes back to stock", true, restocked],
-    ["is not sold again when it is worn", false, []]
-  ] as const)("is refunded, and %s", ([, sellable, stocked]) =>
+    ["are restocked if they can be sold again", true, restocked],
+    ["are not restocked if they are worn", false, []]
+  ] as const)("a returned order is refunded, and its items %s", ([, sellable, stocked]) =>
     Effect.gen(function* () {
       const { done, outcome, states } = yield* fulfil({
         customers: { sentBack: () => Effect.delay(Effect.succeed("too blue"), "13 days") },
@@ -431,7 +444,7 @@ describe("an order that is returned", () => {
     })
   )
 
-  it.effect("found nobody home three times", () =>
+  it.effect("an order is restocked and refunded after three failed delivery attempts", () =>
     Effect.gen(function* () {
       const { done, outcome, states } = yield* fulfil({ couriers: { track: () => Effect.succeed("nobody home") } })
       expect(outcome).toMatchObject({ _tag: "Returned", payload: { reason: "the parcel was never received" } })
@@ -440,7 +453,7 @@ describe("an order that is returned", () => {
     })
   )
 
-  it.effect("was lost on its way", () =>
+  it.effect("an order whose parcel is lost in transit is refunded but not restocked", () =>
     Effect.gen(function* () {
       const { done, outcome } = yield* fulfil({ couriers: { track: () => Effect.succeed("lost") } })
       expect(outcome).toMatchObject({ _tag: "Returned", payload: { reason: "the parcel was lost" } })
@@ -449,29 +462,31 @@ describe("an order that is returned", () => {
   )
 })
 
-describe("an order that fails", () => {
+describe("failed orders", () => {
   it.effect.each([
     ["Capture", { payments: { capture: () => down } }],
     ["HandOver", { couriers: { collect: () => down } }],
     ["Refund", { couriers: { track: () => Effect.succeed("lost" as const) }, payments: { refund: () => down } }],
     ["VoidPayment", { payments: { capture: () => declined, cancel: () => down } }]
-  ] as const)("does so in %s, with the declared failure and where it happened", ([state, overrides]) =>
-    Effect.gen(function* () {
-      const { exit } = yield* fulfil(overrides)
-      expect(yield* Effect.flip(exit)).toEqual(new Unavailable({ service: "test" }))
-      const context = Exit.getCause(exit).pipe(Option.flatMap(Workflow.failureContext), Option.getOrThrow)
-      expect(context).toMatchObject({ workflow: "Order", state })
-      expect(context.path.at(-1)).toBe(state)
-    })
+  ] as const)(
+    "a service outage in `%s` fails the run with `Unavailable`, and the failure context names that state",
+    ([state, overrides]) =>
+      Effect.gen(function* () {
+        const { exit } = yield* fulfil(overrides)
+        expect(yield* Effect.flip(exit)).toEqual(new Unavailable({ service: "test" }))
+        const context = Exit.getCause(exit).pipe(Option.flatMap(Workflow.failureContext), Option.getOrThrow)
+        expect(context).toMatchObject({ workflow: "Order", state })
+        expect(context.path.at(-1)).toBe(state)
+      })
   )
 })
 
-describe("a step of the order", () => {
+describe("individual states of the order workflow", () => {
   const order = Order.implement({ ...Selling, ...Shipping })
   const { services } = openShop()
   const step = { input: request }
 
-  it.effect("prices every line by its quantity", () =>
+  it.effect("`Price` multiplies the price of each order line by its quantity", () =>
     Effect.gen(function* () {
       expect(yield* order.step("Price", undefined, step)).toEqual({
         _tag: "Reserve",
@@ -480,7 +495,7 @@ describe("a step of the order", () => {
     }).pipe(Effect.provide(services))
   )
 
-  it.effect("counts the attempts to get stock in the payload", () =>
+  it.effect("`Backorder` counts the attempts to reserve stock in its payload, and gives up after the fifth", () =>
     Effect.gen(function* () {
       const waiting = { total: 5, wanted: request.lines, attempt: 4 }
       expect(yield* order.step("Backorder", waiting)).toEqual({
@@ -494,7 +509,7 @@ describe("a step of the order", () => {
     }).pipe(Effect.provide(services))
   )
 
-  it.effect("notes a card that was declined", () =>
+  it.effect("`Authorise` adds a declined card to the list of declined cards in its payload", () =>
     Effect.gen(function* () {
       const { services } = openShop({ payments: { authorise: () => declined } })
       const paying = { total: 5, card: "blue", declined: ["red"] }
@@ -505,7 +520,7 @@ describe("a step of the order", () => {
     })
   )
 
-  it.effect("releases nothing when nothing is reserved", () =>
+  it.effect("`ReleaseStock` releases nothing if no stock was reserved", () =>
     Effect.gen(function* () {
       const { done, services } = openShop()
       const released = order.step("ReleaseStock", { reason: "test" }).pipe(Effect.provide(services))
@@ -515,16 +530,16 @@ describe("a step of the order", () => {
   )
 })
 
-describe("the table", () => {
+describe("the order definition", () => {
   const names = (kind: string) => Order.graph.places.filter((place) => place.kind === kind).map(({ name }) => name)
 
-  it("has thirty states and four exits", () => {
+  it("the order workflow has thirty states and four exits", () => {
     expect(names("state")).toHaveLength(30)
     expect(names("exit").toSorted()).toEqual(["Cancelled", "Delivered", "Rejected", "Returned"])
   })
 })
 
-describe("the program", () => {
+describe("the example program", () => {
   const endings = [
     "A-1 is delivered, for 30.00 euros",
     "A-2 is delivered, for 40.00 euros",
@@ -534,7 +549,7 @@ describe("the program", () => {
     "A-6 is rejected: nobody lives at Nowhere"
   ]
 
-  it.effect("ends six orders in every way there is", () =>
+  it.effect("the program runs six orders, which between them reach all four exits", () =>
     Effect.gen(function* () {
       const outcomes = yield* program
       expect(outcomes.map(({ _tag }) => _tag)).toEqual([
@@ -551,7 +566,7 @@ describe("the program", () => {
     })
   )
 
-  it("runs as a program of its own", () => {
+  it("the program prints the outcomes of its six orders when it runs as a separate process", () => {
     const register = new URL("../support/register.mjs", import.meta.url).href
     const main = fileURLToPath(new URL("../../examples/order-fulfilment/main.ts", import.meta.url))
     const output = executeSync(process.execPath, ["--import", register, main])

@@ -1,4 +1,7 @@
-/** The durable examples in an outage that outlasts their retries, with a crash at every moment. */
+/**
+ * Tests the durable examples during an outage that lasts longer than their retries, with a crash at every possible
+ * point.
+ */
 import { Effect, Layer, Logger } from "effect"
 import * as Testing from "sluice/testing"
 import { expect, it } from "vitest"
@@ -10,7 +13,7 @@ import { makeRefund } from "../../examples/support-agent/refund.ts"
 
 const down = () => Promise.reject(new Error("503"))
 
-/** Expects this result of a crash test without a crash, and after each one. */
+/** Asserts that a crash test gives the expected result both without a crash and after each crash. */
 const expectAlways = async (test: Effect.Effect<{ readonly crashes: ReadonlyArray<object> }>, expected: object) => {
   const report = await Effect.runPromise(Effect.provide(test, Logger.layer([])))
   expect(report.crashes).not.toEqual([])
@@ -20,7 +23,7 @@ const expectAlways = async (test: Effect.Effect<{ readonly crashes: ReadonlyArra
 const ledger = new Map<string, unknown>()
 const books = { reset: () => ledger.clear(), effects: () => [...ledger.values()] }
 
-it("support-agent answers the next message after an outage of its model", async () => {
+it("the support-agent example answers the next message after an outage of its language model", async () => {
   const chat = makeChat(async ({ length }) => (length === 1 ? down() : { text: "Yes" }), down)
   const signals = [
     { at: "1 second", signal: "Message", payload: "Hi" },
@@ -43,23 +46,26 @@ it.each<[string, unknown, unknown, ReadonlyArray<unknown>]>([
     { text: "Hello", refund: { order: "17", cents: -1 } },
     [expect.stringContaining("cannot answer")]
   ]
-])("support-agent answers the next message after %s", async (_, lastChunk, reply, firstAnswer) => {
-  const chat = makeChat(async ({ length }, onToken) => {
-    onToken("Hello")
-    onToken(lastChunk as string)
-    return length === 1 ? (reply as { text: string }) : { text: "Yes" }
-  }, down)
-  const signals = [
-    { at: "1 second", signal: "Message", payload: "Hi" },
-    { at: "1 minute", signal: "Message", payload: "There?" }
-  ] as const
-  const lines = ["Hi", ...firstAnswer, "There?", "Yes"].map((content) => ({ content }))
-  await expectAlways(Testing.crashes(chat, undefined, { signals, limit: "2 minutes" }), {
-    run: { state: "Idle", status: "waiting", store: { lines } }
-  })
-})
+])(
+  "the support-agent example answers the next message after its language model returns %s",
+  async (_, lastChunk, reply, firstAnswer) => {
+    const chat = makeChat(async ({ length }, onToken) => {
+      onToken("Hello")
+      onToken(lastChunk as string)
+      return length === 1 ? (reply as { text: string }) : { text: "Yes" }
+    }, down)
+    const signals = [
+      { at: "1 second", signal: "Message", payload: "Hi" },
+      { at: "1 minute", signal: "Message", payload: "There?" }
+    ] as const
+    const lines = ["Hi", ...firstAnswer, "There?", "Yes"].map((content) => ({ content }))
+    await expectAlways(Testing.crashes(chat, undefined, { signals, limit: "2 minutes" }), {
+      run: { state: "Idle", status: "waiting", store: { lines } }
+    })
+  }
+)
 
-it("support-agent blocks an approved refund while its bank is down", async () => {
+it("in the support-agent example, an approved refund becomes `blocked` if the bank stays down", async () => {
   const signals = [{ at: "1 second", signal: "Approve" }] as const
   const test = Testing.crashes(
     makeRefund(down, down),
@@ -69,7 +75,7 @@ it("support-agent blocks an approved refund while its bank is down", async () =>
   await expectAlways(test, { run: { state: "Pay", status: "blocked" } })
 })
 
-it("plain-orders blocks a charge that gets no response, and refunds nothing", async () => {
+it("in the plain-orders example, a run becomes `blocked` and refunds nothing if its charge never gets a response", async () => {
   const order = makeOrder({
     charge: (key, cents) => Promise.resolve(ledger.set(key, cents)).then(down),
     refund: async (key) => void ledger.delete(key)
@@ -80,7 +86,7 @@ it("plain-orders blocks a charge that gets no response, and refunds nothing", as
   })
 })
 
-it("durable-orders gives back a charge without a response at the timeout of its order", async () => {
+it("in the durable-orders example, a charge that never got a response is refunded when the run times out", async () => {
   const world = Layer.succeed(Suppliers)({
     request: (kind, key) =>
       Effect.suspend(() => {

@@ -90,19 +90,19 @@ const accessibilityProblems = async () =>
   (await new AxeBuilder({ page }).setLegacyMode().analyze()).violations.map(({ help, nodes }) => [help, nodes[0]?.html])
 
 describe("`npm run playground`", () => {
-  it("serves only the site's files, on loopback", async () => {
+  it("the server listens on the loopback address, and serves only the site's files", async () => {
     expect(new URL(url).hostname).toBe("127.0.0.1")
     expect((await fetch(`${url}?from=readme`)).status).toBe(200)
     expect((await fetch(`${url}package.json`)).status).toBe(404)
   })
 
-  it("builds a site of less than 3 MB when gzipped", () => {
+  it("the built site is smaller than 3 MB when gzipped", () => {
     expect(gzippedBytes(join(clone, "docs/playground/dist"))).toBeLessThan(3_000_000)
   })
 })
 
-describe("the page", () => {
-  it("shows the example and a progress bar while the compiler downloads, and says so if the download fails", async () => {
+describe("loading the playground", () => {
+  it("the page shows the example and a progress bar while the compiler downloads, and reports a failed download", async () => {
     const loading = await newPage()
     const heldRequests: Array<Route> = []
     await loading.route("**/compiler.js", (route) => void heldRequests.push(route))
@@ -118,8 +118,8 @@ describe("the page", () => {
   })
 })
 
-describe("the examples", () => {
-  it("the race runs on its own, and shows its interrupted loser in the diagram and the timeline", async () => {
+describe("the playground's examples", () => {
+  it("the Race example runs automatically, and its diagram and timeline show the losing branch as interrupted", async () => {
     await waitForRun(page, "Ended at Shipped")
     expect(await textOf("#diagram")).toContain("sea interrupted")
     expect(await page.locator("#timeline .lane", { hasText: "sea" }).locator(".notes").textContent()).toBe(
@@ -130,12 +130,12 @@ describe("the examples", () => {
     expect(await page.getByRole("progressbar").count()).toBe(0)
   })
 
-  it("the workflow with a rule runs to its exit", async () => {
+  it("the Rule example compiles and runs to its `Delivered` exit", async () => {
     await openExample("Rule")
     await waitForRun(page, "Ended at Delivered")
   })
 
-  it("the saga undoes its steps in reverse order", async () => {
+  it("the Saga example undoes its steps in reverse order", async () => {
     await openExample("Saga")
     await waitForRun(page, "Ended at Cancelled")
     expect(await textOf("#output")).toMatch(
@@ -144,7 +144,7 @@ describe("the examples", () => {
     expect(await textOf("#timeline")).toContain("↺ Charge")
   })
 
-  it("the approval waits, and each button sends its signal", async () => {
+  it("the Approval example waits for a signal, and the Approve and Reject buttons each send theirs", async () => {
     await click(page, "Approval")
     await waitForRun(page, "Waiting in Review")
     await page.locator("#diagram .current", { hasText: "Review" }).waitFor()
@@ -174,8 +174,8 @@ describe("the examples", () => {
   })
 })
 
-describe("the editor", () => {
-  it("keeps the edits of an example while another is open, until Reset is pressed", async () => {
+describe("the playground's editor", () => {
+  it("edits to an example survive switching to another example, until Reset is pressed", async () => {
     await click(page, "Race")
     await replaceProgram(page, "// my draft")
     await click(page, "Rule")
@@ -185,7 +185,7 @@ describe("the editor", () => {
     expect(await page.getByRole("textbox").textContent()).toContain("Four carriers")
   })
 
-  it("clears the previous run when it returns to an example that does not compile", async () => {
+  it("switching to an example that does not compile clears the previous run from the page", async () => {
     await click(page, "Race")
     await replaceProgram(page, brokenSource("Race"))
     await openExample("Approval")
@@ -196,14 +196,14 @@ describe("the editor", () => {
     expect(await page.locator("#panels svg, #panels button").count()).toBe(0)
   })
 
-  it("shows a name's type and documentation on hover", async () => {
+  it("hovering over an identifier shows its type and documentation", async () => {
     await openExample("Race")
     await page.getByRole("textbox").getByText("atLeast", { exact: true }).hover()
     expect(await textOf(".hover pre")).toContain("atLeast")
     expect(await textOf(".hover p")).toMatch(/\w+ \w+/)
   })
 
-  it("completes only the permitted targets of a state", async () => {
+  it("autocompletion after `to.` offers only the permitted targets of the state", async () => {
     const source = exampleSource("Race")
     await replaceProgram(page, `${source.slice(0, source.indexOf("export const"))}Order.task("Quote", ({ to }) => to`)
     await page.keyboard.type(".")
@@ -211,33 +211,33 @@ describe("the editor", () => {
     expect(await page.getByRole("option").allTextContents()).toEqual(["Dropped", "Pay"])
   })
 
-  it("shows only syntax errors while there are any", async () => {
+  it("type errors are hidden while the code has a syntax error", async () => {
     await replaceProgram(page, 'const count: number = "one"\nconst half = (')
     await waitForCompiler(page, /\d error/)
     expect(await textOf("#problems")).toBe("Line 2Expression expected.")
   })
 
-  it("redraws the diagram after an edit that compiles", async () => {
+  it("the diagram is redrawn after an edit that compiles", async () => {
     await replaceProgram(page, exampleSource("Rule").replaceAll("Pack", "Wrap"))
     await page.locator("#diagram", { hasText: "Wrap" }).waitFor()
   })
 })
 
-describe("a program", () => {
-  it("has its output shown as text, even if that looks like HTML", async () => {
+describe("running the user's code", () => {
+  it("console output is shown as plain text, even if it looks like HTML", async () => {
     await replaceProgram(page, 'console.log("<b>bold</b>", await Promise.resolve({ cents: 1 }))')
     await waitForRun(page, "Nothing to run")
     expect(await textOf("#output")).toContain('<b>bold</b> {"cents":1}\nTo run a workflow, export it')
     expect(await page.locator("#output *").count()).toBe(0)
   })
 
-  it("that throws has its error shown", async () => {
+  it("an error thrown by the user's code is shown in the output", async () => {
     await replaceProgram(page, 'throw new RangeError("too far")')
     await waitForRun(page, "Failed")
     expect(await textOf("#output")).toBe("RangeError: too far\n")
   })
 
-  it("that logs in an endless loop is stopped, and the next program runs", async () => {
+  it("code that logs in an endless loop is stopped, and the next program still runs", async () => {
     await replaceProgram(page, 'while (true) console.log("again")')
     await waitForOutput("Does it have an endless loop?")
     expect(await textOf("#run-status")).toBe("Stopped")
@@ -246,7 +246,7 @@ describe("a program", () => {
     await waitForOutput("still here")
   })
 
-  it("whose workflow never ends is drawn while it runs, and can be stopped", async () => {
+  it("a workflow that never ends is drawn while it runs, and the Stop button stops it", async () => {
     await replaceProgram(
       page,
       `import { Schema } from "effect"
@@ -260,20 +260,23 @@ describe("a program", () => {
   })
 })
 
-describe("the layout", () => {
+describe("the playground's layout", () => {
   it.each([
     ["light", "rgb(247, 248, 249)", "rgb(24, 28, 32)"],
     ["dark", "rgb(14, 17, 20)", "rgb(231, 234, 237)"]
-  ] as const)("follows the %s colour scheme, and is accessible in it", async (colorScheme, background, text) => {
-    await page.emulateMedia({ colorScheme })
-    await openExample("Race")
-    await waitForRun(page, "Ended at Shipped")
-    expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe(background)
-    expect(await page.evaluate(() => getComputedStyle(document.querySelector("#timeline .label")!).fill)).toBe(text)
-    expect(await accessibilityProblems()).toEqual([])
-  })
+  ] as const)(
+    "the page follows the %s colour scheme without accessibility violations",
+    async (colorScheme, background, text) => {
+      await page.emulateMedia({ colorScheme })
+      await openExample("Race")
+      await waitForRun(page, "Ended at Shipped")
+      expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe(background)
+      expect(await page.evaluate(() => getComputedStyle(document.querySelector("#timeline .label")!).fill)).toBe(text)
+      expect(await accessibilityProblems()).toEqual([])
+    }
+  )
 
-  it("puts the run below the editor on a narrow screen, and does not scroll sideways", async () => {
+  it("on a narrow screen, the diagram appears below the editor and the page does not scroll sideways", async () => {
     await page.setViewportSize({ width: 360, height: 740 })
     await openExample("Approval")
     await click(page, "Reject")

@@ -27,7 +27,7 @@ const startServer = async (...args: ReadonlyArray<string>) => {
   return child
 }
 
-it("in Chromium, the chat has its exact text after interruptions, a kill and a refund", async () => {
+it("in Chromium, the chat shows exactly the right text after a reload, interrupted answers, a server crash and a refund", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-agent-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const args = [String(await freePort()), join(folder, "agent.db")]
@@ -77,14 +77,15 @@ it("in Chromium, the chat has its exact text after interruptions, a kill and a r
   )
 })
 
-it("behind nginx, the page and the code of the guide show the whole answer after a 502", async () => {
+it("behind nginx, both the example's page and the guide's client code recover from a 502 and show the whole answer", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-agent-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const port = await freePort()
   const args = [String(port), join(folder, "agent.db")]
   const server = await startServer(...args, "isSlow")
   const patience = { timeout: 120_000 }
-  // The lines of the example are objects, and are events, too.
+  // The example stores each chat line as an object and also emits it as an event, so the guide's code is adapted to
+  // that.
   const code = /```js\n(.*?)```/s
     .exec(readFileSync("docs/guide/agents.md", "utf8"))![1]!
     .replace("...store.lines", "...store.lines.map(({ content }) => content)")
@@ -124,7 +125,7 @@ it("behind nginx, the page and the code of the guide show the whole answer after
   )
 })
 
-it("a model that is down is tried five times, and the conversation continues until it is closed", async () => {
+it("a language model that is down is tried five times, and the chat then continues until it is closed", async () => {
   const asked: Array<number> = []
   const chat = makeChat(
     async ({ length }) => (asked.push(length) <= 5 ? Promise.reject(new Error("503")) : { text: "Hello" }),
@@ -147,7 +148,7 @@ const refund = makeRefund(
 )
 const claim = { chat: "c-1", order: "17", cents: 4900 }
 
-it("an approved refund is paid and reported once, whenever its process dies", async () => {
+it("an approved refund is paid once and reported once, wherever its process crashes", async () => {
   const report = await toPromise(
     Testing.crashes(refund, claim, {
       reset: () => ledger.clear(),
@@ -162,8 +163,11 @@ it("an approved refund is paid and reported once, whenever its process dies", as
 it.each([
   ["1 day", "declined"],
   ["4 days", "not decided in time"]
-] as const)("a refund that is declined after %s is only reported", async (at, result) => {
-  ledger.clear()
-  await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))
-  expect([...ledger.values()]).toEqual([`The refund of order 17 was ${result}.`])
-})
+] as const)(
+  "a refund whose `Decline` signal is sent after %s is not paid, and the customer is told why",
+  async (at, result) => {
+    ledger.clear()
+    await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))
+    expect([...ledger.values()]).toEqual([`The refund of order 17 was ${result}.`])
+  }
+)

@@ -1,4 +1,7 @@
-/** The server of the support agent. The model stands still after five words of an answer that is asked for "slowly", if `isSlow` is given. */
+/**
+ * Runs the server of the support-agent example. If the `isSlow` argument is given and a message contains "slowly", the
+ * mock model stalls after the first five words of its answer.
+ */
 import { setTimeout } from "node:timers/promises"
 import { serve } from "@hono/node-server"
 import { openApp } from "../../examples/support-agent/app.ts"

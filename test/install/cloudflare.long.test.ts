@@ -1,4 +1,7 @@
-/** The Workers of the example and of "Serverless", with the packed package and the types of Cloudflare. */
+/**
+ * Type-checks the Workers from the Cloudflare example and the "Serverless" page against the packed package and
+ * Cloudflare's types.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
@@ -11,7 +14,7 @@ const read = (path: string) => readFileSync(join(root, path), "utf8")
 const blocks = blocksOf("page", read("docs/production/serverless.md")).map(({ code }) => code.join("\n"))
 const blockWith = (text: string) => blocks.find((code) => code.includes(text))!
 
-/** The form in which `wrangler types` declares the bindings. */
+/** Declares the bindings in the same way as `wrangler types`. */
 const configuration = `declare namespace Cloudflare {
   interface GlobalProps {
     mainModule: typeof import("./worker.ts")
@@ -33,7 +36,7 @@ export const make = (ctx: DurableObjectState, env: Env) => new Orders(ctx, env)
 // @ts-expect-error The binding knows its class.
 export const missing = (env: Env) => env.ORDERS.getByName("acme").missing()`
 
-/** Replaces the `Env` of a Worker by the global one. */
+/** Removes a Worker's own `Env` interface, so that it uses the global one. */
 const withoutEnv = (code: string): string => {
   expect(code).toContain("interface Env {")
   return code.replace(/^interface Env \{.*?^\}$/ms, "")
@@ -44,7 +47,7 @@ const page = withoutEnv(blockWith("ObjectJournal.make"))
 const workers = {
   example: withoutEnv(read("examples/cloudflare-orders/worker.ts")),
   page,
-  // The class then depends on a binding whose type names the class.
+  // In this variant, the class depends on a binding whose type refers back to the class.
   "between-objects": `import { Layer } from "effect"\n${page}`.replace(
     "Durable.layer(order)",
     `[Durable.layer(order), Layer.provide(Durable.client(Order), ObjectJournal.layer(env.ORDERS, "other"))]`
@@ -77,12 +80,15 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(cwd, { recursive: true }))
 
-describe.each(["typescript", "typescript59"])("%s with the types of Cloudflare", (compiler) => {
-  it.each(Object.keys(workers))("compiles the Worker '%s'", async (name) => {
-    const tsc = join(root, "node_modules", compiler, "bin/tsc")
-    const output = await execute(process.execPath, [tsc, "-p", name], { cwd }).catch(
-      ({ message, stdout }) => `${message}\n${stdout}`
-    )
-    expect(output).toBe("")
-  })
+describe.each(["typescript", "typescript59"])("type-checking Cloudflare Workers with %s", (compiler) => {
+  it.each(Object.keys(workers))(
+    "the '%s' Worker compiles against the packed package and Cloudflare's types",
+    async (name) => {
+      const tsc = join(root, "node_modules", compiler, "bin/tsc")
+      const output = await execute(process.execPath, [tsc, "-p", name], { cwd }).catch(
+        ({ message, stdout }) => `${message}\n${stdout}`
+      )
+      expect(output).toBe("")
+    }
+  )
 })

@@ -1,4 +1,4 @@
-/** The packed package in a CommonJS project: under Jest with fake timers, and in NestJS with real loggers. */
+/** Tests the packed package in a CommonJS project: under Jest with fake timers, and in NestJS with real loggers. */
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -57,7 +57,7 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(cwd, { recursive: true }))
 
-it("Jest loads it, and runs it under fake timers", async () => {
+it("a CommonJS project can `require` the package and run workflows under Jest's fake timers", async () => {
   const config = JSON.stringify({ fakeTimers: { enableGlobally: true }, testTimeout: 120_000 })
   const args = [
     "--experimental-vm-modules",
@@ -73,7 +73,7 @@ it("Jest loads it, and runs it under fake timers", async () => {
 it.each([
   ["pino", "msg", 50],
   ["winston", "message", "error"]
-])("NestJS opens runs that log to %s", async (logger, text, level) => {
+])("in a NestJS application, a failed run is logged to %s with its run id and cause", async (logger, text, level) => {
   const lines = (await execute(process.execPath, ["main.js", logger], { cwd })).trim().split("\n")
   const failure = {
     level,

@@ -1,4 +1,7 @@
-/** The code of the page on HTTP, with the packed package outside of the repository: in Next.js and in Express. */
+/**
+ * Runs the code from the manual's HTTP page in Next.js and Express, with the packed package installed outside the
+ * repository.
+ */
 import { spawn } from "node:child_process"
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -32,7 +35,7 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(cwd, { recursive: true }))
 
-/** Starts a server, and uses it on the loopback interface. */
+/** Starts a server, passes its loopback URL to `use`, and then kills the server. */
 const serving = async (args: ReadonlyArray<string>, use: (url: string) => Promise<void>) => {
   const port = await freePort()
   const url = `http://127.0.0.1:${port}`
@@ -58,7 +61,7 @@ const post = async (url: string, body: object) => {
   expect(response.ok, await response.text()).toBe(true)
 }
 
-/** Starts an order, kills the server, and approves the order in the next one. */
+/** Starts an order, kills the server, and then approves the order on a new server. */
 const expectAccepted = async (args: ReadonlyArray<string>, id: string) => {
   await serving(args, async (url) => {
     await post(`${url}/orders`, { id, input: { item: "lamp" } })
@@ -71,9 +74,10 @@ const expectAccepted = async (args: ReadonlyArray<string>, id: string) => {
   })
 }
 
-it("starts and signals a run in Express", () => expectAccepted(["express.js"], "e-1"))
+it("the manual's Express server starts a run, and delivers a signal to it after a restart", () =>
+  expectAccepted(["express.js"], "e-1"))
 
-it("starts and signals a run in routes of Next.js", async () => {
+it("the manual's Next.js routes start a run, and deliver a signal to it after a restart", async () => {
   await execute(process.execPath, [next, "build"], { cwd, env })
   await expectAccepted([next, "start", "--hostname", "127.0.0.1"], "n-1")
 })

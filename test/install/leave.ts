@@ -1,4 +1,7 @@
-/** The same workflow in memory, in virtual time, in a file, in PostgreSQL and over HTTP: `node leave.ts URL_OF_THE_SERVER`. */
+/**
+ * Runs one leave-request workflow in memory, in virtual time, in SQLite, in PostgreSQL and over HTTP. Usage:
+ * `node leave.ts POSTGRES_URL`.
+ */
 import { createServer } from "node:http"
 import { NodeHttpServer } from "@effect/platform-node"
 import { PgClient } from "@effect/sql-pg"
@@ -49,7 +52,7 @@ const inFile = Effect.gen(function* () {
 
 const inPostgres = Effect.gen(function* () {
   yield* Console.log("in PostgreSQL:", yield* durable)
-  // What is started in a transaction that is rolled back was never started.
+  // A run that is started in a transaction does not exist after the transaction is rolled back.
   const sql = yield* SqlClient.SqlClient
   yield* Effect.exit(sql.withTransaction(Effect.andThen(Durable.start(Leave, "Bob"), Effect.fail("no"))))
   yield* Console.log("in PostgreSQL:", (yield* Durable.list(Leave)).length, "run")

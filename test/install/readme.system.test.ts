@@ -1,4 +1,4 @@
-/** The README's own lines, typed in an empty folder beside a clone that Git for Windows would have made. */
+/** Runs the README's commands in an empty folder, next to a clone with the line-ending settings of Git for Windows. */
 import {
   cpSync,
   existsSync,
@@ -54,7 +54,7 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(folder, { recursive: true }))
 
-it("the README's programs print what it shows after its installation commands", async () => {
+it("after the README's installation commands, its programs print the output that it shows", async () => {
   const project = join(folder, "shop")
   mkdirSync(project)
   await execute("sh", ["-ec", inProject!], { cwd: project, env })

@@ -1,4 +1,7 @@
-/** The first page of the guide, followed to the letter in an empty folder. Only the archive is not packed again. */
+/**
+ * Follows the first page of the guide exactly, in an empty folder. The only difference is that the existing archive is
+ * used instead of packing a new one.
+ */
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { delimiter, dirname, join } from "node:path"
@@ -12,13 +15,13 @@ const { blocks } = programs.find(({ page }) => page === "docs/guide/start.md")!
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "sluice-starter-")))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-/** The Node of the tests, without the other programs of the repository. */
+/** The `PATH` has the Node that runs the tests, but none of the repository's other tools. */
 const others = process.env.PATH!.split(delimiter).filter((directory) => !directory.includes("node_modules"))
 const PATH = [dirname(process.execPath), ...others].join(delimiter)
 const env = { ...process.env, PATH, NO_COLOR: "1", npm_config_loglevel: "error" }
 const shell = (script: string, cwd: string) => execute("sh", ["-ec", script], { cwd, env })
 
-it("installs, continues after Ctrl-C, passes its test, and compiles until it is broken", async () => {
+it("the guide's starter project installs, resumes after Ctrl-C, passes its test, and fails to compile with an illegal transition", async () => {
   const [install, check] = blocks.filter(({ info }) => info === "sh").map(({ code }) => code.join("\n"))
   await shell(install!.replace("$(npm pack --silent ../sluice)", inject("packed")), folder)
   const shop = join(folder, "shop")

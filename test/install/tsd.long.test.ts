@@ -1,4 +1,4 @@
-/** The type tests of the guide, run by its command with the packed package and the starter's `tsconfig.json`. */
+/** Runs the guide's type tests with the command that it shows, the packed package and the starter's `tsconfig.json`. */
 import { copyFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
@@ -8,7 +8,7 @@ import { programs, root } from "../support/guide.ts"
 import { installed, makeProject } from "../types/project.ts"
 
 it.each(programs.filter(({ page }) => page === "docs/guide/testing.md"))(
-  "tsd passes the order with $form, and fails a copy that can skip its approval",
+  "the guide's tsd test accepts the order workflow written with $form, and rejects a copy that can skip approval",
   async ({ blocks, files }) => {
     const cwd = makeProject()
     onTestFinished(() => rmSync(cwd, { recursive: true }))

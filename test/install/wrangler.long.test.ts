@@ -1,4 +1,7 @@
-/** The example and the Workers of "Serverless", as Wrangler builds and runs them from the packed package. */
+/**
+ * Uses Wrangler to build and run the Cloudflare example and the Workers from the "Serverless" page, with the packed
+ * package.
+ */
 import { spawn } from "node:child_process"
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -75,14 +78,14 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(cwd, { recursive: true, maxRetries: 5 }))
 
-it("takes an order of the example in `wrangler dev`", async () => {
+it("under `wrangler dev`, the Cloudflare example charges an order and refunds it when the order is refused", async () => {
   const bank = await openBank(async () => {})
   const port = await freePort()
   const args = `dev --local -c cloudflare-orders/wrangler.jsonc --ip 127.0.0.1 --port ${port} --inspector-port 0 --var BANK_URL:${bank.url}`
   const child = spawn(process.execPath, [wrangler, ...args.split(" ")], { cwd, env: offline(cwd), detached: true })
   onTestFinished(() => {
     bank.close()
-    // Its group has workerd and esbuild, too.
+    // Kills the whole process group, which includes workerd and esbuild.
     if (!hasEnded(child)) process.kill(-child.pid!, "SIGKILL")
   })
   let logs = ""
@@ -103,18 +106,18 @@ it("takes an order of the example in `wrangler dev`", async () => {
   await expect.poll(() => bank.ledger, eventually).toEqual([4000, -4000])
 })
 
-it("passes the test of the page", async () => {
+it("the Worker test shown in the manual passes under Wrangler's test harness", async () => {
   expect(await node("tenants", "--test", "--test-reporter=tap", "worker.test.js")).toContain("# pass 1")
 })
 
-it("compiles subclasses with the types that Wrangler writes", async () => {
+it("subclasses of `ObjectJournal.make` compile against the types that `wrangler types` generates", async () => {
   await node("tenants", join(cwd, wrangler), "types")
   for (const compiler of ["typescript", "typescript59"])
     expect(await node("tenants", join(root, "node_modules", compiler, "bin/tsc"))).toBe("")
 })
 
 it.each(["deploy --dry-run", "deploy --dry-run --minify"])(
-  "has about the documented size after `%s`",
+  "the Worker built by `wrangler %s` is within 15% of its documented size",
   async (command) => {
     const output = await node("smallest", join(cwd, wrangler), ...command.split(" "))
     const size = Number(/gzip: ([\d.]+) KiB/.exec(output)?.[1])

@@ -1,4 +1,7 @@
-/** Options take `undefined`, as those of Effect do, so that a program can hand on what it may not have. */
+/**
+ * Options accept `undefined`, as Effect's options do, so that user code can pass on an optional value without checking
+ * it first.
+ */
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import ts from "typescript59"
@@ -8,7 +11,10 @@ const root = join(import.meta.dirname, "../../src")
 
 const entryPoint = /^core\/\w+\.ts$|index\.ts$/
 
-/** Optional members of interfaces of options, and of the parameters of entry points, whose types leave `undefined` out. */
+/**
+ * Finds the optional members whose types exclude `undefined`, in options interfaces and in the parameters of entry
+ * points.
+ */
 const narrowOptionsIn = (path: string): ReadonlyArray<string> => {
   const file = ts.createSourceFile(path, readFileSync(join(root, path), "utf8"), ts.ScriptTarget.ES2023, true)
   const found: Array<string> = []
@@ -26,10 +32,10 @@ const narrowOptionsIn = (path: string): ReadonlyArray<string> => {
   return found
 }
 
-it("every option takes undefined", () => {
-  // What is sent over HTTP is JSON, which has no `undefined`.
+it("every optional property of an options type accepts an explicit `undefined`", () => {
+  // HTTP data is excluded because it is sent as JSON, which has no `undefined`.
   const files = globSync("**/*.ts", { cwd: root, exclude: ["operate/http/HttpData.ts"] })
   expect(files.length).toBeGreaterThan(200)
-  // Its type parameter has `undefined` in its constraint.
+  // This one match is harmless, because the constraint of `Failures` includes `undefined`.
   expect(files.flatMap(narrowOptionsIn)).toEqual(["core/types/JoinRule.ts: readonly failures?: Failures"])
 })

@@ -9,17 +9,17 @@ const read = (path: string) => readFileSync(join(root, path), "utf8")
 
 const pages = globSync(["README.md", "{docs,examples}/**/*.md"], { cwd: root, exclude: ["**/node_modules"] })
 
-/** The text of a page without its blocks of code. */
+/** Returns the text of a page without its code blocks. */
 const proseOf = (page: string) => read(page).replace(/^```.*?^```$/gms, "")
 
-/** Where the relative links of a page lead: a file of the package, and a heading of it. */
+/** Returns the target file and heading anchor of each relative link on a page. */
 const linksOf = (page: string) =>
   [...proseOf(page).matchAll(/\]\((?!https?:)(?<path>[^)#\s]*)(#(?<anchor>[^)\s]*))?\)/g)].map(({ groups }) => ({
     path: groups!.path === "" ? page : normalize(join(dirname(page), groups!.path!)),
     anchor: groups!.anchor ?? ""
   }))
 
-/** The headings of a page as GitHub names them in links. */
+/** Returns the anchors that GitHub generates for the headings of a page. */
 const anchorsOf = (page: string) =>
   [...proseOf(page).matchAll(/^#+ (?<heading>.+)$/gm)].map(({ groups }) =>
     groups!
@@ -28,24 +28,24 @@ const anchorsOf = (page: string) =>
       .replaceAll(" ", "-")
   )
 
-/** What every installation of the package has. */
+/** Matches the paths that are included in the published package. */
 const shipped = /^(README\.md|LICENSE|package\.json|(docs|examples|src)(\/.*)?)$/
 
-describe("a link", () => {
+describe("links in the documentation", () => {
   const links = pages.flatMap((page) => linksOf(page).map((link) => ({ page, ...link })))
 
-  it("leads to a file of the package", () => {
+  it("every relative link points to a file that is included in the published package", () => {
     expect(links.length).toBeGreaterThan(50)
     expect(links.filter(({ path }) => !shipped.test(path) || !existsSync(join(root, path)))).toEqual([])
   })
 
-  it("leads to a heading of its page", () => {
+  it("every link with an anchor points to a heading that exists on the target page", () => {
     const toHeadings = links.filter(({ anchor, path }) => anchor !== "" && existsSync(join(root, path)))
     expect(toHeadings.filter(({ anchor, path }) => !anchorsOf(path).includes(anchor))).toEqual([])
   })
 })
 
-it("each block of code is opened with its language, and closed", () => {
+it("every code block in the documentation names its language and has a closing fence", () => {
   const isBroken = (page: string) => /^```/m.test(read(page).replace(/^```\w[^\n]*\n.*?^```$/gms, ""))
   expect(pages.filter(isBroken)).toEqual([])
 })

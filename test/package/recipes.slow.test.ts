@@ -1,4 +1,7 @@
-/** The programs of `docs/recipes.md`, taken from the page and run under virtual time. `documentation.test.ts` checks their types. */
+/**
+ * Extracts the programs from `docs/recipes.md` and runs them in virtual time. `documentation.slow.test.ts` checks their
+ * types.
+ */
 import { readFileSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
 import { describe, expect, it } from "@effect/vitest"
@@ -10,12 +13,15 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
 import { blocksOf } from "../support/blocks.ts"
 
-// biome-ignore lint/suspicious/noExplicitAny: the compiler does not see a program that is evaluated from a text
+// biome-ignore lint/suspicious/noExplicitAny: the compiler cannot see a program that is evaluated from a string
 type Untyped = any
 
 const page = readFileSync(new URL("../../docs/recipes.md", import.meta.url), "utf8")
 
-/** Evaluates the block below a heading, with values for what it declares. Returns its classes and constants. */
+/**
+ * Evaluates the code block below a heading, using `declared` as the values of its `declare` statements. Returns the
+ * block's classes and constants.
+ */
 const recipe = (heading: string, declared: object): Effect.Effect<Untyped> =>
   Effect.promise(async () => {
     const { code } = blocksOf(heading, page.split(`\n## ${heading}\n`)[1]!)[0]!
@@ -30,13 +36,13 @@ const recipe = (heading: string, declared: object): Effect.Effect<Untyped> =>
     return module.default(declared)
   })
 
-/** The library without its types, which the evaluated programs do not have. */
+/** Untyped aliases of the library, because the evaluated programs have no types. */
 const [durable, testing]: [Untyped, Untyped] = [Durable, Testing]
 const test = (name: string, body: () => Generator<Untyped, void, Untyped>) =>
   // Each test provides the services that its recipe needs.
   it.effect(name, () => Effect.gen(body).pipe(Effect.provide(MemoryJournal.layer)) as Effect.Effect<void>)
 
-/** A request that is described as "30" for a success after 30 milliseconds, or as "30!" for a failure. */
+/** Simulates a request. The plan "30" succeeds after 30 milliseconds, and "30!" fails after 30 milliseconds. */
 const answer = (plan: string) => {
   const millis = Number.parseInt(plan, 10)
   return Effect.andThen(Effect.sleep(millis), plan.endsWith("!") ? Effect.fail("down") : Effect.succeed(millis))
@@ -52,14 +58,17 @@ function* ends(
   testing.assertReport(yield* testing.run(workflow, input), { outcome: { _tag: exit, payload }, duration })
 }
 
-/** Does something in a process that has this Layer, and then stops the process. The journal stays. */
+/**
+ * Runs `body` in a simulated process with the given Layer, and then stops the process. The journal outlives the
+ * process.
+ */
 const inProcess = (live: Layer.Layer<Untyped>, body: () => Generator<Untyped, void, Untyped>) =>
   Effect.provide(Effect.gen(body), live)
 
 /** Moves the clock in steps, so that the runs can set their next timers. */
 const pass = (steps: number, step: Duration.Input) => Effect.replicateEffect(TestClock.adjust(step), steps)
 
-describe("a hedged request", () => {
+describe("the hedged request recipe", () => {
   it.effect.each([
     { plans: ["20"], exit: "Found", payload: 20, millis: 20, interrupted: 0 },
     { plans: ["500", "10"], exit: "Found", payload: 10, millis: 60, interrupted: 1 },
@@ -67,7 +76,7 @@ describe("a hedged request", () => {
     { plans: ["5!", "10!"], exit: "Unavailable", payload: undefined, millis: 60, interrupted: 0 },
     { plans: ["5000", "5000"], exit: "Unavailable", payload: undefined, millis: 1000, interrupted: 2 }
   ])(
-    "ends at $exit after $millis ms with $plans",
+    "the run ends at $exit after $millis ms if its requests take $plans ms (! marks a failure)",
     ({ exit, interrupted, millis, payload, plans }) =>
       Effect.gen(function* () {
         const keys: Array<string> = []
@@ -84,21 +93,21 @@ describe("a hedged request", () => {
   )
 })
 
-test("a quorum ends when it has a majority, or can no longer get one", function* () {
+test("the quorum recipe ends as soon as it has a majority, or can no longer get one", function* () {
   const { save } = yield* recipe("A quorum that fails early", { write: answer })
   yield* ends(save, { text: "a", replicas: ["10", "20", "900"] }, "Saved", ["10", "20"], 20)
   yield* ends(save, { text: "a", replicas: ["10!", "20!", "5", "900"] }, "NoQuorum", ["10!", "20!"], 20)
   yield* ends(save, { text: "a", replicas: ["10!", "20", "5000"] }, "NoQuorum", ["10!", "5000"], 1000)
 })
 
-test("what came in time counts, and the rest is named", function* () {
+test("the price comparison recipe returns the prices that arrived before its deadline, and names the late sources", function* () {
   const { compare } = yield* recipe("What came in time", { price: answer })
   yield* ends(compare, ["10", "20!", "199", "201"], "Offers", { prices: [10, 199], late: ["201"] }, 200)
   yield* ends(compare, ["10", "20"], "Offers", { prices: [10, 20], late: [] }, 20)
   yield* ends(compare, ["10!", "300"], "NoOffer", undefined, 200)
 })
 
-test("a fallback is used only after a failure or a timeout", function* () {
+test("the fallback recipe uses its cache only if the main service fails or times out", function* () {
   const fromCache = (plan: string) => (plan === "30!" ? Effect.fail("missing") : Effect.succeed(1))
   const { rate } = yield* recipe("A fallback", { fromBank: answer, fromCache })
   yield* ends(rate, "10", "Fresh", 10, 10)
@@ -107,7 +116,7 @@ test("a fallback is used only after a failure or a timeout", function* () {
   yield* ends(rate, "30!", "Unknown", undefined, 30)
 })
 
-test("a circuit breaker sends no request after three failures", function* () {
+test("the circuit breaker recipe stops sending requests after three failures", function* () {
   let requests = 0
   const { ask } = yield* recipe("A circuit breaker", { fetch: () => Promise.reject(new Error(`down ${++requests}`)) })
   for (let call = 0; call < 5; call++)
@@ -115,7 +124,7 @@ test("a circuit breaker sends no request after three failures", function* () {
   expect(requests).toBe(3)
 })
 
-test("a bounded fan-out runs four items at once, and stops at the third failure", function* () {
+test("the bounded fan-out recipe runs four items at a time, and gives up at the third failure", function* () {
   const started: Array<string> = []
   const upload = (file: string) =>
     Effect.andThen(
@@ -131,11 +140,11 @@ test("a bounded fan-out runs four items at once, and stops at the third failure"
   expect(started).not.toContain("7")
 })
 
-describe("a subscription", () => {
+describe("the subscription recipe", () => {
   const since = DateTime.makeUnsafe("1970-01-31")
   const plan = { customer: "Ada", since, paid: 0 }
 
-  test("charges once on each date, wherever its process dies, until it is cancelled", function* () {
+  test("the customer is charged once a month until cancelling, wherever the process crashes", function* () {
     class Charges extends Context.Service<Charges, Map<string, string>>()("Charges") {}
     const charge = Effect.fn(function* (_: string, key: string) {
       const charges = yield* Charges
@@ -154,7 +163,7 @@ describe("a subscription", () => {
     expect(report.effects).toEqual(["1970-01-31", "1970-02-28", "1970-03-31"])
   })
 
-  test("obeys a cancellation that is sent during a charge, or while no process runs", function* () {
+  test("a cancellation takes effect even if it is sent during a charge, or while no process is running", function* () {
     const { live, Subscription } = yield* recipe("A subscription", { charge: () => Effect.sleep("2 seconds") })
     yield* inProcess(live, function* () {
       for (const id of ["a", "b"]) yield* durable.start(Subscription, plan, { id })
@@ -170,7 +179,7 @@ describe("a subscription", () => {
     })
   })
 
-  test("asks a bank that does not answer under the same key, and lapses when the card is declined", function* () {
+  test("a charge is retried with the same idempotency key while the bank is down, and a declined card ends the subscription", function* () {
     const keys: Array<string> = []
     const answers = [Effect.never, Effect.fail({ _tag: "BankDown" }), Effect.void, Effect.fail({ _tag: "Declined" })]
     const { payment, subscription } = yield* recipe("A subscription", {
@@ -184,7 +193,7 @@ describe("a subscription", () => {
     expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3])
   })
 
-  test("refunds a charge that gets no answer for three days, and lapses", function* () {
+  test("a charge that gets no answer for three days is refunded, and the subscription lapses", function* () {
     const ledger = new Map<string, number>()
     const { payment, subscription } = yield* recipe("A subscription", {
       charge: (_: string, key: string) =>
@@ -202,11 +211,11 @@ describe("a subscription", () => {
   })
 })
 
-describe("a webhook", () => {
+describe("the payment webhook recipe", () => {
   const heading = "A webhook with the provider's id"
   const createPayment = (cents: number) => Effect.as(Effect.sleep("5 seconds"), `p-${cents}`)
 
-  test("that comes twice before the order knows its id is delivered once, by the next process", function* () {
+  test("a webhook that arrives twice before its order knows the payment id is delivered once, even after a restart", function* () {
     const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       yield* receive("p-1", true)
@@ -222,7 +231,7 @@ describe("a webhook", () => {
     })
   })
 
-  test("reaches an order that waits, and ends as unclaimed if it is unknown or late", function* () {
+  test("a webhook reaches the order that waits for it, and ends as `Unclaimed` if it is late or matches no order", function* () {
     const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       const [paid, unpaid] = [yield* durable.start(Order, 1), yield* durable.start(Order, 2)]
@@ -241,7 +250,7 @@ describe("a webhook", () => {
   })
 })
 
-test("a debounce sends each change once: after a quiet minute, or after ten", function* () {
+test("the debounce recipe sends each change once, after a quiet minute or at the latest after ten minutes", function* () {
   const sent: Array<unknown> = []
   const mail = (_: string, changes: ReadonlyArray<string>) =>
     Effect.flatMap(Clock.currentTimeMillis, (now) =>
@@ -261,7 +270,7 @@ test("a debounce sends each change once: after a quiet minute, or after ten", fu
   ])
 })
 
-test("a schedule follows its zone, makes one tick of the missed ones, and can be paused, deleted and set again", function* () {
+test("the per-customer schedule recipe respects time zones, merges missed ticks into one, and can be paused, deleted and recreated", function* () {
   const hours: Array<number> = []
   const mail = () => Effect.map(Clock.currentTimeMillis, (now) => hours.push(Math.floor(now / 3_600_000)))
   const { Digest, live, schedule } = yield* recipe("A schedule for each customer", { mail })
@@ -282,7 +291,7 @@ test("a schedule follows its zone, makes one tick of the missed ones, and can be
   expect(hours).toEqual([8, 96, 123])
 })
 
-test("a schedule that is set while no process runs still gets its first tick", function* () {
+test("a customer's schedule that is set while no process is running still gets its first tick", function* () {
   let mails = 0
   const mail = () => Effect.sync(() => mails++)
   const { Digest, live, schedule } = yield* recipe("A schedule for each customer", { mail })
@@ -296,7 +305,7 @@ test("a schedule that is set while no process runs still gets its first tick", f
   expect(mails).toBe(1)
 })
 
-describe("an approval by link", () => {
+describe("the recipe for approval by email link", () => {
   function* approval(sending: Effect.Effect<void> = Effect.void): Generator<Untyped, Untyped, Untyped> {
     const signatures = new Map<string | null, string | null>()
     const mail = (_: string, link: string) => {
@@ -307,7 +316,7 @@ describe("an approval by link", () => {
     return { signatures, ...(yield* recipe("An approval by link", { mail, secret: Redacted.make("secret") })) }
   }
 
-  test("refuses forged links, and answers each click with the first decision", function* () {
+  test("forged links are rejected, and every valid click is answered with the first decision", function* () {
     const { click, Expense, live, signatures } = yield* approval(Effect.sleep("1 second"))
     yield* inProcess(live, function* () {
       for (const id of ["a", "b"]) yield* durable.start(Expense, "ada@example.com", { id })
@@ -325,7 +334,7 @@ describe("an approval by link", () => {
     })
   })
 
-  test("expires, also while no process runs", function* () {
+  test("an approval link expires after three days, even if no process was running at the deadline", function* () {
     const { click, Expense, live, signatures } = yield* approval()
     yield* inProcess(live, function* () {
       yield* durable.start(Expense, "ada@example.com", { id: "a" })
@@ -339,7 +348,7 @@ describe("an approval by link", () => {
   })
 })
 
-test("a limit counts the runs that work, and not those that wait or have failed", function* () {
+test("the concurrency limit recipe counts only executing runs, not runs that are waiting or have failed", function* () {
   const minutes: Array<number> = []
   const draw = Effect.fn(function* () {
     const count = minutes.push(Math.floor((yield* Clock.currentTimeMillis) / 60_000))
@@ -358,14 +367,14 @@ test("a limit counts the runs that work, and not those that wait or have failed"
   })
 })
 
-describe("a new state after a charge", () => {
+describe("the recipe for adding a state after a charge", () => {
   const withBank = (ledger: Map<string, number>) =>
     recipe("A new state after a charge", {
       charge: (cents: number, key: string) => Effect.sync(() => ledger.set(key, cents)),
       payBack: (charge: string, key: string) => Effect.sync(() => ledger.set(key, -ledger.get(charge)!))
     })
 
-  test("refunds an order that an older process has charged", function* () {
+  test("the new definition refunds a cancelled order that was charged under the old definition", function* () {
     const ledger = new Map<string, number>()
     const { live, Order } = yield* withBank(ledger)
     class Older extends Workflow.define("Order")
@@ -394,7 +403,7 @@ describe("a new state after a charge", () => {
     expect([...ledger.values()]).toEqual([4000, -4000])
   })
 
-  test("refunds a new order once, wherever its process dies", function* () {
+  test("an order started under the new definition is refunded exactly once, wherever its process crashes", function* () {
     const ledger = new Map<string, number>()
     const { order } = yield* withBank(ledger)
     const report = yield* testing.crashes(order, 200_000, {

@@ -1,4 +1,7 @@
-/** The forms that the guide teaches for money, taken from their pages. Each meets the fault that it is for, and a crash at every moment. */
+/**
+ * Tests the patterns that the guide teaches for handling money, using the code from its pages. Each pattern is exposed
+ * to the fault that it guards against, and to a crash at every possible point.
+ */
 import { rmSync } from "node:fs"
 import { Clock, type Duration, Effect, Layer, Logger } from "effect"
 import * as TestClock from "effect/testing/TestClock"
@@ -39,14 +42,20 @@ const survives = async (workflow: unknown, input: unknown, options: object): Pro
   return report
 }
 
-/** The programs of the page on money. `books` has the options with which a crash test reads their ledger. */
+/**
+ * Loads the programs from the guide's page on money. `books` holds the options that let a crash test reset and read
+ * their ledger.
+ */
 const money = async (form?: string): Promise<Untyped> => {
   const page = await exportsOf("money.md", form)
   const books = { reset: () => page.ledger.clear(), effects: () => [...page.ledger.values()] }
   return { ...page, books, charge: page.bank.charge }
 }
 
-/** Lets the bank answer the first charge of a run only after this virtual time. Returns the `world` of the crash test. */
+/**
+ * Delays the bank's response to a run's first charge by `delay` of virtual time. Returns the `world` option for the
+ * crash test.
+ */
 const lateBank = ({ bank, charge, ledger }: Untyped, delay: Duration.Input) =>
   Layer.effectDiscard(
     Effect.map(Effect.context<never>(), (context) => {
@@ -59,12 +68,12 @@ const lateBank = ({ bank, charge, ledger }: Untyped, delay: Duration.Input) =>
     })
   )
 
-describe.each(["async functions", "Effect"])("with %s,", (form) => {
+describe.each(["async functions", "Effect"])("the guide's patterns, written with %s", (form) => {
   it.each([
     { action: "retry", status: "done", effects: [4000] },
     { action: "cancel", status: "cancelled", effects: [4000, -4000] }
   ])(
-    "an order that its carrier has blocked is charged once, and $status after $action",
+    "an order that is blocked by a carrier outage is charged once, and is $status after an operator chooses $action",
     async ({ action, effects, status }) => {
       const { books, carrier, order } = await money(form)
       const report = await survives(order, 4000, {
@@ -83,14 +92,14 @@ describe.each(["async functions", "Effect"])("with %s,", (form) => {
     }
   )
 
-  it("an order whose charge never gets an answer is refunded at its timeout", async () => {
+  it("an order whose charge never gets a response is refunded when the run times out", async () => {
     const { bank, books, charge, order } = await money(form)
     bank.charge = (cents: number, key: string) => charge(cents, key).then(down)
     const report = await survives(order, 4000, { ...books, timeout: "1 minute" })
     expect(report).toMatchObject({ run: { reason: expect.stringContaining("RunTimeout") }, effects: [4000, -4000] })
   })
 
-  it("the chat answers the next message after an outage of its model", async () => {
+  it("the chat workflow answers the next message after an outage of its language model", async () => {
     const model =
       form === "Effect"
         ? `import { Stream } from "effect"
@@ -105,7 +114,7 @@ describe.each(["async functions", "Effect"])("with %s,", (form) => {
       expect(run.store.lines).toEqual(["Hello", "I cannot answer right now.", "There?", "Yes"])
   })
 
-  it("a parent with a new optional field in the exit of its child reads the outcome of the older child", async () => {
+  it("a parent that expects a new optional field in its child's outcome can still read the outcome of an older child", async () => {
     const mute = (text: string) => text.replace(/.*onsole\.log.*/, "")
     const { order, Shipment } = await exportsOf("child-workflows.md", form, mute)
     const older = await exportsOf("child-workflows.md", form, (text) => mute(text).replace(/photo: \S+/, ""))
@@ -115,7 +124,7 @@ describe.each(["async functions", "Effect"])("with %s,", (form) => {
   })
 })
 
-it("a wallet whose charge succeeds after its timeout refunds that once, and credits what the bank has kept", async () => {
+it("a charge that succeeds after its timeout is refunded, so the wallet is credited exactly what the bank kept", async () => {
   const page = await money()
   const balance = () => page.books.effects().reduce((sum: number, cents: number) => sum + cents, 0)
   const refund = vi.spyOn(page.bank, "refund")
@@ -144,7 +153,7 @@ it("a wallet whose charge succeeds after its timeout refunds that once, and cred
   expect(refund).toHaveBeenCalled()
 })
 
-it("a billing does not ask again for a declined card while another item is retried", async () => {
+it("the guide's billing workflow does not charge a declined card again while another item is being retried", async () => {
   const { bank, billing, books, charge } = await money()
   const declinedAt: Array<number> = []
   const world = Layer.effectDiscard(
@@ -170,7 +179,7 @@ it("a billing does not ask again for a declined card while another item is retri
   expect(Math.max(...declinedAt)).toBeLessThan(5000)
 })
 
-it("an offer whose mail fails is not accepted after its deadline", async () => {
+it("the guide's offer workflow cannot be accepted after its deadline, even if sending its email failed at first", async () => {
   const { makeOffer } = await exportsOf("signals.md")
   const keys: Array<string> = []
   const report = await survives(
@@ -185,7 +194,7 @@ it("an offer whose mail fails is not accepted after its deadline", async () => {
   expect(report).toMatchObject({ run: { state: "Expired" }, effects: 1 })
 })
 
-it("a retry that tests the name of an error gives up at a declined child, although the error has lost its class", async () => {
+it("a retry policy that checks an error's name does not retry a child's declined card, even after serialization drops the error's class", async () => {
   const { CardDeclined, unlessDeclined } = await exportsOf("retries.md")
   class Card extends Workflow.define("Card")
     .state("Charge", z.int(), ["Paid"])

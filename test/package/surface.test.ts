@@ -1,4 +1,7 @@
-/** Every public name is a promise. `public-names.txt` lists them, and is edited by hand: it is not a snapshot. */
+/**
+ * Every public name is a compatibility promise. `public-names.txt` lists them. It is edited by hand rather than being a
+ * snapshot, so that each change is deliberate.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "@effect/vitest"
@@ -9,7 +12,7 @@ import { errorsOf, membersOf, type PublicName, publicNames } from "./surface.ts"
 describe("the list of public names", () => {
   const { Class, Enum, Function, Type, Variable } = ts.SymbolFlags
   const journal = publicNames.find(({ entry, name }) => entry === "sluice/durable" && name === "Journal")!
-  const present = new Set([
+  const exported = new Set([
     ...Object.keys(manifest.bin).map((name) => `bin ${name} command`),
     ...publicNames.flatMap(({ entry, name, symbol, isTypeOnly }) => [
       ...(symbol.flags & Type ? [`${entry} ${name} type`] : []),
@@ -24,27 +27,27 @@ describe("the list of public names", () => {
     .trimEnd()
     .split("\n")
 
-  it("has lost no name", () => {
+  it("the package still exports every name listed in `public-names.txt`", () => {
     expect(
-      listed.filter((line) => !present.has(line)),
+      listed.filter((line) => !exported.has(line)),
       "A promise is broken: programs may use these names. Export them again, as @deprecated aliases if they were replaced"
     ).toEqual([])
   })
 
-  it("has every name that the package exports", () => {
+  it("every name that the package exports is listed in `public-names.txt`", () => {
     const known = new Set(listed)
     expect(
-      [...present].filter((line) => !known.has(line)).sort(),
+      [...exported].filter((line) => !known.has(line)).sort(),
       "These names would be public for good. Stop exporting them, or add these lines to test/package/public-names.txt"
     ).toEqual([])
   })
 
-  it("is sorted, and has each line once", () => {
+  it("`public-names.txt` is sorted and has no duplicate lines", () => {
     expect(listed).toEqual([...new Set(listed)].sort())
   })
 })
 
-describe("each public type that takes a definition", () => {
+describe("public types that take a workflow definition", () => {
   const definitions = {
     ".state": `.signal("Approval", Schema.String).event("Progress", Schema.Int)
       .state("Charge", Schema.Int, ["Declined"]).exit("Declined", Schema.String)`,
@@ -71,14 +74,17 @@ describe("each public type that takes a definition", () => {
     .map((type) => `import("${type.entry}").${type.name}<${parametersOf(type).map(argumentFor).join(", ")}>`)
     .filter((type) => type.includes("typeof Shop"))
 
-  it.each(Object.entries(definitions))("accepts one made with %s, and its names", (_, declarations) => {
-    expect(types).toContain('import("sluice").Workflow.Targets<typeof Shop, "Charge">')
-    const program = [
-      'import { Schema } from "effect"',
-      'import { Workflow } from "sluice"',
-      `class Shop extends Workflow.define("Shop")${declarations}.start("Charge") {}`,
-      ...types.map((type, index) => `type T${index} = ${type}`)
-    ]
-    expect(errorsOf(program.join("\n"))).toEqual([])
-  })
+  it.each(Object.entries(definitions))(
+    "every generic public type accepts a definition built with `%s`, and the names of its states and signals",
+    (_, declarations) => {
+      expect(types).toContain('import("sluice").Workflow.Targets<typeof Shop, "Charge">')
+      const program = [
+        'import { Schema } from "effect"',
+        'import { Workflow } from "sluice"',
+        `class Shop extends Workflow.define("Shop")${declarations}.start("Charge") {}`,
+        ...types.map((type, index) => `type T${index} = ${type}`)
+      ]
+      expect(errorsOf(program.join("\n"))).toEqual([])
+    }
+  )
 })

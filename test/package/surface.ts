@@ -73,7 +73,7 @@ const isExportedAsType = (symbol: ts.Symbol | undefined): boolean =>
   (symbol.declarations!.some(ts.isTypeOnlyImportOrExportDeclaration) ||
     isExportedAsType(checker.getImmediateAliasedSymbol(symbol)))
 
-/** Every public name, also those within namespaces. */
+/** Every public name, including the names inside namespaces. */
 export const publicNames: ReadonlyArray<PublicName> = [...sources].flatMap(([entry, source]) =>
   namesIn({ entry, name: "", symbol: checker.getSymbolAtLocation(program.getSourceFile(source)!)!, isTypeOnly: false })
 )

@@ -1,4 +1,7 @@
-/** `npm run test:quick` needs nothing but the packages. */
+/**
+ * Checks how the test files are divided among the test commands. `npm run test:quick` must need nothing but the npm
+ * packages.
+ */
 import { existsSync, globSync, readFileSync } from "node:fs"
 import { dirname, join, relative } from "node:path"
 import { expect, it } from "vitest"
@@ -13,7 +16,10 @@ const starting =
 const importsOf = (file: string): ReadonlyArray<string> =>
   Array.from(readFileSync(file, "utf8").matchAll(/^import (?!type )[^"]*"([^"]+)"$/gm), ([, name]) => name!)
 
-/** Whether a file, or a helper of it, imports a module that starts a server, a process, a browser or a compiler. */
+/**
+ * Whether a file imports, directly or through a helper, a module that starts a server, a process, a browser or a
+ * compiler.
+ */
 const startsSomething = (file: string): boolean => {
   const reached = new Set([file])
   for (const one of reached) {
@@ -26,7 +32,7 @@ const startsSomething = (file: string): boolean => {
   return false
 }
 
-it("a file in a quick folder that starts something has the suffix `.slow` or `.system`", () => {
+it("no quick test starts a server, process, browser or compiler, which would require the suffix `.slow` or `.system`", () => {
   const files = globSync(quick, { cwd: root })
   expect(files.length).toBeGreaterThan(100)
   expect(files.filter((file) => startsSomething(join(root, file)))).toEqual([])
@@ -39,7 +45,7 @@ const filesOf = async (command: string): Promise<Array<string>> => {
   return (await execute(process.execPath, args, { cwd: root, env })).match(/test\/\S+\.ts/g) ?? []
 }
 
-it("`npm test` and `test:system` together run each file once, and each file that takes a share twice", async () => {
+it("`npm test` and `npm run test:system` together run each test file once, and each `.shared` file twice", async () => {
   const exclude = ["**/*.long.test.ts", ...(process.platform === "linux" ? [] : ["**/*.linux.test.ts"])]
   const all = globSync("test/**/*.test.ts", { cwd: root, exclude })
   const shared = all.filter((file) => importsOf(join(root, file)).some((name) => name.endsWith("/shares.ts")))

@@ -1,4 +1,4 @@
-/** Commands that are executed on the machines of users. */
+/** Checks the npm scripts and commands that run on users' machines. */
 import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
@@ -16,13 +16,13 @@ const commandsOf = (script: string): ReadonlyArray<string> =>
 const examples = readdirSync(join(root, "examples")).filter((name) => name in scripts)
 
 it.each(["prepare", "build", "setup", "playground", ...examples])(
-  "`%s` has only commands that `cmd.exe` reads as a POSIX shell does",
+  "the npm script `%s` uses only syntax that means the same in `cmd.exe` and a POSIX shell",
   (script) => {
     for (const command of commandsOf(script)) expect(command).toMatch(/^(node|tsc)( [\w./-]+| "[^"$`%\\]*")+$/)
   }
 )
 
-it("no page and no message lets npx download the package with our name", () => {
+it("no page or message suggests `npx sluice` without `--no`, which could download a different package of that name", () => {
   const files = ["docs", "examples", "src"]
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file))

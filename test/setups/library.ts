@@ -1,4 +1,4 @@
-/** The parts of the package that a second bundle has a copy of. */
+/** The exports that are bundled to simulate a second copy of the package. */
 export { Workflow } from "sluice"
 export * as Durable from "sluice/durable"
 export * as SqliteJournal from "sluice/durable/sqlite"

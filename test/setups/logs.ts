@@ -1,6 +1,6 @@
 import { type Layer, Logger, type LogLevel } from "effect"
 
-/** Returns a logger, and the lines that it receives with a level. */
+/** Returns a logger, and the array in which it collects the messages of the given level. */
 export const logsOf = (
   level: LogLevel.LogLevel
 ): { readonly lines: Array<string>; readonly logger: Layer.Layer<never> } => {

@@ -23,10 +23,10 @@ describe.each([
   ["a Set", "new Set([1])", "value.add(2)"],
   ["a Date", "new Date(5)", "value.setTime(6)"],
   ["a Uint8Array", "new Uint8Array([1, 2])", "value[0]++"]
-])("%s from another realm", (kind, source, statement) => {
+])("%s from another JavaScript realm", (kind, source, statement) => {
   const change = new Function("value", statement)
 
-  it("is copied, so that a change to the copy leaves it alone", () => {
+  it("`deepCopy` makes an equal copy, and changing the copy leaves the original unchanged", () => {
     const value = foreign(source)
     const copy = deepCopy(value)
     expect(identityOf(copy)).toBe(identityOf(local(source)))
@@ -35,25 +35,25 @@ describe.each([
     expect(identityOf(value)).not.toBe(identityOf(copy))
   })
 
-  it("gets a template when it is copied often", () => {
+  it("a value that is copied many times gets a cached template that reproduces it", () => {
     const value = foreign(source)
     const template = Array.from({ length: 10 }, () => templateOf(value)).at(-1)
     expect(identityOf(template?.()?.value)).toBe(identityOf(value))
   })
 
-  it("is stored like a local one", () => {
+  it("the value is serialized exactly like the same value from this realm", () => {
     expect(writeData({ part: foreign(source) }, 1000)).toEqual(writeData({ part: local(source) }, 1000))
   })
 
   if (kind === "a Uint8Array") return
 
-  it("equals a local one in the test kit, until it changes", () => {
+  it("the test kit treats the value as equal to the same value from this realm, until it is changed", () => {
     const changed = foreign(source)
     change(changed)
     expect([isSame(foreign(source), local(source)), isSame(foreign(source), changed)]).toEqual([true, false])
   })
 
-  it("is restored after a change", () => {
+  it("`MutationSnapshot` restores the value after it has been changed", () => {
     const value = foreign(source)
     const contents = new MutationSnapshot()
     contents.record(value)
@@ -69,18 +69,18 @@ it.each([
   "new (class Object {})()",
   "new (class Date extends globalThis.Date {})()",
   "Object.create(Object.create(null))"
-])("`%s` is not taken for a built-in object in any realm", (source) => {
+])("`%s` is not mistaken for a built-in object, whichever realm it comes from", (source) => {
   for (const value of [foreign(source), local(source)])
     expect(localPrototypeOf(value)).toBe(Object.getPrototypeOf(value))
 })
 
-it("an object that only has the tag of a Map is not a Map", () => {
+it('`isMap` rejects a plain object whose `Symbol.toStringTag` is "Map"', () => {
   expect(isMap({ [Symbol.toStringTag]: "Map" })).toBe(false)
 })
 
 const lines = () => foreign("[{ sku: 'a', price: { cents: 100 } }, { sku: 'b', price: { cents: 200 } }]")
 
-it("a rollback refunds streamed items from another realm", async () => {
+it("a rollback compensates streamed `forEach` items that come from another JavaScript realm", async () => {
   class Pay extends Workflow.define("Pay")
     .state("Charge", Schema.Null, ["Undone"])
     .exit("Undone", Schema.Null, { rollback: true })
@@ -105,7 +105,7 @@ it("a rollback refunds streamed items from another realm", async () => {
   expect(balance).toBe(0)
 })
 
-it("a timer accepts a Date from another realm", async () => {
+it("a timer accepts a `Date` from another JavaScript realm", async () => {
   class Wait extends Workflow.define("Wait")
     .signal("Go")
     .state("Wait", Schema.Null, ["Done"])

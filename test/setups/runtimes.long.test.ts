@@ -1,4 +1,4 @@
-/** Both journals on other runtimes, which `.ci/programs --runtimes` installs. */
+/** Tests the SQLite and PostgreSQL journals on other JavaScript runtimes, which `.ci/programs --runtimes` installs. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
@@ -34,16 +34,19 @@ it.each([
     [runtime, "PostgreSQL"] as const
   ]),
   ["node@20", "PostgreSQL"] as const
-])("%s continues a run in %s after a kill, with the same key", async (runtime, journal) => {
-  const [program, args, options] = shop(runtime, "hang", journal)
-  const first = spawn(program, args, { ...options, ...limited, stdio: ["ignore", "pipe", "inherit"] })
-  const [key] = await whileAlive(first, once(createInterface(first.stdout), "line"))
-  await kill(first)
-  expect(key).toMatch(/^o-1/)
-  expect(await execute(...shop(runtime, "finish", journal))).toBe(`${key}\nShipped\n`)
-})
+])(
+  "on %s, a run stored in %s resumes with the same idempotency key after its process is killed",
+  async (runtime, journal) => {
+    const [program, args, options] = shop(runtime, "hang", journal)
+    const first = spawn(program, args, { ...options, ...limited, stdio: ["ignore", "pipe", "inherit"] })
+    const [key] = await whileAlive(first, once(createInterface(first.stdout), "line"))
+    await kill(first)
+    expect(key).toMatch(/^o-1/)
+    expect(await execute(...shop(runtime, "finish", journal))).toBe(`${key}\nShipped\n`)
+  }
+)
 
-it("node@20 names the runtimes that have SQLite", async () => {
+it("on Node 20, opening a SQLite journal fails with a message that lists the supported runtimes", async () => {
   expect(await execute(...shop("node@20", "finish", "a file"))).toContain(
     "SQLite needs Node 22.22, Bun 1.5, Deno 2.9 or a later one, and this is Node 20."
   )

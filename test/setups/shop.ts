@@ -1,4 +1,7 @@
-/** Executes one order on any runtime: `shop.mjs hang|finish FILE|URL SCHEMA`. It prints the key of the charge, and the exit. */
+/**
+ * Runs one order on any JavaScript runtime, and prints the charge's idempotency key and the exit. Usage:
+ * `shop.mjs hang|finish FILE|URL SCHEMA`.
+ */
 import { PgClient } from "@effect/sql-pg"
 import { Console, Effect, Layer, Logger, Redacted, Schema } from "effect"
 import { SqlClient } from "effect/sql"

@@ -1,4 +1,4 @@
-/** A process that has loaded a workflow twice, by a hot reload, or the package twice, in two bundles. */
+/** Tests a process that has loaded a workflow twice (after a hot reload), or the package twice (from two bundles). */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
@@ -26,7 +26,7 @@ beforeAll(() =>
   }).pipe(Effect.scoped, Effect.runPromise)
 )
 
-/** Evaluates the module of a workflow. */
+/** Simulates loading a workflow's module, which creates a new definition and new handlers each time. */
 const evaluate = (text: string, library = own, version = 1) => {
   class Mail extends library.Workflow.define("Mail", { version })
     .state("Draft", Schema.Void, ["Sent"])
@@ -47,24 +47,28 @@ const inFile = (filename: string, { mail } = evaluate("new"), library = own) =>
 
 const oldHandlers = [expect.stringMatching(/'Mail' has a second Layer for version 1.*old handlers still run.*dispose/)]
 
-describe("a second Layer of a workflow", () => {
-  it.live("warns on the same journal object", () =>
-    Effect.gen(function* () {
-      const journal = Layer.succeed(Durable.Journal, make())
-      const layers = ["old", "new"].map((text) => Layer.provide(Durable.layer(evaluate(text).mail), journal))
-      expect(yield* warningsOf(...layers)).toEqual(oldHandlers)
-    })
+describe("registering a workflow twice, as after a hot reload", () => {
+  it.live(
+    "a second `Durable.layer` for the same workflow and journal object warns that the old handlers still run",
+    () =>
+      Effect.gen(function* () {
+        const journal = Layer.succeed(Durable.Journal, make())
+        const layers = ["old", "new"].map((text) => Layer.provide(Durable.layer(evaluate(text).mail), journal))
+        expect(yield* warningsOf(...layers)).toEqual(oldHandlers)
+      })
   )
 
-  it.live("warns on the same file, also if the package was loaded again", () =>
-    Effect.gen(function* () {
-      const file = yield* newFile
-      expect(yield* warningsOf(inFile(file), inFile(file))).toEqual(oldHandlers)
-      expect(yield* warningsOf(inFile(file), inFile(file, evaluate("new", other), other))).toEqual(oldHandlers)
-    })
+  it.live(
+    "a second `Durable.layer` on the same SQLite file logs a warning, even if it comes from another copy of the package",
+    () =>
+      Effect.gen(function* () {
+        const file = yield* newFile
+        expect(yield* warningsOf(inFile(file), inFile(file))).toEqual(oldHandlers)
+        expect(yield* warningsOf(inFile(file), inFile(file, evaluate("new", other), other))).toEqual(oldHandlers)
+      })
   )
 
-  it.live("warns on the same schema of a server, and not on another one", () =>
+  it.live("a second `Durable.layer` logs a warning on the same PostgreSQL schema, but not on a different schema", () =>
     Effect.gen(function* () {
       const inSchema = (schema: string) =>
         Layer.provide(
@@ -75,15 +79,17 @@ describe("a second Layer of a workflow", () => {
     })
   )
 
-  it.live("does not warn of the same handlers, another version or another journal", () =>
-    Effect.gen(function* () {
-      const [file, same] = [yield* newFile, evaluate("same")]
-      const others = [inFile(file, same), inFile(file, evaluate("next", own, 2)), inFile(yield* newFile)]
-      expect(yield* warningsOf(inFile(file, same), ...others)).toEqual([])
-    })
+  it.live(
+    "a second `Durable.layer` logs no warning if it has the same handlers, a different version or a different journal",
+    () =>
+      Effect.gen(function* () {
+        const [file, same] = [yield* newFile, evaluate("same")]
+        const others = [inFile(file, same), inFile(file, evaluate("next", own, 2)), inFile(yield* newFile)]
+        expect(yield* warningsOf(inFile(file, same), ...others)).toEqual([])
+      })
   )
 
-  it.live("executes the runs, without a warning, once the first one is closed", () =>
+  it.live("after the first `Durable.layer` is closed, a second one runs its new handlers without a warning", () =>
     Effect.gen(function* () {
       const [filename, scope, { Mail, mail }] = [yield* newFile, yield* Scope.make(), evaluate("new")]
       yield* Layer.buildWithScope(inFile(filename, evaluate("old")), scope)
@@ -96,13 +102,13 @@ describe("a second Layer of a workflow", () => {
   )
 })
 
-describe("two copies of the package", () => {
+describe("two copies of the package in one process", () => {
   const defectOf = <A, E>(effect: Effect.Effect<A, E>) =>
     Effect.map(Effect.exit(Effect.provide(effect, logsOf("Warn").logger)), (exit) =>
       String(Cause.squash(causeOf(exit)))
     )
 
-  it.live("are named when a definition does not find its Layer", () =>
+  it.live("the error mentions another copy of Sluice if a definition and its Layer come from different copies", () =>
     Effect.gen(function* () {
       const { Mail, mail } = evaluate("other", other)
       const durable = Layer.provide(Durable.layer(mail), MemoryJournal.layer)
@@ -117,22 +123,26 @@ describe("two copies of the package", () => {
     })
   )
 
-  it.live("are named by a Layer that executes or calls a workflow of the other", () =>
-    Effect.gen(function* () {
-      const { Mail, mail } = evaluate("other", other)
-      class Post extends Workflow.define("Post").state("Send", Schema.Void, ["Done"]).exit("Done").start("Send") {}
-      const post = Post.implement({ Send: Workflow.call(Mail, () => undefined, { Sent: ({ to }) => to.Done() }) })
-      const callee = other.Workflow.layer(mail)
-      const warnings = yield* warningsOf(
-        Layer.provide(Durable.layer(mail), MemoryJournal.layer),
-        Layer.provide(Durable.layer(post), [MemoryJournal.layer, callee]),
-        Layer.provide(Workflow.layer(post), callee)
-      )
-      expect(warnings).toEqual(Array(3).fill(expect.stringContaining("'Mail' was defined with another copy of Sluice")))
-    })
+  it.live(
+    "a Layer logs a warning if it executes or calls a workflow that was defined with another copy of Sluice",
+    () =>
+      Effect.gen(function* () {
+        const { Mail, mail } = evaluate("other", other)
+        class Post extends Workflow.define("Post").state("Send", Schema.Void, ["Done"]).exit("Done").start("Send") {}
+        const post = Post.implement({ Send: Workflow.call(Mail, () => undefined, { Sent: ({ to }) => to.Done() }) })
+        const childLayer = other.Workflow.layer(mail)
+        const warnings = yield* warningsOf(
+          Layer.provide(Durable.layer(mail), MemoryJournal.layer),
+          Layer.provide(Durable.layer(post), [MemoryJournal.layer, childLayer]),
+          Layer.provide(Workflow.layer(post), childLayer)
+        )
+        expect(warnings).toEqual(
+          Array(3).fill(expect.stringContaining("'Mail' was defined with another copy of Sluice"))
+        )
+      })
   )
 
-  it.live("let a run wait for a journal of the other that is not available", () =>
+  it.live("a run retries its commit after a `JournalUnavailable` error that comes from another copy of Sluice", () =>
     Effect.gen(function* () {
       const [journal, { Mail, mail }] = [make(), evaluate("sent")]
       const outages = [new other.JournalUnavailable({ reason: "away" })]

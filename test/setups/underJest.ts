@@ -1,4 +1,7 @@
-/** What a program gets from a file when its classes are not those of Node's own modules. */
+/**
+ * Uses a SQLite journal and reports the errors that it gets. `jest.test.ts` runs this in a VM context whose classes
+ * differ from those of Node's built-in modules.
+ */
 import { statSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"

@@ -28,7 +28,7 @@ it.effect.each([
   ["../orders.db", "C:\\Users\\me\\orders.db"],
   ["D:\\data\\orders.db", "D:\\data\\orders.db"],
   ["\\\\server\\share\\orders.db", "\\\\server\\share\\orders.db"]
-] as const)("on Windows, the argument %s names the file %s", ([given, meant]) =>
+] as const)("on Windows, the CLI resolves the path argument %s to %s", ([given, meant]) =>
   Effect.gen(function* () {
     const services = yield* servicesOnWindows
     expect(yield* Effect.provideContext(Primitive.Path("either").parse(given), services)).toBe(meant)

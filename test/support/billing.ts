@@ -1,8 +1,14 @@
-/** A subscription that pays each month, and a charge that it may call, with final places. */
+/**
+ * Workflows for testing `final` states and exits: a monthly subscription, a payment, and a basket that calls the
+ * payment as a child.
+ */
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 
-/** Defines the subscription. Without `final`, it is the definition before a deploy. */
+/**
+ * Defines the subscription. With `final` set to false, this is the older definition, from before `Active` was made
+ * final.
+ */
 export const defineBilling = (final: boolean) =>
   Workflow.define("Billing")
     .failure(CompensationFailed)
@@ -19,16 +25,16 @@ export const defineBilling = (final: boolean) =>
 
 export class Billing extends defineBilling(true) {}
 
-/** Implements the subscription. `note` receives what it does and undoes. */
-export const billing = (note: (what: string) => void, definition: ReturnType<typeof defineBilling> = Billing) => {
-  const noting = (what: string) => Effect.sync(() => note(what))
+/** Implements the subscription. Each compensation reports what it undoes to the callback. */
+export const billing = (record: (what: string) => void, definition: ReturnType<typeof defineBilling> = Billing) => {
+  const recording = (what: string) => Effect.sync(() => record(what))
   return definition.implement({
     Charge: definition
       .split("Charge", { fee: ({ payload }) => payload })
       .journal({ fee: Schema.Int })
-      .compensate({ fee: ({ value }) => noting(`refund fee ${value}`) })
+      .compensate({ fee: ({ value }) => recording(`refund fee ${value}`) })
       .join(Join.all, ({ payload, to }) => to.Pending(payload))
-      .compensate({ Pending: ({ payload }) => noting(`refund ${payload}`) }),
+      .compensate({ Pending: ({ payload }) => recording(`refund ${payload}`) }),
     Pending: definition
       .wait("Pending", {
         Settle: ({ payload, to }) => to.Active(payload),
@@ -36,14 +42,14 @@ export const billing = (note: (what: string) => void, definition: ReturnType<typ
         Break: () => Effect.die("bug"),
         Refuse: ({ to }) => to.Refused()
       })
-      .compensate({ Active: ({ payload }) => noting(`unsettle ${payload}`) }),
+      .compensate({ Active: ({ payload }) => recording(`unsettle ${payload}`) }),
     Active: definition
       .wait("Active", { Renew: ({ payload, to }) => to.Charge(payload + 1) })
-      .compensate({ Charge: ({ payload }) => noting(`unrenew ${payload}`) })
+      .compensate({ Charge: ({ payload }) => recording(`unrenew ${payload}`) })
   })
 }
 
-/** What a rollback undoes of a month that is pending. */
+/** The compensations that a rollback runs while the given month is pending. */
 export const refundsOf = (month: number): ReadonlyArray<string> => [
   `refund ${month}`,
   `refund fee ${month}`,
@@ -59,17 +65,17 @@ export class Payment extends Workflow.define("Payment")
   .exit("Held", Schema.Void)
   .start("Send") {}
 
-export const payment = (note: (what: string) => void) =>
+export const payment = (record: (what: string) => void) =>
   Payment.implement({
     Send: Payment.task("Send", ({ payload, to }) => {
       if (payload === "paidLater") return to.Paid.after("20 millis")
       return payload === "paid" ? to.Paid() : to.Sent(payload)
-    }).compensate({ Paid: () => note("unsend"), Sent: () => note("unsend") }),
-    Sent: Payment.task("Sent", ({ payload, to }) => to.Mail(payload)).compensate({ Mail: () => note("unmail") }),
+    }).compensate({ Paid: () => record("unsend"), Sent: () => record("unsend") }),
+    Sent: Payment.task("Sent", ({ payload, to }) => to.Mail(payload)).compensate({ Mail: () => record("unmail") }),
     Mail: ({ payload, to }) => (payload === "bug" ? Effect.die("bug") : Effect.succeed(to.Held()))
   })
 
-/** Calls a payment, as a state and as a branch, and rolls back. */
+/** Calls `Payment` as a child twice, once from a state and once from a branch, and then rolls back. */
 export class Basket extends Workflow.define("Basket")
   .failure(CompensationFailed)
   .state("Reserve", Schema.Literals(["paid", "paidLater", "held", "bug"]), ["Pay"])
@@ -78,9 +84,9 @@ export class Basket extends Workflow.define("Basket")
   .exit("Off", Schema.Void, { rollback: true })
   .start("Reserve") {}
 
-export const basket = (note: (what: string) => void) =>
+export const basket = (record: (what: string) => void) =>
   Basket.implement({
-    Reserve: Basket.task("Reserve", ({ payload, to }) => to.Pay(payload)).compensate({ Pay: () => note("release") }),
+    Reserve: Basket.task("Reserve", ({ payload, to }) => to.Pay(payload)).compensate({ Pay: () => record("release") }),
     Pay: Workflow.call(Payment, ({ payload }) => payload, {
       Paid: ({ payload, to }) => to.Tip(payload),
       Held: ({ payload, to }) => to.Tip(payload)
@@ -90,7 +96,7 @@ export const basket = (note: (what: string) => void) =>
     )
   })
 
-/** What is undone of a basket, by the way its payments go. */
+/** The compensations that a basket is expected to run, for each way in which its payments can end. */
 export const basketCases = [
   ["paid", ["release"]],
   ["paidLater", ["release"]],

@@ -1,18 +1,21 @@
-/** Blocks of code in pages and doc comments. */
+/** Extracts the fenced code blocks from Markdown pages and doc comments. */
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 
-/** The lines of a fenced block, with the number of the first. */
+/** A fenced code block. `line` is the number of its first line of code. */
 export interface Block {
   readonly source: string
   readonly line: number
   readonly info: string
   readonly code: ReadonlyArray<string>
-  /** Whether the block is within `<details>`. A fold has the other form of a page's program. */
+  /**
+   * Whether the block is inside `<details>`, where a page shows the other variant of its program (Effect or async
+   * functions).
+   */
   readonly folded: boolean
 }
 
-/** The blocks of a text, in their order. */
+/** Returns the code blocks of a Markdown string, in order. */
 export const blocksOf = (source: string, text: string): ReadonlyArray<Block> =>
   [...text.matchAll(/^```(?<info>[^\n]+)\n(?<code>.*?)^```$/gms)].map(({ groups, index }) => ({
     source,
@@ -25,7 +28,10 @@ export const blocksOf = (source: string, text: string): ReadonlyArray<Block> =>
 /** The folder of the pages that `npm run reference` writes. */
 const generated = "docs/reference/api/"
 
-/** The blocks of the README, the pages and the doc comments. Those of generated pages are copies. */
+/**
+ * Returns the code blocks of the README, the manual and the doc comments. Generated pages are skipped, because they
+ * only repeat doc comments.
+ */
 export const blocksIn = (root: string): ReadonlyArray<Block> => {
   const read = (path: string) => readFileSync(join(root, path), "utf8")
   return [
@@ -36,7 +42,7 @@ export const blocksIn = (root: string): ReadonlyArray<Block> => {
   ]
 }
 
-/** A text in which everything but doc comments is blank, so that line numbers stay what they are. */
+/** Blanks out everything except doc comments, so that line numbers are preserved. */
 const docComments = (text: string): string => {
   let inside = false
   return text
@@ -52,13 +58,13 @@ const docComments = (text: string): string => {
 
 const hasImports = ({ code }: Block): boolean => code.some((text) => text.startsWith("import "))
 
-/** The name of the file that a block is: `// leave.ts` as its first line. */
+/** Returns the file name that a block declares in its first line, as in `// leave.ts`. */
 export const nameOf = ({ code }: Block): string | undefined => /^\/\/ (\S+\.ts)$/.exec(code[0] ?? "")?.[1]
 
 /** Names in the braces of an import. */
 const namesIn = (text: string): ReadonlyArray<string> => /^import \{ (.*) \} from /.exec(text)?.[1]?.split(", ") ?? []
 
-/** A line without the names that the file before it imports. */
+/** Removes the already imported names from an import line. */
 const withoutNames = (text: string, known: ReadonlyArray<string>): string => {
   const names = namesIn(text)
   const others = names.filter((name) => !known.includes(name))
@@ -70,8 +76,9 @@ const importsFile = (text: string, name: string | undefined): boolean =>
   name !== undefined && / from "(?:\.\.?\/)+(.+)"$/.exec(text)?.[1] === name
 
 /**
- * The blocks that a block continues, the earliest first. A block without imports continues the last correct block before it that has some;
- * one that imports files continues the last blocks that are these files. Only a fold sees the blocks of folds.
+ * Returns the earlier blocks that a block depends on, in page order. A block without imports continues the last valid
+ * block that has imports. A block that imports files of its page depends on the latest blocks with those file names.
+ * Blocks inside `<details>` are visible only to other such blocks.
  */
 const contextOf = (block: Block, all: ReadonlyArray<Block>): ReadonlyArray<Block> => {
   const before = all.filter(
@@ -84,7 +91,10 @@ const contextOf = (block: Block, all: ReadonlyArray<Block>): ReadonlyArray<Block
   return [...new Set(direct.flatMap((other) => [...contextOf(other, all), other]))].sort((a, b) => a.line - b.line)
 }
 
-/** The text of a file for a block and those that it continues, in which each line has its own number. */
+/**
+ * Joins a block and the blocks that it depends on into one source file, in which each line keeps its line number from
+ * the page.
+ */
 export const fileOf = (block: Block, all: ReadonlyArray<Block>): string => {
   const parts = [...contextOf(block, all), block]
   const lines: Array<string> = []

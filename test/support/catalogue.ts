@@ -1,4 +1,7 @@
-/** Schemas of each library with a rule that depends on the world, a conversion after it, and a computed default. */
+/**
+ * The same booking schema in each schema library. It has a refinement that depends on external state, a conversion
+ * after the refinement, and a computed default.
+ */
 import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { type } from "arktype"
 import { Effect, Schema } from "effect"
@@ -11,7 +14,7 @@ const days = new Set<number>()
 export const day = new Date("2099-03-04T00:00:00.000Z")
 export const otherDay = new Date("2099-03-05T00:00:00.000Z")
 
-/** Makes these days the only ones that the rule accepts. */
+/** Sets the only days that the refinement accepts. */
 export const offer = (...offered: ReadonlyArray<Date>): void => {
   days.clear()
   for (const one of offered) days.add(one.getTime())

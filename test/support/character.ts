@@ -1,4 +1,7 @@
-/** Any character but a lone surrogate. The unit "binary" of fast-check has the same, for a second of work before the first one. */
+/**
+ * Generates any character except a lone surrogate. fast-check's "binary" unit does the same, but takes a second to
+ * initialize.
+ */
 import * as fc from "fast-check"
 
 const surrogates = { first: 0xd800, count: 0x800 }

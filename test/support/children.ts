@@ -1,9 +1,12 @@
-/** Child processes of tests. No wait for them is without a limit, and none continues after the child has died. */
+/** Helpers for child processes in tests. Every wait has a time limit, and ends if the child process dies. */
 import { type ChildProcess, type ExecFileSyncOptions, execFile, execFileSync } from "node:child_process"
 import { once } from "node:events"
 import { promisify } from "node:util"
 
-/** Options that kill a program that hangs. The limit is below that of a test, and far above the time that a busy machine needs. */
+/**
+ * Options that kill a hanging program. The limit is below the test timeout, but far above the time that a busy machine
+ * needs.
+ */
 export const limited = { timeout: 480_000, killSignal: "SIGKILL" } as const
 
 type Options = Pick<ExecFileSyncOptions, "cwd" | "env" | "uid" | "gid">
@@ -21,18 +24,18 @@ export const execute = async (program: string, args: ReadonlyArray<string>, opti
 
 export const hasEnded = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null
 
-/** Waits for the end of a child, which may have ended already. */
+/** Waits for a child process to exit, unless it has already exited. */
 const endOf = async (child: ChildProcess): Promise<void> => {
   if (!hasEnded(child)) await once(child, "exit")
 }
 
-/** Kills a child, and waits for its end. */
+/** Kills a child process, and waits for it to exit. */
 export const kill = (child: ChildProcess): Promise<void> => {
   child.kill("SIGKILL")
   return endOf(child)
 }
 
-/** Waits for something that a child does. Fails if the child ends first. */
+/** Waits for a Promise, but fails if the child process exits first. */
 export const whileAlive = <A>(child: ChildProcess, waiting: Promise<A>): Promise<A> =>
   Promise.race([
     waiting,

@@ -1,11 +1,11 @@
-/** Chromium as the tests of the page use it. */
+/** Launches Chromium for the browser tests. */
 import { fileURLToPath } from "node:url"
 import { Context, Effect, Layer } from "effect"
 import { type Browser, chromium } from "playwright-core"
 import { rolldown } from "rolldown"
 import { findProgram } from "./programs.ts"
 
-/** Whatever Chromium would look for on the network, this machine is all that it finds. */
+/** Resolves every host name to this machine, so that Chromium cannot reach the network. */
 const offline = "--host-resolver-rules=MAP * 127.0.0.1"
 
 const launch = (ignoreDefaultArgs: Array<string>) =>
@@ -22,10 +22,10 @@ export class Chrome extends Context.Service<Chrome, Browser>()("Chrome") {
   static readonly withPageCache = Layer.effect(Chrome, launch(["--disable-back-forward-cache"]))
 }
 
-/** Limit for what hangs, in milliseconds: a busy machine takes long, too. */
+/** The timeout for browser operations, in milliseconds. It is generous because the machine may be busy. */
 const timeout = 120_000
 
-/** A page of its own, whose addresses begin with an URL. */
+/** Opens a page in a new browser context, which resolves relative URLs against `baseURL`. */
 export const open = (baseURL: string, { javaScriptEnabled = true } = {}) =>
   Effect.gen(function* () {
     const chrome = yield* Chrome

@@ -1,10 +1,16 @@
-/** The clock of a machine that can be put to sleep, and whose time can be set: its time goes another way than its timers. */
+/**
+ * Simulates a machine that is suspended, or whose system time is changed, so that the wall clock and the timers
+ * disagree.
+ */
 import { type Clock, Effect } from "effect"
 import { TestClock } from "effect/testing"
 
-/** The clock of the test, and a function that lets its time, but not its timers, go on by so many minutes, or back. */
+/**
+ * Provides a clock based on the test clock. `sleep` shifts its time forward or back by some minutes, without advancing
+ * its timers.
+ */
 export const sleepyClock = Effect.gen(function* () {
-  // With `adjust`, it would be a test clock, whose time agrees with its timers.
+  // `adjust` is removed, because a clock that has it counts as a test clock, whose time always agrees with its timers.
   const { adjust: _, ...test } = yield* TestClock.testClockWith(Effect.succeed)
   let slept = 0
   const now = () => test.currentTimeMillisUnsafe() + slept

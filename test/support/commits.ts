@@ -1,4 +1,4 @@
-/** The files of earlier commits. */
+/** Reads files from earlier Git commits. */
 import { mkdirSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { executeSync } from "./children.ts"

@@ -1,8 +1,9 @@
-/** Many runs in a file within seconds: rows that are copied, and nothing that works on them. */
+/** Fills a SQLite journal with many runs within seconds, by copying rows instead of executing workflows. */
 import { DatabaseSync } from "node:sqlite"
 
 /**
- * Copies the rows that a run has in a table. `changed` has the columns that differ, as expressions: `i` is the number of a copy, from 1.
+ * Copies a run's rows in one table. `changed` maps the columns that must differ to SQL expressions, in which `i` is the
+ * number of the copy, starting at 1.
  */
 export const copyRows = (
   db: DatabaseSync,
@@ -22,7 +23,9 @@ export const copyRows = (
   ).run(times, run)
 }
 
-/** Copies a run that waits or has ended, which has a tag. The ids and the tags of the copies end in `-1`, `-2` and so on. */
+/**
+ * Copies a tagged run that is waiting or has ended. The ids and tag values of the copies end in `-1`, `-2` and so on.
+ */
 export const copyRun = (filename: string, id: string, times: number): void => {
   const db = new DatabaseSync(filename, { timeout: 60_000 })
   const { n, next } = db
@@ -33,7 +36,7 @@ export const copyRun = (filename: string, id: string, times: number): void => {
   db.exec("begin immediate")
   copy("sluice_run", { n: run, id: "id || '-' || i" })
   copy("sluice_step", { n: "null", run })
-  // It is the JSON of a text.
+  // The value is a JSON string, so the suffix goes before its closing quote.
   copy("sluice_tag", { run, value: `substr(value, 1, length(value) - 1) || '-' || i || '"'` })
   db.exec("commit")
   db.close()

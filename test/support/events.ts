@@ -1,4 +1,4 @@
-/** Events of runs, collected as they happen, and as text. */
+/** Collects the events of runs, and formats them as text for assertions. */
 import { Cause, type Context, Effect, Exit, Layer, Predicate, type Scope } from "effect"
 import type { Event } from "sluice"
 import { match, P } from "ts-pattern"
@@ -7,7 +7,7 @@ import { settle } from "./runs.ts"
 
 type RunEvent = Event.RunEvent
 
-/** Tells a list every event of the runs below, in the moment it happens. */
+/** An observer Layer that synchronously appends every run event to `events`. */
 export const collecting = (events: Array<RunEvent>): Layer.Layer<never> =>
   observerLayer(
     Effect.succeed((event) => {
@@ -15,11 +15,11 @@ export const collecting = (events: Array<RunEvent>): Layer.Layer<never> =>
     })
   )
 
-/** As `collecting`, made already: a run in its context need not make it first. */
+/** Like `collecting`, but already built, so that a run in this context starts without building the Layer first. */
 export const collectingIn = (events: Array<RunEvent>): Effect.Effect<Context.Context<never>, never, Scope.Scope> =>
   Layer.build(collecting(events))
 
-/** What is told while an Effect runs to its end, which comes within an hour. */
+/** Runs an Effect for up to an hour of virtual time, and returns the events that it emitted. */
 export const eventsOf = <A, E, R>(run: Effect.Effect<A, E, R>): Effect.Effect<ReadonlyArray<RunEvent>, never, R> =>
   Effect.gen(function* () {
     const events: Array<RunEvent> = []
@@ -27,7 +27,7 @@ export const eventsOf = <A, E, R>(run: Effect.Effect<A, E, R>): Effect.Effect<Re
     return events
   })
 
-/** An event as the table of the documentation has it: its tag, and which attempt, branch or step it is of. */
+/** Formats an event as the documentation's table does: its tag, and the attempt, branch or state that it belongs to. */
 export const step = (event: RunEvent): string =>
   match(event)
     .with({ _tag: "Waiting" }, (waiting) => `Waiting ${waiting.for}`)
@@ -43,7 +43,7 @@ export const step = (event: RunEvent): string =>
     )
     .otherwise(({ _tag }) => _tag)
 
-/** The whole of an event in a line, but for its run. */
+/** Formats an event as one line, with all of its details except the run's identity. */
 export const told = (event: RunEvent): string => {
   const after = "duration" in event ? ` after ${event.duration}` : ""
   const cause = causeOf(event)
@@ -83,7 +83,7 @@ const details = (event: RunEvent): string =>
     .with({ _tag: "RunFinished" }, ({ exit }) => (Exit.isSuccess(exit) ? " well" : ""))
     .otherwise(() => "")
 
-/** Why something failed: the errors and defects by their names, or that it was interrupted. */
+/** Summarizes a cause as the names of its errors and defects, or as "interrupted". */
 const briefCause = (cause: Cause.Cause<unknown>): string =>
   cause.reasons
     .map((reason) =>

@@ -1,4 +1,4 @@
-/** One state and one exit: the smallest definition that a split or a forEach can be tried in. */
+/** The smallest definition for testing a `split` or `forEach`: one state and one exit. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import type { Handler } from "sluice/types"
@@ -8,5 +8,5 @@ export class Fan extends Workflow.define("Fan")
   .exit("Done", Workflow.type<unknown>())
   .start("Work") {}
 
-/** Runs a handler of the state, and gives what it sent to the exit. */
+/** Builds the workflow from a handler for its only state. */
 export const implement = <E, R>(handler: Handler<typeof Fan, "Work", "Done", E, R>) => Fan.implement({ Work: handler })

@@ -1,4 +1,7 @@
-/** Runs that do one kind of work many times, with objects as their payloads. Tests count what a unit costs, and a benchmark times it. */
+/**
+ * Workflows that repeat one kind of operation many times, with objects as payloads. Tests count the cost of each
+ * repetition, and a benchmark times it.
+ */
 import { Array, Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -10,7 +13,7 @@ class Child extends Workflow.define("Child").state("Work", Row, ["Done"]).exit("
 
 const child = Child.implement({ Work: ({ payload, to }) => to.Done(payload) })
 
-/** The `n` of its input is the number of units. */
+/** The `n` of the input is the number of repetitions. */
 class Job extends Workflow.define("Job")
   .failure(Schema.Unknown)
   .store({ count: Schema.Int, rows: Schema.Array(Row) }, { count: 0, rows: [] })

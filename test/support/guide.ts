@@ -1,6 +1,7 @@
 /**
- * The programs of the README and the guide. The blocks that begin with `// name.ts` are the files of a page, and its `console` blocks say
- * what they print. The files in folds make a second program: they replace the files of the same name.
+ * Extracts the programs from the README and the guide. A code block that begins with `// name.ts` is a file of its
+ * page's program, and the `console` blocks show the expected output. Files inside `<details>` form a second variant of
+ * the program, in which they replace the files of the same name.
  */
 import { globSync, mkdtempSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -18,7 +19,7 @@ export const root = join(import.meta.dirname, "../..")
 export interface Program {
   readonly page: string
   readonly form: "Effect" | "async functions"
-  /** Whether the program has the files in folds. */
+  /** Whether this is the variant that uses the files inside `<details>`. */
   readonly folded: boolean
   readonly files: ReadonlyMap<string, string>
   /** All blocks of the page. */
@@ -41,7 +42,7 @@ export const programs = globSync(["README.md", "docs/guide/*.md", "docs/cheat-sh
   .sort()
   .flatMap(programsOf)
 
-/** Writes the files of a program to a new temporary folder, which has the packages of the repository. */
+/** Writes a program's files to a new temporary folder, which links to the repository's `node_modules`. */
 export const paste = ({ files }: Program): string => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "sluice-guide-")))
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"), "dir")
@@ -61,20 +62,26 @@ interface Exports {
   readonly shipment?: AnyWorkflow
 }
 
-/** The pages that show a run, with its input. The others show a definition, or have a picture that is written in Mermaid. */
+/**
+ * The input for each page that shows the timeline of a run. The other pages show a diagram of the definition, or
+ * hand-written Mermaid.
+ */
 const runs: Readonly<Record<string, unknown>> = {
   "retries.md": 4000,
   "parallel.md": "lamp",
   "sagas.md": "piano"
 }
 
-/** The block with the picture that a program draws. Only Effect sleeps in virtual time, so only that form draws a timeline. */
-export const pictureIn = ({ blocks, form }: Program): Block | undefined =>
+/**
+ * Returns the block with the diagram or timeline that is generated from a program. Only the Effect variant gets a
+ * timeline, because only it sleeps in virtual time.
+ */
+export const diagramIn = ({ blocks, form }: Program): Block | undefined =>
   blocks.find(({ code, info }) =>
     info === "mermaid" ? code[0] === "---" : info === "text timeline" && form === "Effect"
   )
 
-/** Draws the picture of a program that was pasted into a folder. */
+/** Generates the diagram or timeline of a program whose files are in `folder`. */
 export const draw = async ({ page }: Program, folder: string): Promise<string> => {
   const { makeOrder, order = makeOrder(), shipment }: Exports = await load(folder, "order.ts")
   const input = runs[basename(page)]

@@ -1,6 +1,6 @@
 /**
- * A program whose run has completed a step that cannot be undone when the program is interrupted. The run is `run`, or `fork`ed
- * as the argument says.
+ * A program for tests to interrupt after its run has completed a step whose compensation fails. It starts the run with
+ * `fork` if its argument is "fork", and otherwise with `run`.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Console, Effect, Schema } from "effect"

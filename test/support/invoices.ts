@@ -1,12 +1,12 @@
-/** A workflow whose signals have other schemas in other deploys. */
+/** A workflow for simulating deploys that have different schemas for the same signals. */
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Journal, NewMessage } from "../../src/durable/journal/Journal.ts"
 
-/** Collects what is paid until it is closed. Amounts above `most` cannot be read. */
-export const invoices = (most: number) => {
-  const Amount = Schema.Int.check(Schema.isLessThanOrEqualTo(most))
+/** Builds a workflow that collects payments until it is closed. Its signal schemas reject amounts above `maxAmount`. */
+export const invoices = (maxAmount: number) => {
+  const Amount = Schema.Int.check(Schema.isLessThanOrEqualTo(maxAmount))
   class Invoice extends Workflow.define("Invoice")
     .signal("Pay", Amount)
     .signal("Tip", Amount, { early: "drop" })
@@ -34,7 +34,7 @@ export const invoices = (most: number) => {
   }
 }
 
-/** Sends JSON to the invoice `i`, as a program without the definition does. */
+/** Sends raw JSON to the invoice with the id `i`, as a client without the definition would. */
 export const sendJson = (journal: Journal, name: string, json: unknown, kind: NewMessage["kind"] = "signal") =>
   Effect.suspend(() =>
     journal.send({ workflow: "Invoice", id: "i" }, { kind, name, payload: JSON.stringify(json), at: Date.now() })

@@ -1,12 +1,15 @@
-/** Record of the steps that a run completes and undoes, each with its own name, and the mistakes in it. */
+/**
+ * Tracks the steps that a run completes and undoes, and detects mistakes in the rollback. Despite its name, this is not
+ * a durable journal.
+ */
 import { Effect } from "effect"
 
-/** Notes each step that is completed and undone, as they come. */
+/** Records each step as it is completed or undone. */
 export class Journal {
   /** The steps that are completed and not undone, in the order of their completion. */
   private readonly kept: Array<string> = []
   private readonly done = new Set<string>()
-  /** What has been found to be wrong. */
+  /** The mistakes found so far. */
   readonly problems: Array<string> = []
   private readonly inOrder: (step: string) => boolean
 
@@ -20,7 +23,7 @@ export class Journal {
     return this.done.size
   }
 
-  /** Completes a step now, and gives what is made of its name. */
+  /** Records a completed step under a unique name, and returns the result of calling `make` with that name. */
   complete<A>(what: string, make: (step: string) => A): A {
     const step = `${what} ${this.done.size + 1}`
     this.done.add(step)
@@ -28,7 +31,7 @@ export class Journal {
     return make(step)
   }
 
-  /** A compensation that undoes the step of a name. */
+  /** Returns a compensation that undoes the named step. */
   undo(step: unknown): Effect.Effect<void> {
     return Effect.sync(() => {
       const name = String(step)
@@ -40,19 +43,19 @@ export class Journal {
     })
   }
 
-  /** A run goes on with a step, which is not undone. */
+  /** Checks that a step whose result the run continues with has not been undone. */
   goesOn(step: unknown): void {
     const name = String(step)
     if (this.done.has(name) && !this.kept.includes(name)) this.problems.push(`goes on with ${name}, which is undone`)
   }
 
-  /** A run has come to rest: of what was done several times, one is left. */
+  /** Checks, once the run is idle, that repeated steps have been undone except for one of each kind. */
   rests(): void {
     const kinds = this.kept.map((name) => name.split(" ")[0])
     if (new Set(kinds).size !== kinds.length) this.problems.push(`keeps too much: ${this.kept.join(", ")}`)
   }
 
-  /** A run has ended without success. */
+  /** Checks, once the run has ended without success, that every step has been undone. */
   isOver(): void {
     if (this.kept.length > 0) this.problems.push(`never undone: ${this.kept.join(", ")}`)
   }

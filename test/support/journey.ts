@@ -1,28 +1,31 @@
-/** A journey that calls the booking of a stay: a workflow, its callee, and the service that the callee is undone with. */
+/**
+ * Fixtures for rolling back child workflows: the parent `Journey`, its child `Stay`, and the `Desk` service that the
+ * child's compensations use.
+ */
 import { Context, Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 import type { Handler, Transitions } from "sluice/types"
 import type { Ledger } from "./saga.ts"
 
-/** Why a stay cannot be booked. */
+/** The failure of a stay for which no table is available. */
 export class NoTable extends Schema.TaggedError<NoTable>()("NoTable", { at: Schema.String }) {}
 
-/** Where a stay is cancelled. */
+/** The service that cancels the bookings of a stay. */
 export class Desk extends Context.Service<Desk, { readonly cancel: (what: string) => Effect.Effect<void, string> }>()(
   "test/Desk"
 ) {
-  /** A desk that writes what it cancels. */
+  /** A desk that records each cancellation in the ledger. */
   static readonly writing = (ledger: Ledger, prefix = "") =>
     Layer.succeed(Desk, Desk.of({ cancel: (what) => ledger.undo(`${prefix}${what}`) }))
 
-  /** A desk that is closed. */
+  /** A desk whose cancellations always fail. */
   static readonly closed = Layer.succeed(Desk, Desk.of({ cancel: () => Effect.fail("closed") }))
 
   /** A desk that never answers. */
   static readonly busy = Layer.succeed(Desk, Desk.of({ cancel: () => Effect.never }))
 }
 
-/** The workflow that is called. */
+/** The child workflow, which books a room and then a table. */
 export class Stay extends Workflow.define("Stay")
   .failure(Schema.Union([NoTable, CompensationFailed]))
   .state("Room", Schema.String, ["Table"])
@@ -31,12 +34,12 @@ export class Stay extends Workflow.define("Stay")
   .exit("Full", Schema.String, { rollback: true })
   .start("Room") {}
 
-/** What the second step of a stay does. */
+/** The handler of the `Table` state. */
 export type Table = (
   context: Workflow.Context<typeof Stay, "Table">
 ) => Effect.Effect<Transitions<typeof Stay, "Table">, NoTable>
 
-/** A stay whose room and table are cancelled at the desk. */
+/** Implements `Stay`, with compensations that cancel the room and the table through `Desk`. */
 export const stay = (table: Table) =>
   Workflow.layer(
     Stay.implement({
@@ -49,16 +52,16 @@ export const stay = (table: Table) =>
     })
   )
 
-/** A table that is booked after 10 milliseconds. */
+/** Books the table after 10 milliseconds. */
 export const bookedTable: Table = ({ to }) => Effect.as(Effect.sleep(10), to.Booked("table 9"))
 
-/** A table that cannot be had. */
+/** Fails with `NoTable` after 10 milliseconds. */
 export const noTable: Table = () => Effect.andThen(Effect.sleep(10), Effect.fail(new NoTable({ at: "nine" })))
 
-/** A table that nobody ever answers about. */
+/** Never finishes booking the table. */
 export const silentTable: Table = () => Effect.never
 
-/** The workflow that calls: a step before the stay, and one after it. */
+/** The parent workflow, which has compensated steps before and after its call to `Stay`. */
 export class Journey extends Workflow.define("Journey")
   .state("Flight", Schema.String, ["Sleep"])
   .state("Sleep", Schema.String, ["Car", "Home"])
@@ -69,7 +72,7 @@ export class Journey extends Workflow.define("Journey")
   .exit("Off", Schema.Void, { rollback: true })
   .start("Flight") {}
 
-/** The call of a stay. */
+/** The handler that calls `Stay` as a child. */
 export const sleep = Journey.task(
   "Sleep",
   Workflow.call(Stay, ({ payload }) => payload, {
@@ -78,12 +81,15 @@ export const sleep = Journey.task(
   })
 )
 
-/** What the last step of a journey does. */
+/** The handler of the `Pay` state. */
 export type Pay<E> = (
   context: Workflow.Context<typeof Journey, "Pay">
 ) => Effect.Effect<Transitions<typeof Journey, "Pay">, E>
 
-/** A journey that calls a stay as given and pays as given; its other steps are written when they are undone. */
+/**
+ * Implements `Journey` with the given `Sleep` and `Pay` handlers. The compensations of the flight and the car are
+ * recorded in the ledger.
+ */
 export const journey = <E, R, E2>(
   ledger: Ledger,
   Sleep: Handler<typeof Journey, "Sleep", "Car" | "Home", E, R>,

@@ -1,4 +1,4 @@
-/** The other commands have one case of each slow kind, and `npm run test:long` has all of them. */
+/** Declares tests that only `npm run test:long` runs. The other test commands run just one case of each slow kind. */
 import { describe, it } from "@effect/vitest"
 
 export const isLong: boolean = process.env.SLUICE_LONG === "true"
@@ -10,10 +10,13 @@ export const nothing: never = new Proxy(() => {}, {
   apply: (): unknown => nothing
 }) as never
 
-/** `describe` and `it` for cases that only the long tests have. */
+/** `describe` and `it` for cases that run only in the long tests. */
 export const long: { readonly describe: typeof describe; readonly it: typeof it } = isLong
   ? { describe, it }
   : { describe: nothing, it: nothing }
 
-/** Returns the `it` of a `layer` for cases that only the long tests have. `long.it` would lack the services of that Layer. */
+/**
+ * Makes the `it` of a `layer` block declare its cases only in the long tests. `long.it` would lack the services of that
+ * Layer.
+ */
 export const longOf = <It>(own: It): It => (isLong ? own : nothing)

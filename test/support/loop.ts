@@ -1,4 +1,4 @@
-/** A state that can go on to itself: for long runs, second visits and loops without an end. */
+/** A state that can transition to itself, for testing long runs, re-entered states and endless loops. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

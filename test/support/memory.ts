@@ -1,11 +1,11 @@
-/** Amount of memory that is held. */
+/** Measures retained memory. */
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 
 setFlagsFromString("--expose-gc")
 const collect = runInNewContext("gc") as () => void
 
-/** The bytes in use once garbage is collected, so that what is left is what is held. */
+/** Returns the heap size in bytes after a garbage collection, so that only reachable objects count. */
 export const heapInUse = (): number => {
   collect()
   return process.memoryUsage().heapUsed

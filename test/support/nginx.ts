@@ -1,4 +1,7 @@
-/** nginx with its defaults before a server: it collects answers, changes `Host`, and gives up after a minute without a word. */
+/**
+ * Runs nginx as a reverse proxy with its default settings: it buffers responses, rewrites `Host`, and times out after a
+ * minute of silence.
+ */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
@@ -10,7 +13,7 @@ import { script } from "../durable/server.ts"
 import { freePort } from "./ports.ts"
 import { findProgram } from "./programs.ts"
 
-/** One process, whose files are all in its folder. Everything else is as nginx has it. */
+/** Runs a single process that keeps all its files in one folder. All other settings are nginx's defaults. */
 const configuration = (port: number, server: number) => `
 daemon off;
 master_process off;
@@ -27,7 +30,7 @@ http {
 }
 `
 
-/** Stands before a port until the scope closes; gives its own port. */
+/** Proxies the given port until the scope closes, and returns the proxy's port. */
 export const nginx = (server: number) =>
   Effect.gen(function* () {
     const port = yield* Effect.promise(freePort)

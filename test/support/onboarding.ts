@@ -1,9 +1,9 @@
-/** A workflow whose signals are answered. */
+/** A workflow whose signals have replies. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { succeedAfter } from "./runs.ts"
 
-/** Creates an account when its mail address has been confirmed with the right token. */
+/** Creates an account once the email address has been confirmed with the right token. */
 export class Onboarding extends Workflow.define("Onboarding")
   .signal("Confirm", Schema.Struct({ token: Schema.String }), { reply: Schema.Literals(["welcome", "wrong token"]) })
   .signal("Resend", Schema.Void, { reply: Schema.Void })

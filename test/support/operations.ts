@@ -1,26 +1,31 @@
-/** Runs an Effect in one go, with a scheduler and a clock of its own, so that something can happen after any single operation. */
+/**
+ * Runs an Effect synchronously with its own scheduler and clock, so that a test can inject an interruption or a timer
+ * after any single fiber operation.
+ */
 import { Clock, Duration, Effect, type Exit, type Fiber, Scheduler } from "effect"
 
-/** What happens, and after which operation of all the fibers of a run. */
+/**
+ * The event to inject, and the operation after which it happens. Operations are counted across all fibers of the run.
+ */
 export interface Moment {
   readonly operation: number
-  /** The run is interrupted by another fiber, or by one of its own operations; or a sleep, the next one, is over. */
+  /** The run is interrupted from another fiber, or interrupts itself, or the next pending sleep ends. */
   readonly what: "interrupted" | "interrupts itself" | "time is up"
   /**
-   * After how many operations a fiber lets others go first. With 1 or 2 no fiber of Effect comes to any end: it is asked to
-   * yield again as soon as it is resumed.
+   * The number of operations after which a fiber yields. With 1 or 2, no fiber ever finishes, because it is asked to
+   * yield again as soon as it resumes.
    */
   readonly budget: number
 }
 
-/** How a run went. */
+/** The result of `play`. */
 export interface Played<A, E> {
   readonly exit: Exit.Exit<A, E>
-  /** Whether it had as many operations. */
+  /** Whether the run had enough operations for the event to be injected. */
   readonly happened: boolean
 }
 
-/** In milliseconds. Nothing lasts as long but time limits that nobody is to run into. */
+/** In milliseconds. Only timeouts that are not meant to fire last this long. */
 const hour = 3_600_000
 
 interface Sleep {
@@ -28,7 +33,7 @@ interface Sleep {
   readonly wake: () => void
 }
 
-/** A clock whose sleeps end, the next one first, when they are told to. */
+/** A clock whose sleeps end only when `wakeNext` is called, earliest first. */
 class HeldClock implements Clock.Clock {
   private readonly sleeps = new Set<Sleep>()
   private now = 0
@@ -48,7 +53,7 @@ class HeldClock implements Clock.Clock {
     })
   }
 
-  /** Ends the next sleep, if it ends before some time has passed; gives whether there was one. */
+  /** Ends the earliest sleep if it is due in less than `within` milliseconds. Returns whether a sleep was ended. */
   wakeNext(within = Number.POSITIVE_INFINITY): boolean {
     const [next] = [...this.sleeps].sort((a, b) => a.end - b.end)
     if (next === undefined || next.end >= this.now + within) return false
@@ -59,12 +64,12 @@ class HeldClock implements Clock.Clock {
   }
 }
 
-/** A scheduler that does what is to be done when it is told to, and counts the operations. */
+/** A scheduler that runs tasks only on demand, and counts fiber operations. */
 class CountingScheduler implements Scheduler.Scheduler {
   readonly executionMode = "async"
   private readonly tasks: Array<() => void> = []
   private readonly budget: number
-  /** Says after each operation whether the fiber lets others go first. */
+  /** Called after each operation. Returns whether the fiber must yield. */
   private readonly counted: () => boolean
 
   constructor(budget: number, counted: () => boolean) {
@@ -80,7 +85,7 @@ class CountingScheduler implements Scheduler.Scheduler {
     return { scheduleTask: (task) => void this.tasks.push(task), flush: () => {} }
   }
 
-  /** Does what is next; gives whether there was anything. */
+  /** Runs the next task, and returns whether there was one. */
   goOn(): boolean {
     const task = this.tasks.shift()
     task?.()
@@ -88,7 +93,10 @@ class CountingScheduler implements Scheduler.Scheduler {
   }
 }
 
-/** Runs an Effect, and interrupts it when nothing goes on any more and `isParked` says that it has come as far as it should. */
+/**
+ * Runs an Effect and injects the given event. Once nothing can make progress and `isParked` returns true, the Effect is
+ * interrupted.
+ */
 export const play = <A, E>(
   effect: Effect.Effect<A, E>,
   { budget, operation, what }: Moment,
@@ -114,7 +122,7 @@ export const play = <A, E>(
     hasBegun = true
     return effect
   })
-  // The fiber is there before it begins.
+  // Yielding first ensures that `fiber` is assigned before the Effect starts.
   const fiber = Effect.runFork(
     Effect.andThen(Effect.yieldNow, begun).pipe(
       Effect.provideService(Clock.Clock, clock),
@@ -124,7 +132,7 @@ export const play = <A, E>(
   )
   const goOn = () => {
     if (isDue) happen()
-    // What a guard has started may go on when the run has come as far as it should.
+    // Work started by a guard may still continue after the run has reached its final waiting point.
     if (scheduler.goOn() || clock.wakeNext(hour)) return true
     if (isStopped || !isParked()) return clock.wakeNext()
     isStopped = true
@@ -135,7 +143,7 @@ export const play = <A, E>(
     if (turns > 100_000 || !goOn())
       throw new Error(`comes to no end: ${what} after operation ${operation} of ${budget}`)
   }
-  // What goes on without the run.
+  // Drains the tasks that outlive the run.
   while (scheduler.goOn()) {}
   return { exit: fiber.pollUnsafe()!, happened: operations >= operation }
 }

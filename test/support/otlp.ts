@@ -1,4 +1,7 @@
-/** A receiver of OTLP over HTTP on the loopback interface, for JSON, and what it is sent, as far as it is looked at. */
+/**
+ * An OTLP/HTTP receiver for JSON that listens on the loopback interface. The types cover only the fields that tests
+ * inspect.
+ */
 import { once } from "node:events"
 import { createServer, type Server } from "node:http"
 import type { AddressInfo } from "node:net"
@@ -52,7 +55,7 @@ interface Resource {
   readonly resource: { readonly attributes: ReadonlyArray<KeyValue> }
 }
 
-/** What one of the three paths is sent. */
+/** The body of a request to the traces, logs or metrics endpoint. */
 interface Exported {
   readonly resourceSpans?: ReadonlyArray<
     Resource & { readonly scopeSpans: ReadonlyArray<{ readonly spans: ReadonlyArray<Span> }> }
@@ -68,15 +71,15 @@ interface Exported {
 export const valuesOf = (attributes: ReadonlyArray<KeyValue>): Values =>
   Object.fromEntries(attributes.map(({ key, value }) => [key, Object.values(value)[0]]))
 
-/** The receiver, which keeps what it was sent. */
+/** An OTLP server that stores everything it receives. */
 export class Receiver {
   readonly spans: Array<Span> = []
   readonly logs: Array<LogRecord> = []
   /** The metrics as they were last exported. */
   metrics: ReadonlyArray<OtlpMetric> = []
-  /** The names of the services that export. */
+  /** The `service.name` of each exporter. */
   readonly services = new Set<unknown>()
-  /** What was sent otherwise than OTLP says. */
+  /** Descriptions of the requests that violated the OTLP protocol. */
   readonly faults: Array<string> = []
   private readonly server: Server
 
@@ -106,7 +109,7 @@ export class Receiver {
     }
   }
 
-  /** Begins to listen, and gives its URL. */
+  /** Starts listening, and returns the receiver's URL. */
   async listen(): Promise<string> {
     await once(this.server.listen(0, "127.0.0.1"), "listening")
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`

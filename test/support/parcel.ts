@@ -1,4 +1,4 @@
-/** A parcel that is packed until somebody cancels that, and hears where it is to go meanwhile. */
+/** A workflow that stays in its `Pack` state until it is cancelled, and handles address changes in the meantime. */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 

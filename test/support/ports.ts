@@ -4,12 +4,15 @@ import { createSocket } from "node:dgram"
 import { once } from "node:events"
 import { createServer } from "node:net"
 
-/** Range of the ports. Systems choose higher ones for outgoing connections, and for servers that listen on port 0. */
+/**
+ * This range lies below the ephemeral ports, which the system uses for outgoing connections and for servers that listen
+ * on port 0.
+ */
 const [lowest, highest] = [20_000, 32_767]
 
 /**
- * Returns a TCP port that is free, and that no other test gets while this process lives. So a server can stop and start again on it. The
- * UDP port of the same number is the reservation.
+ * Returns a free TCP port that no other test gets while this process lives, so that a server can be restarted on it.
+ * The port is reserved by binding the UDP port with the same number.
  */
 export const freePort = async (): Promise<number> => {
   for (let attempt = 1; ; attempt++) {

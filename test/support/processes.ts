@@ -1,4 +1,6 @@
-/** Processes that work on durable runs, one after the other: when one dies, the next goes on with what it has written. */
+/**
+ * Simulates a sequence of processes that execute durable runs. When one crashes, the next continues from the journal.
+ */
 import { Effect, type Layer, type Scope } from "effect"
 import { TestClock } from "effect/testing"
 import type { MemoryDatabase } from "../../src/durable/backends/memory/MemoryJournal.ts"
@@ -6,7 +8,10 @@ import type { Journal } from "../../src/durable/journal/Journal.ts"
 import { superviseProcess as keepProcessUp } from "../../src/testing/processes.ts"
 import type { WriteBoundary } from "../../src/testing/SimulatedProcess.ts"
 
-/** What runs have done: all that a process had done since it last wrote something is forgotten with it, for it is done again. */
+/**
+ * A log of the actions of runs. A crash discards the actions since the last commit, because the next process repeats
+ * them.
+ */
 export class Deeds implements Witness {
   private done: Array<string> = []
   private kept = 0
@@ -15,12 +20,12 @@ export class Deeds implements Witness {
     this.done.push(what)
   }
 
-  /** How often something was done. */
+  /** Returns how often an action was logged. */
   count(what: string): number {
     return this.done.filter((done) => done === what).length
   }
 
-  /** Gives all that was done, and begins anew. */
+  /** Returns all logged actions, and clears the log. */
   takeAll(): ReadonlyArray<string> {
     const { done } = this
     this.done = []
@@ -37,19 +42,19 @@ export class Deeds implements Witness {
   }
 }
 
-/** Is told what of the work of runs is written, and what is lost when a process dies. */
+/** Is notified when work is committed to the journal, and when a crash loses uncommitted work. */
 export interface Witness {
   written(): void
   forget(): void
 }
 
-/** Says at each boundary whether the process dies there. */
+/** Decides whether the process crashes at a given point before or after a journal write. */
 export type DiesAt = (boundary: WriteBoundary) => boolean
 
-/** So often processes die at most: where every attempt of many has something written, none would ever be the last. */
-const mostDeaths = 50
+/** Limits the number of crashes. Otherwise a run that writes on each of many attempts would never finish. */
+const maxCrashes = 50
 
-/** Lets processes die at every boundary, once at each; or at some of them, by a pattern that repeats itself. */
+/** Crashes the process once at every write boundary, or only at the boundaries that the repeating `pattern` selects. */
 export const everywhere = (pattern: ReadonlyArray<boolean> = [true]): DiesAt => {
   const seen = new Set<string>()
   let commits = 0
@@ -59,11 +64,11 @@ export const everywhere = (pattern: ReadonlyArray<boolean> = [true]): DiesAt => 
     const boundary = `${commits} ${call} ${isWritten}`
     const isNew = !seen.has(boundary)
     seen.add(boundary)
-    return isNew && pattern[seen.size % pattern.length]! && deaths++ < mostDeaths
+    return isNew && pattern[seen.size % pattern.length]! && deaths++ < maxCrashes
   }
 }
 
-/** Keeps a process up as long as the scope lasts; gives what kills the present one. */
+/** Restarts the process after each crash until the scope closes. Returns a function that kills the current process. */
 export const keepUp = <A, E>(
   memory: MemoryDatabase,
   layer: Layer.Layer<A, E, Journal>,
@@ -80,13 +85,16 @@ export const keepUp = <A, E>(
     died: () => witness.forget()
   })
 
-/** A test clock that waits for everything that can go on, however busy the machine is. */
+/** A test clock that waits for every runnable fiber before advancing, however busy the machine is. */
 export const patientClock = TestClock.layer({ warningDelay: "1 hour" })
 
-/** What comes of an Effect within two months. It dies otherwise, so that no test passes by hanging before its assertions. */
+/**
+ * Runs an Effect for 60 days of virtual time. Dies if it has not ended by then, so that no test passes by hanging
+ * before its assertions.
+ */
 export const passing = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
   Effect.gen(function* () {
-    // What begins by sleeping, the clock waits for until it can go on no more.
+    // The test clock only waits for fibers that it has woken, so the Effect starts with a short sleep.
     const fiber = yield* Effect.forkChild(Effect.delay(Effect.scoped(effect), 1))
     yield* TestClock.adjust("60 days")
     return yield* fiber.pollUnsafe() ?? Effect.die(new Error("The scenario has not ended within two months"))

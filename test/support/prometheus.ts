@@ -1,4 +1,4 @@
-/** Prometheus' text format. */
+/** Parses the Prometheus text format. */
 
 /** The value of a series. */
 export interface Sample {
@@ -7,7 +7,7 @@ export interface Sample {
   readonly value: number
 }
 
-/** Reads samples and the types of metrics; what is not of the format is an error. */
+/** Returns the samples and the type of each metric. Throws on a malformed line. */
 export const parsePrometheus = (text: string) => {
   const types: Record<string, string> = {}
   const samples: Array<Sample> = []

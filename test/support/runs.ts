@@ -1,22 +1,25 @@
-/** Running an Effect under the test's clock to its end, and reading how it ended. */
+/** Helpers that run an Effect to completion under the test clock, and inspect how it ended. */
 import { Cause, Data, Duration, Effect, Exit, type Fiber, Result } from "effect"
 import { TestClock } from "effect/testing"
 
-/** A failure to tell apart by its id. */
+/** A test failure, identified by its `id`. */
 export class Boom extends Data.TaggedError("Boom")<{ readonly id: string }> {}
 
-/** Succeeds after so many milliseconds. */
+/** Succeeds after `millis` milliseconds. */
 export const succeedAfter = <A>(millis: number, value: A): Effect.Effect<A> => Effect.as(Effect.sleep(millis), value)
 
-/** Fails with a `Boom` after so many milliseconds. */
+/** Fails with a `Boom` after `millis` milliseconds. */
 export const failAfter = (millis: number, id: string): Effect.Effect<never, Boom> =>
   Effect.andThen(Effect.sleep(millis), Effect.fail(new Boom({ id })))
 
-/** Dies after so many milliseconds. */
+/** Dies after `millis` milliseconds. */
 export const dieAfter = (millis: number, defect: unknown): Effect.Effect<never> =>
   Effect.andThen(Effect.sleep(millis), Effect.die(defect))
 
-/** Lets an hour pass, and gives how the Effect ended by then. */
+/**
+ * Advances the test clock by an hour, and returns the Effect's `Exit`. An Effect that is still running is reported as a
+ * defect.
+ */
 export const settle = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<Exit.Exit<A, E>, never, R> =>
   Effect.gen(function* () {
     const fiber = yield* Effect.forkChild(effect)
@@ -32,7 +35,7 @@ export const valueOf = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<
 export const failureOf = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<E, A, R> =>
   Effect.flip(valueOf(effect))
 
-/** The cause of a failure; none for a success. */
+/** Returns the cause of a failure, or the empty cause for a success. */
 export const causeOf = <A, E>(exit: Exit.Exit<A, E>): Cause.Cause<E> =>
   Exit.isFailure(exit) ? exit.cause : Cause.empty
 
@@ -51,11 +54,11 @@ export const errorOf = <A, E>(exit: Exit.Exit<A, E>): E | undefined => {
   return Result.isSuccess(error) ? error.success : undefined
 }
 
-/** Waits for a fiber that is expected to have ended already. */
+/** Returns the `Exit` of a fiber that should already have ended, or a defect if it is still running. */
 export const ended = <A, E>(fiber: Fiber.Fiber<A, E>): Exit.Exit<A, E> =>
   fiber.pollUnsafe() ?? Exit.die(new Error("still running"))
 
-/** What each use gives in turn; the last one from then on. */
+/** Returns an Effect that runs the next of the given Effects each time, and then keeps repeating the last one. */
 export const inTurn = <A, E>(
   first: Effect.Effect<A, E>,
   ...others: ReadonlyArray<Effect.Effect<A, E>>

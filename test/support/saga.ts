@@ -1,26 +1,29 @@
-/** Runs that are undone: what they did and undid, a typed trip to book, a split between two steps, and chains of any length. */
+/**
+ * Fixtures for rollback tests: a ledger of completed and undone steps, a trip booking, a workflow with branches between
+ * two steps, and chains of any length.
+ */
 import { Cause, Effect, Exit, Schema } from "effect"
 import { RunTimeout, Workflow } from "sluice"
 import type { CompensationContext, Handler, Transitions } from "sluice/types"
 import { causeOf, errorOf, succeedAfter } from "./runs.ts"
 
-/** What was done and what was undone, each in the order it happened. */
+/** Records the completed steps and the undone steps, each in order. */
 export class Ledger {
   readonly done: Array<string> = []
   readonly undone: Array<string> = []
 
-  /** Writes what is done now, and passes the value on. */
+  /** Records a completed step, and returns `value`. */
   complete<A>(what: string, value: A): A {
     this.done.push(what)
     return value
   }
 
-  /** A compensation that writes what it undoes. */
+  /** Returns a compensation that records the step as undone. */
   undo(what: string): Effect.Effect<void> {
     return Effect.sync(() => void this.undone.push(what))
   }
 
-  /** What a rollback of everything undoes. */
+  /** The steps in the order in which a full rollback should undo them. */
   get reversed(): ReadonlyArray<string> {
     return this.done.toReversed()
   }
@@ -44,18 +47,18 @@ export class Trip extends Workflow.define("Trip")
   .exit("Cancelled", Schema.String, { rollback: true })
   .start("Flight") {}
 
-/** What the last step of a trip does. */
+/** The handler of the trip's last state. */
 export type Car<E, R> = (
   context: Workflow.Context<typeof Trip, "Car">
 ) => Effect.Effect<Transitions<typeof Trip, "Car">, E, R>
 
-/** How the two bookings of a trip are undone. */
+/** The compensations for the two bookings of a trip. */
 export interface Undos<R1, R2> {
   readonly flight: (context: CompensationContext<typeof Trip, "Hotel">) => Effect.Effect<unknown, unknown, R1>
   readonly hotel: (context: CompensationContext<typeof Trip, "Car">) => Effect.Effect<unknown, unknown, R2>
 }
 
-/** A trip whose flight and hotel take 10 milliseconds each, and are undone as given. */
+/** Implements `Trip` with the given compensations. Booking the flight and the hotel takes 10 milliseconds each. */
 export const trip = <E, R, R1, R2>(
   { flight, hotel }: Undos<R1, R2>,
   car: Car<E, R>,
@@ -72,13 +75,13 @@ export const trip = <E, R, R1, R2>(
     options
   )
 
-/** The compensations of a trip that write what they undo. */
+/** Trip compensations that record themselves in the ledger. */
 export const written = (ledger: Ledger): Undos<never, never> => ({
   flight: () => ledger.undo("flight"),
   hotel: () => ledger.undo("hotel")
 })
 
-/** A step before branches, and two ways to go on after them. */
+/** A workflow with one state before its parallel `Work` state, and two alternative states after it. */
 export class Round extends Workflow.define("Round")
   .state("Before", Schema.String, ["Work"])
   .state("Work", Schema.String, ["After", "Recovered"])
@@ -87,7 +90,10 @@ export class Round extends Workflow.define("Round")
   .exit("Done", Schema.Unknown)
   .start("Before") {}
 
-/** A round whose first step is written when it is undone, and which ends as given after its branches. */
+/**
+ * Implements `Round`. The first step's compensation is recorded in the ledger, and `end` runs in the state after
+ * `Work`.
+ */
 export const round = <E, R, E2 = never>(
   ledger: Ledger,
   work: Handler<typeof Round, "Work", "After" | "Recovered", E, R>,
@@ -130,21 +136,21 @@ interface ChainBuilder {
   start(name: string): ChainDefinition
 }
 
-/** A form in which a function of a handler can be written. */
+/** A style in which a handler can be written: as a plain function, an Effect or a generator. */
 export interface Form {
   readonly name: string
-  /** Gives what `choose` gives. */
+  /** Returns the result of `choose` in this style. */
   readonly give: <A>(choose: () => A) => unknown
-  /** Ends as the Effect does. */
+  /** Fails, dies or hangs like `effect`, in this style. */
   readonly end: (effect: Effect.Effect<never, string>) => unknown
 }
 
-/** A plain function dies by throwing; in any other way it cannot end badly by itself. */
+/** Throws the defect of an Effect that has died, because throwing is the only way for a plain function to end badly. */
 const thrown = (effect: Effect.Effect<never, string>): undefined => {
   if (Exit.isExit(effect) && Cause.hasDies(causeOf(effect))) throw Cause.squash(causeOf(effect))
 }
 
-/** The three forms of a handler, at once and after waiting. */
+/** The handler styles, in variants that finish immediately and variants that wait first. */
 export const forms: ReadonlyArray<Form> = [
   { name: "plain", give: (choose) => choose(), end: (effect) => thrown(effect) ?? effect },
   { name: "finished Effect", give: (choose) => Effect.succeed(choose()), end: (effect) => effect },
@@ -177,18 +183,24 @@ export const forms: ReadonlyArray<Form> = [
   }
 ]
 
-/** Where a chain goes wrong: in a step, in the state after it that has no compensation, or while its transition waits. */
+/**
+ * Where a chain goes wrong: in a step, in the uncompensated state after the step, or during the step's delayed
+ * transition.
+ */
 export interface Trouble {
   readonly where: "step" | "state after step" | "delay after step"
   readonly step: number
   readonly effect: Effect.Effect<never, string>
 }
 
-/** So many steps that are compensated, each followed by a state that is not; all in one form. */
+/**
+ * Builds a workflow of `length` compensated steps, each followed by an uncompensated state. All handlers use the given
+ * style.
+ */
 export const chain = (length: number, form: Form, trouble: Trouble, ledger: Ledger): ChainWorkflow => {
   const steps = Array.from({ length }, (_, index) => index + 1)
   const next = (step: number) => (step === length ? "Done" : `Step ${step + 1}`)
-  // A machine that is built in a loop has no types.
+  // A definition that is built in a loop cannot be typed statically.
   const define = Workflow.define as unknown as (name: string) => ChainBuilder
   const Chain = steps
     .reduce(

@@ -1,6 +1,6 @@
 /**
- * Seeds of all random tests. CI has a fixed one, so that its result depends on the code alone. `SLUICE_SEEDS` asks for that many new
- * seeds, and `SLUICE_SEED` repeats one.
+ * The seeds of all randomized tests. The default seed is fixed, so that CI results depend only on the code.
+ * `SLUICE_SEEDS` sets a number of fresh seeds, and `SLUICE_SEED` replays a particular seed.
  */
 import * as fc from "fast-check"
 

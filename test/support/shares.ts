@@ -1,4 +1,7 @@
-/** `npm test` and `npm run test:system` both run a file with the suffix `.shared`, each with its share. `vitest` alone has both shares. */
+/**
+ * A `.shared` test file is run by both `npm test` and `npm run test:system`, and each command runs a different subset
+ * of its cases. Plain `vitest` runs all of them.
+ */
 import { describe, it } from "@effect/vitest"
 import { nothing } from "./long.ts"
 
@@ -13,6 +16,9 @@ export const local = declaring(hasLocal)
 /** `describe` and `it` for the cases of `npm run test:system`. */
 export const system = declaring(hasSystem)
 
-/** `npm test` gets every fifth case, unless that needs another program. */
+/**
+ * Returns the cases for the current command. `npm test` gets every fifth case unless it needs an external program, and
+ * `npm run test:system` gets the rest.
+ */
 export const shareOf = <A>(cases: ReadonlyArray<A>, needsProgram?: (one: A) => boolean): Array<A> =>
   cases.filter((one, index) => (index % 5 === 0 && !needsProgram?.(one) ? hasLocal : hasSystem))

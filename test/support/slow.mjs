@@ -1,8 +1,8 @@
 /**
- * For `node --import`: lets the timers of a program go by the turns of its event loop, each of which is a quarter of a
- * millisecond and takes five. Between two turns all that has arrived is dealt with, so that what a program times by tens of
- * milliseconds comes in the same order, however long the machine leaves it waiting. Its servers close no idle connection, which
- * they would do by the time of the machine.
+ * A hook for `node --import` that makes timers independent of the machine's load. Timers advance by a quarter of a
+ * millisecond per tick, and each tick takes five real milliseconds. All pending I/O is handled between ticks, so events
+ * that are tens of milliseconds apart always keep their order. HTTP servers also keep idle connections open, because
+ * they would otherwise close them by real time.
  */
 import http from "node:http"
 import { syncBuiltinESMExports } from "node:module"

@@ -1,7 +1,7 @@
 /** A tracer that keeps its spans. */
 import { Option, Tracer } from "effect"
 
-/** Keeps every span that begins, in order. */
+/** Records every span, in the order in which they start. */
 export class Spans {
   readonly all: Array<Tracer.NativeSpan> = []
   readonly tracer: Tracer.Tracer = Tracer.make({
@@ -17,7 +17,7 @@ export class Spans {
     return this.all.filter(({ status }) => status._tag === "Started").map(({ name }) => name)
   }
 
-  /** The names of all spans, each below its parent. */
+  /** Returns the names of all spans as an indented tree. */
   tree(parent?: Tracer.AnySpan, depth = 0): ReadonlyArray<string> {
     return this.all
       .filter((span) => Option.getOrUndefined(span.parent) === parent)

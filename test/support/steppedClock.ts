@@ -1,4 +1,7 @@
-/** Real time in the hands of a test: a millisecond passes each time that somebody waits for one, and none otherwise. */
+/**
+ * A deterministic replacement for the real clock. Time advances by one millisecond whenever a fiber sleeps for at most
+ * a millisecond, and otherwise stands still.
+ */
 import { type Clock, Deferred, Duration, Effect } from "effect"
 
 interface Sleep {
@@ -6,7 +9,7 @@ interface Sleep {
   readonly over: Deferred.Deferred<void>
 }
 
-/** Makes a clock that stands in for the real one, however long things really take. */
+/** Creates a clock that is independent of how long things really take. */
 export const steppedClock = () => {
   let now = 0
   const sleeps = new Set<Sleep>()
@@ -15,7 +18,7 @@ export const steppedClock = () => {
     const ended = [...sleeps].filter(({ end }) => end <= now)
     return Effect.forEach(ended, ({ over }) => Deferred.succeed(over, undefined), { discard: true })
   })
-  // What is ready to go on goes on before a millisecond has passed.
+  // Lets all runnable work proceed before the clock advances.
   const turn = Effect.promise(() => new Promise((resolve) => setImmediate(resolve)))
   const sleepFor = (millis: number) =>
     Effect.acquireUseRelease(

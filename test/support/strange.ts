@@ -1,4 +1,4 @@
-/** Errors of every strange kind: whatever a user fails or dies with. */
+/** Unusual values that user code might fail or die with. */
 
 const throwing = (): never => {
   throw new Error("not to be looked at")
@@ -30,7 +30,7 @@ const circular = (): Error => {
   return Object.assign(error, { cause: error, self: { error } })
 }
 
-/** By what is strange about them. */
+/** Each value, with a label that says what is unusual about it. */
 export const strangeErrors: ReadonlyArray<readonly [what: string, error: unknown]> = [
   ["undefined", undefined],
   ["null", null],

@@ -1,4 +1,4 @@
-/** Reads the entries of a stream by its rules. */
+/** Groups the entries of a run's event stream, and checks that the stream is well formed. */
 
 export interface Entry {
   readonly _tag: "Emitted" | "Kept" | "Discarded"

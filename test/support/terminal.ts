@@ -1,4 +1,6 @@
-/** The `console` blocks of a page: commands after `$ `, each with what it prints. */
+/**
+ * Parses and replays the `console` blocks of a page, in which each command follows `$ ` and is followed by its output.
+ */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import type { Block } from "./blocks.ts"
@@ -17,7 +19,10 @@ export const commandsIn = (blocks: ReadonlyArray<Block>): ReadonlyArray<Command>
     .map((text) => text.split("\n"))
     .map(([line, ...output]) => ({ line: line!, output }))
 
-/** The commands as one text, without logs at the level INFO, which have times. Equal random parts of keys get equal numbers. */
+/**
+ * Joins commands and their output into a comparable string. INFO logs are dropped because they contain timestamps, and
+ * each distinct random segment of an idempotency key is replaced by a number.
+ */
 export const transcriptOf = (commands: ReadonlyArray<Command>): string => {
   const random: Array<string> = []
   return commands

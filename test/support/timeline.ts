@@ -1,4 +1,4 @@
-/** A record of what happened when, by the clock of the test. */
+/** Records what happened at which time of the test clock. */
 import { Clock, Effect, Exit } from "effect"
 
 /** How the Effect of a branch or a handler ended. */
@@ -16,7 +16,10 @@ export class Timeline {
     return Effect.map(Clock.currentTimeMillis, (now) => void this.entries.push(`${now} ${what}`))
   }
 
-  /** Writes when an Effect starts and when its finalizer has run, which may take a while itself. */
+  /**
+   * Records when an Effect starts, and how it ended once its finalizer has run. The finalizer takes `finalizing`
+   * milliseconds.
+   */
   track<A, E, R>(name: string, effect: Effect.Effect<A, E, R>, finalizing = 0): Effect.Effect<A, E, R> {
     const finalizer = (exit: Exit.Exit<A, E>) =>
       Effect.andThen(Effect.sleep(finalizing), this.mark(`${name} ${ending(exit)}`))

@@ -17,7 +17,7 @@ export class Carriers extends Context.Service<
   { locate(carrier: string, number: string): Effect.Effect<Whereabouts, Unavailable> }
 >()("poller/Carriers") {}
 
-/** A parcel on its way. `daysLeft` is the number of days on which the run still asks for it. */
+/** A parcel in transit. `daysLeft` is the number of days for which the run keeps polling the carrier. */
 export const Shipment = Schema.Struct({ number: Schema.String, carrier: Schema.String, daysLeft: Schema.Int })
 export type Shipment = typeof Shipment.Type
 
@@ -49,12 +49,12 @@ export const Track = Parcel.poll(
   // This catch comes before the breaker, because a slow parcel is not a failure of the carrier.
   .catchTag("PollExhausted", tomorrow)
   .guard(Guard.circuitBreaker({ key: ({ payload }) => payload.carrier }))
-  // The carrier did not answer, or the breaker refused the call because of earlier failures.
+  // The carrier did not answer, or the circuit breaker rejected the call because of earlier failures.
   .catch(tomorrow)
 
 export const parcel = Parcel.implement({ Track })
 
-/** Breaker that gives a carrier no calls for twelve hours after two failures in a row. */
+/** A circuit breaker that stops calls to a carrier for twelve hours after two consecutive failures. */
 export const breaker = CircuitBreaker.layer({
   tripPolicy: CircuitBreaker.consecutive(2),
   openDuration: "12 hours"

@@ -1,8 +1,8 @@
-/** Watchers of a run, on which its behaviour must not depend. */
+/** Combinations of observers and tracers, for testing that they do not change a run's behaviour. */
 import { Context, Effect, Layer, type Scope, Tracer } from "effect"
 import { observerLayer } from "../../src/core/engine/telemetry/observers.ts"
 
-/** Someone who watches the runs in a context, and keeps nothing of what is told. */
+/** A context that observes or traces runs, and discards what it receives. */
 export interface Watcher {
   readonly who: string
   readonly context: Effect.Effect<Context.Context<never>, never, Scope.Scope>
@@ -24,5 +24,5 @@ export const watchers: ReadonlyArray<Watcher> = [
   { who: "an observer and a tracer", context: both }
 ]
 
-/** Those of them who do watch. */
+/** The combinations that have at least an observer or a tracer. */
 export const somebody: ReadonlyArray<Watcher> = watchers.slice(1)

@@ -1,8 +1,9 @@
 /**
- * Check that events of runs are in an order that `docs/reference/events.md` allows, whatever the workflows do: nothing begins twice or out of
- * its place, all that began ends, and every duration is the time from the one to the other.
+ * Checks that run events come in an order that `docs/reference/events.md` allows, whatever the workflow does. Nothing
+ * may start twice or out of order, everything that starts must end, and each duration must equal the time between its
+ * start and end events.
  *
- * Of guards it knows only those that let the work through once or refuse it.
+ * The check supports only guards that either run the work once or reject it.
  */
 import { Cause, Exit } from "effect"
 import type { Event } from "sluice"
@@ -26,7 +27,7 @@ type OfAttempt = Tagged<
 >
 type Problems = Iterable<string>
 
-/** What is wrong with the events of some runs; nothing if they are well-formed. */
+/** Returns the problems in a sequence of run events, or an empty array if it is well formed. */
 export const problemsOf = (events: ReadonlyArray<RunEvent>): ReadonlyArray<string> => {
   const runs = new Map<string, RunCheck>()
   const problems: Array<string> = []
@@ -64,7 +65,7 @@ class RunCheck {
     this.last = started.time
   }
 
-  /** Whether the run is in an attempt of a state now. */
+  /** Whether the run is currently executing an attempt of the given state. */
   isAt(state: string): boolean {
     return this.visit?.entered.state === state && this.visit.attempt !== undefined
   }
@@ -137,7 +138,7 @@ class RunCheck {
     if (![visit?.entered.state ?? this.started.state, left?.target].includes(event.state))
       yield "elsewhere than the run is"
     if (Exit.isFailure(event.exit)) return
-    // What a run gives is its last transition.
+    // A run's outcome must be its last transition.
     const { _tag, payload } = event.exit.value as { readonly _tag: string; readonly payload: unknown }
     if (left?.target !== event.state || left.target !== _tag || left.payload !== payload) {
       yield "with another outcome than the last transition"
@@ -147,10 +148,10 @@ class RunCheck {
 
 class VisitCheck {
   readonly entered: Tagged<"StateEntered">
-  /** The attempt that has begun, and has not failed. */
+  /** The current attempt, if it has started and has not failed. */
   attempt: AttemptCheck | undefined
   left: Tagged<"TransitionTaken"> | undefined
-  /** When the transition does, if that is later. */
+  /** The time at which a delayed transition takes effect. */
   takesEffect: number | undefined
   private attempts = 0
   private retried = false
@@ -183,7 +184,7 @@ class VisitCheck {
       case "Waiting":
         if (event.until !== undefined && event.until <= event.time) yield "for no time"
         if (event.for !== "transition") yield* this.notIn(event)
-        // A state that hears signals is entered before the transition that leads there takes effect.
+        // A state that handles signals is entered before the delayed transition into it takes effect.
         else if (left === undefined && this.attempts === 0) break
         else if (left === undefined || this.takesEffect !== undefined) yield "for no transition"
         else this.takesEffect = event.until
@@ -197,7 +198,7 @@ class VisitCheck {
     }
   }
 
-  /** Whether an event is in the attempt that it says. */
+  /** Reports an event that occurs outside the attempt whose number it carries. */
   private *notIn({ attempt }: OfAttempt | Tagged<"Waiting">): Problems {
     if (this.attempt === undefined || this.left !== undefined) yield "outside an attempt"
     else if (attempt !== this.attempts) yield "of another attempt"
@@ -216,7 +217,8 @@ class VisitCheck {
   private *retry({ attempt, duration, time }: Tagged<"Retried">): Problems {
     if (this.left !== undefined || this.attempt !== undefined) yield "without a failure"
     if (attempt !== this.attempts + 1) yield "with a wrong number"
-    // A catch that failed or a rollback may have come between.
+    // The duration may be shorter than the time since the failure, because a failed catch or a rollback may have run in
+    // between.
     if (duration < 0 || duration > time - this.failedAt) yield "with a wrong duration"
     this.retried = true
   }
@@ -232,7 +234,7 @@ class VisitCheck {
 
 class AttemptCheck {
   private readonly began: number
-  /** When each branch began, the items by their index. */
+  /** The start time of each running branch, keyed by branch name or item index. */
   private readonly running = new Map<string | number, number>()
   private readonly ended: Array<RunEvent["_tag"]> = []
   private firstBranch: number | undefined

@@ -1,4 +1,7 @@
-/** Runs a Worker and its Durable Objects in workerd, on loopback. Its only way out leads to a mock. Scripts use this, too. */
+/**
+ * Runs a Worker and its Durable Objects in workerd, on the loopback interface. Outbound requests can reach only a mock.
+ * Both tests and scripts use this.
+ */
 import { type ChildProcess, spawn } from "node:child_process"
 import { once } from "node:events"
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
@@ -20,7 +23,7 @@ export interface Bundling {
 export interface Options extends Bundling {
   /** Path of the Worker's module. */
   readonly entry: string
-  /** Classes of objects by the names of their bindings, such as `{ ORDERS: "Orders" }`. */
+  /** Maps each binding name to its Durable Object class, as in `{ ORDERS: "Orders" }`. */
   readonly objects: Readonly<Record<string, string>>
   /** Whether the classes have SQLite storage. Default: `true`. */
   readonly sqlite?: boolean
@@ -28,7 +31,7 @@ export interface Options extends Bundling {
   readonly variables?: Readonly<Record<string, string>>
   /** Port of a mock on loopback, which gets each `fetch` of the Worker, whatever its host. Without it, each `fetch` fails. */
   readonly outboundPort?: number
-  /** Folder of the objects, which outlasts `stop`. By default they are in a temporary one. */
+  /** The folder for the objects' storage, which is kept after `stop`. Defaults to a temporary folder. */
   readonly storage?: string
 }
 
@@ -41,7 +44,10 @@ export interface Workerd {
   fetch(path: string, init?: RequestInit): Promise<Response>
   /** Ends the process by SIGKILL. */
   kill(): Promise<void>
-  /** Kills the process if it lives, and starts one on the same storage. Changed options stay. It sends no request. */
+  /**
+   * Kills the process if it is running, and starts a new one on the same storage, without sending it a request. Changed
+   * options also apply to later restarts.
+   */
   restart(changes?: Partial<Options>): Promise<void>
   /** Kills the process, and deletes the temporary files. */
   stop(): Promise<void>
@@ -53,8 +59,10 @@ const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
 const require = createRequire(import.meta.url)
 const binary: string = require("workerd").default
 
-/** Longest wait for a start or an answer, in milliseconds. It is far above the time that a busy machine needs. */
-const patience = 240_000
+/**
+ * The timeout for startup and for each response, in milliseconds. It is far above the time that a busy machine needs.
+ */
+const timeoutMillis = 240_000
 
 const sourceOf = (specifier: string): string | undefined => {
   const built = /^sluice(\/|$)/.test(specifier) ? exports[specifier.replace("sluice", ".")]?.default : undefined
@@ -138,7 +146,9 @@ export const startWorkerd = async (first: Options): Promise<Workerd> => {
     const args = ["serve", "config.capnp", "--verbose", "--control-fd=3", `--directory-path=disk=${storage}`]
     child = spawn(binary, args, { cwd: home, env: { NO_COLOR: "1" }, stdio: ["ignore", "pipe", "pipe", "pipe"] })
     for (const stream of [child.stdout, child.stderr]) stream?.setEncoding("utf8").on("data", (text) => (logs += text))
-    await whileAlive(child, once(child.stdio[3]!, "data", { signal: AbortSignal.timeout(patience) })).catch(explain)
+    await whileAlive(child, once(child.stdio[3]!, "data", { signal: AbortSignal.timeout(timeoutMillis) })).catch(
+      explain
+    )
   }
   const stop = async () => {
     process.off("exit", killAtExit)
@@ -155,7 +165,7 @@ export const startWorkerd = async (first: Options): Promise<Workerd> => {
       // A connection that is kept for the next request would be dead after a restart.
       const headers = new Headers(init?.headers)
       headers.set("connection", "close")
-      return fetch(url + path, { signal: AbortSignal.timeout(patience), ...init, headers }).catch(explain)
+      return fetch(url + path, { signal: AbortSignal.timeout(timeoutMillis), ...init, headers }).catch(explain)
     },
     kill: () => kill(child),
     restart: async (changes) => {

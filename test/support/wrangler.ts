@@ -1,4 +1,4 @@
-/** Wrangler, installed in a temporary project. It asks nothing of any other machine. */
+/** Runs Wrangler from a temporary project, without contacting any other machine. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 
@@ -8,7 +8,7 @@ export const wrangler = "node_modules/wrangler/bin/wrangler.js"
 export const offline = (project: string): NodeJS.ProcessEnv => {
   const home = join(project, ".home")
   mkdirSync(join(home, "update-check"), { recursive: true })
-  // Hiding the banner leaves the check after an error. A fresh answer in its cache prevents that one.
+  // Hiding the banner does not disable the update check that follows an error. A fresh entry in the check's cache does.
   writeFileSync(
     join(home, "update-check/wrangler-latest.json"),
     JSON.stringify({ latest: null, lastUpdate: Date.now() })

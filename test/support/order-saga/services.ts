@@ -1,4 +1,4 @@
-/** Parts of an order, and the services of the shop. A reservation can be released, and a charge refunded. */
+/** The data types and services of the order saga. A reservation can be released, and a charge can be refunded. */
 import { Context, type Effect, Schema } from "effect"
 
 export const OrderRequest = Schema.Struct({
