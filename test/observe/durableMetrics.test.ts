@@ -1,4 +1,4 @@
-/** A durable run has the metrics of the same run in memory, although it parks. */
+/** A durable run reports the same metrics as an in-memory run, even though it parks while it waits. */
 import { expect, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Metric, Schedule, Schema } from "effect"
 import { PrometheusMetrics } from "effect/observability"
@@ -33,7 +33,7 @@ const works = {
   ),
   "a deadline": wait.after("2 minutes", ({ to }) => to.Finish()),
   "a retry": failTwice.retry({ schedule: everyMinute }),
-  "a retry that hears a time": failTwice.retry({ schedule: everyMinute }).after("90 seconds", ({ stay }) => stay()),
+  "a retry while a timer fires": failTwice.retry({ schedule: everyMinute }).after("90 seconds", ({ stay }) => stay()),
   "a wait within a retry": wait
     .timeout("2 minutes")
     .retry({ schedule: everyMinute })
@@ -73,27 +73,31 @@ const jobOf = (Work: (typeof works)[keyof typeof works]) =>
   })
 
 for (const [name, work] of Object.entries(works)) {
-  it.effect.each([false, true])(`a state that waits for ${name}; its start is delayed: %s`, (isDelayed) =>
-    Effect.gen(function* () {
-      const job = jobOf(work)
-      const inMemory = yield* measure(Workflow.layer(job), isDelayed)
-      expect(inMemory.filter((line) => line.includes('workflow_exit="Done"'))).toHaveLength(1)
-      expect(yield* measure(Layer.provide(Durable.layer(job), MemoryJournal.layer), isDelayed)).toEqual(inMemory)
-    })
+  it.effect.each([false, true])(
+    `durable and in-memory runs report the same metrics if a state waits for ${name} (delayed transition: %s)`,
+    (isDelayed) =>
+      Effect.gen(function* () {
+        const job = jobOf(work)
+        const inMemory = yield* measure(Workflow.layer(job), isDelayed)
+        expect(inMemory.filter((line) => line.includes('workflow_exit="Done"'))).toHaveLength(1)
+        expect(yield* measure(Layer.provide(Durable.layer(job), MemoryJournal.layer), isDelayed)).toEqual(inMemory)
+      })
   )
 }
 
-it.effect("the series that alerts use begin at 0", () =>
-  Effect.gen(function* () {
-    expect(yield* lines(/^workflow_(recoveries|journal_stalled|compensations.*"Work")/)).toEqual([
-      'workflow_compensations_total{workflow_name="Job",workflow_state="Work",workflow_status="failed"} 0',
-      'workflow_journal_stalled{workflow_name="Job"} 0',
-      'workflow_recoveries_total{workflow_name="Job"} 0'
-    ])
-  }).pipe(
-    Effect.provide(
-      Durable.metrics(Job).pipe(Layer.provide(Durable.layer(jobOf(wait))), Layer.provide(MemoryJournal.layer))
-    ),
-    inRegistry
-  )
+it.effect(
+  "the metrics for recoveries, journal stalls and failed compensations start at 0, so that alerts can use them",
+  () =>
+    Effect.gen(function* () {
+      expect(yield* lines(/^workflow_(recoveries|journal_stalled|compensations.*"Work")/)).toEqual([
+        'workflow_compensations_total{workflow_name="Job",workflow_state="Work",workflow_status="failed"} 0',
+        'workflow_journal_stalled{workflow_name="Job"} 0',
+        'workflow_recoveries_total{workflow_name="Job"} 0'
+      ])
+    }).pipe(
+      Effect.provide(
+        Durable.metrics(Job).pipe(Layer.provide(Durable.layer(jobOf(wait))), Layer.provide(MemoryJournal.layer))
+      ),
+      inRegistry
+    )
 )

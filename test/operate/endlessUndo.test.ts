@@ -1,4 +1,4 @@
-/** An operator can end a refund that retries for ever, and take it up later. */
+/** An operator can terminate a rollback whose refund retries forever, and can resume the rollback later. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { HttpClient, HttpClientRequest, UrlParams } from "effect/http"
@@ -29,7 +29,7 @@ const orderOf = (bank: Bank) =>
 const ordersOf = (bank: Bank) => Layer.provide(Durable.layer(orderOf(bank)), MemoryJournal.layer)
 const reaches = (wanted: string) => until(Durable.get(Order, "o"), ({ status }) => status === wanted)
 
-const endAndTakeUp = <E, R>(
+const terminateThenResume = <E, R>(
   bank: Bank,
   terminate: Effect.Effect<unknown, E, R>,
   undoAgain: Effect.Effect<unknown, E, R>
@@ -51,23 +51,26 @@ class Api extends HttpApi.make("Shop").add(
   Http.group(Order, { name: "Staff", path: "/staff", endpoints: ["terminate", "undoAgain"] })
 ) {}
 
-it.live("over HTTP, in a group that names these endpoints", () => {
-  const bank = new Bank()
-  const routes = Layer.provide(HttpApiBuilder.layer(Api), [
-    Http.layer(Api, Order),
-    Http.layer(Api, Order, { name: "Staff" })
-  ])
-  return Effect.gen(function* () {
-    const { Staff } = yield* HttpApiClient.make(Api)
-    const params = { id: "o" }
-    yield* endAndTakeUp(bank, Staff.terminate({ params }), Staff.undoAgain({ params }))
-    assert.strictEqual((yield* send("POST", "/staff/o/terminate")).status, 409)
-    for (const path of ["terminate", "undo-again"])
-      assert.strictEqual((yield* send("POST", `/orders/o/${path}`)).status, 404)
-  }).pipe(Effect.provide(Layer.provideMerge(served(routes), ordersOf(bank))))
-})
+it.live(
+  "an endlessly retrying rollback can be terminated and resumed over HTTP, but only in a group that lists those endpoints",
+  () => {
+    const bank = new Bank()
+    const routes = Layer.provide(HttpApiBuilder.layer(Api), [
+      Http.layer(Api, Order),
+      Http.layer(Api, Order, { name: "Staff" })
+    ])
+    return Effect.gen(function* () {
+      const { Staff } = yield* HttpApiClient.make(Api)
+      const params = { id: "o" }
+      yield* terminateThenResume(bank, Staff.terminate({ params }), Staff.undoAgain({ params }))
+      assert.strictEqual((yield* send("POST", "/staff/o/terminate")).status, 409)
+      for (const path of ["terminate", "undo-again"])
+        assert.strictEqual((yield* send("POST", `/orders/o/${path}`)).status, 404)
+    }).pipe(Effect.provide(Layer.provideMerge(served(routes), ordersOf(bank))))
+  }
+)
 
-it.live("in the dashboard", () => {
+it.live("an endlessly retrying rollback can be terminated and later resumed from the dashboard", () => {
   const bank = new Bank()
   const path = "/runs/Order/o"
   const press = (button: string) =>
@@ -78,5 +81,5 @@ it.live("in the dashboard", () => {
       )
     })
   const site = Layer.provideMerge(served(Page.layer({ workflows: [Order] })), ordersOf(bank))
-  return Effect.provide(endAndTakeUp(bank, press("terminate"), press("undo")), site)
+  return Effect.provide(terminateThenResume(bank, press("terminate"), press("undo")), site)
 })

@@ -1,4 +1,4 @@
-/** Signals that are left over, as operators meet them: over HTTP, on the page, and in the command. */
+/** Tests how operators see the signals that a run never consumed: over HTTP, in the dashboard and in the CLI. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger } from "effect"
 import { HttpClient } from "effect/http"
@@ -15,7 +15,7 @@ import { send, served } from "./http/shop.ts"
 
 const { Invoice, client, worker, workflow } = invoices(10)
 
-it.live("HTTP, the page and the command show them, without secrets", () =>
+it.live("the HTTP API, the dashboard and the CLI show a run's unconsumed signals, with secrets redacted", () =>
   Effect.gen(function* () {
     class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { path: "/invoices" })) {}
     const journal = make()

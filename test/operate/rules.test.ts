@@ -1,4 +1,7 @@
-/** Rules never stop an operator, but `retry` with `from` warns about them: in code, in the CLI and in the dashboard. */
+/**
+ * A workflow's path rules (`.never`) do not stop an operator, but `retry` with `from` warns if it may break one. This
+ * is tested in code, in the CLI and in the dashboard.
+ */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -27,18 +30,20 @@ const warningsOf = <E, R>(action: Effect.Effect<void, E, R>) => {
   return Effect.as(Effect.provide(action, Logger.layer([logger])), warnings)
 }
 
-describe("`Durable.retry`", () => {
+describe("path rules and `Durable.retry`", () => {
   const runs = Layer.provide(Durable.layer(order), MemoryJournal.layer)
 
-  it.effect("warns with the path if `from` skips a required transition, and still moves the run", () =>
-    Effect.gen(function* () {
-      yield* failAt("Check")
-      expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
-      expect(yield* Durable.wait(Order, "o")).toMatchObject({ _tag: "Shipped" })
-    }).pipe(Effect.provide(runs))
+  it.effect(
+    "a retry whose `from` skips a required transition logs a warning with the path, but still moves the run",
+    () =>
+      Effect.gen(function* () {
+        yield* failAt("Check")
+        expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
+        expect(yield* Durable.wait(Order, "o")).toMatchObject({ _tag: "Shipped" })
+      }).pipe(Effect.provide(runs))
   )
 
-  it.effect("warns once for each rule that a jump to an exit breaks", () =>
+  it.effect("a retry that jumps to an exit logs one warning for each rule that it breaks", () =>
     Effect.gen(function* () {
       yield* failAt("Refund")
       expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))).toEqual([
@@ -55,14 +60,16 @@ describe("`Durable.retry`", () => {
     { state: "Ship", options: { from: { Ship: { cents: 5 } } } },
     { state: "Refund", options: { visit: 1 } },
     { state: "Refund", options: {} }
-  ] as const)("does not warn about $options in $state", ({ options, state }) =>
-    Effect.gen(function* () {
-      yield* failAt(state)
-      expect(yield* warningsOf(Durable.retry(Order, "o", options))).toEqual([])
-    }).pipe(Effect.provide(runs))
+  ] as const)(
+    "a retry with $options of a run that failed in $state breaks no rule and logs no warning",
+    ({ options, state }) =>
+      Effect.gen(function* () {
+        yield* failAt(state)
+        expect(yield* warningsOf(Durable.retry(Order, "o", options))).toEqual([])
+      }).pipe(Effect.provide(runs))
   )
 
-  it.effect("does not warn if it rejects the retry", () =>
+  it.effect("a retry that is rejected logs no warning about rules", () =>
     Effect.gen(function* () {
       yield* failAt("Check")
       yield* Durable.retry(Order, "o", { from: { Refunded: undefined } })
@@ -72,7 +79,7 @@ describe("`Durable.retry`", () => {
     }).pipe(Effect.provide(runs))
   )
 
-  it.effect("checks a run that began before the rules were added, without a new version", () =>
+  it.effect("rules that were added without a new version are also checked for a run that started earlier", () =>
     Effect.gen(function* () {
       const Earlier = draft.start("Check")
       const earlier = Durable.layer(
@@ -93,7 +100,7 @@ describe("`Durable.retry`", () => {
     }).pipe(Effect.provide(MemoryJournal.layer))
   )
 
-  it.effect("checks the jump from the state that a migration has renamed", () =>
+  it.effect("a retry is checked against the new version's rules if a migration has renamed the run's state", () =>
     Effect.gen(function* () {
       class Next extends Workflow.define("Order", { version: 2 })
         .failure(Schema.String)
@@ -136,7 +143,7 @@ describe("`sluice runs retry --from`", () => {
     return { runs, serve }
   }
 
-  it("warns on stderr, and moves the run unless it is a dry run", async () => {
+  it("a jump that breaks a rule prints a warning on stderr, and moves the run unless `--dry-run` is passed", async () => {
     const { runs, serve } = await setUp()
     const jump = ["retry", "o", "--module", module, "--from", "Ship", "--payload", '{"cents":5}']
     const stderr = expect.stringContaining(skipsApproval)
@@ -151,7 +158,7 @@ describe("`sluice runs retry --from`", () => {
     expect(await orders.wait("o")).toMatchObject({ _tag: "Shipped" })
   })
 
-  it("prints nothing for a jump that breaks no rule", async () => {
+  it("a jump that breaks no rule moves the run and prints nothing", async () => {
     const { runs } = await setUp()
     expect(await runs("retry", "o", "--module", module, "--from", "Approve")).toEqual({
       code: 0,
@@ -161,7 +168,7 @@ describe("`sluice runs retry --from`", () => {
     expect((await runs("list")).stdout).toContain("Approve")
   })
 
-  it("rejects incomplete or invalid arguments, and leaves the run as it is", async () => {
+  it("incomplete or invalid arguments are rejected and leave the run unchanged", async () => {
     const { runs } = await setUp()
     const other = join(import.meta.dirname, "../support/parcel.ts")
     for (const [args, message] of [
@@ -177,8 +184,8 @@ describe("`sluice runs retry --from`", () => {
   })
 })
 
-describe("the dashboard", () => {
-  it("lists the rules of a workflow as sentences", async () => {
+describe("path rules in the dashboard", () => {
+  it("a workflow's page lists its rules as English sentences", async () => {
     await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
     const page = await (await orders.handler({ page: "/runs" })(new Request("http://localhost/runs/Order"))).text()
     expect([...page.matchAll(/<li>(.*?)<\/li>/g)].map(([, item]) => item!.replaceAll(/<\/?b>/g, ""))).toEqual([
@@ -188,7 +195,7 @@ describe("the dashboard", () => {
     ])
   })
 
-  it("asks for confirmation only if another payload may break a rule", async () => {
+  it("a retry with a different payload asks for confirmation only if it may break a rule", async () => {
     await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
     const pageOf = async (state: string) => {
       await expect(orders.wait(await orders.start(state, { id: state }))).rejects.toThrow()

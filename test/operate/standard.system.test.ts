@@ -1,4 +1,7 @@
-/** Standard Schemas in HTTP, forms, published definitions and generated values. */
+/**
+ * Tests Standard Schemas (Zod, Valibot, ArkType) in the HTTP API, dashboard forms, published definitions and generated
+ * test inputs.
+ */
 import { afterAll, describe, expect, it } from "@effect/vitest"
 import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { scope, type } from "arktype"
@@ -42,45 +45,53 @@ const cart = { to: "ada@example.com", cents: 5, at }
 const zodTree: z.ZodType = z.object({ name: z.string(), children: z.array(z.lazy(() => zodTree)) })
 const valibotTree: v.GenericSchema = v.object({ name: v.string(), children: v.array(v.lazy(() => valibotTree)) })
 const trees = Object.entries<StandardSchema>({
-  "a tree of Zod": zodTree,
-  "a tree of Valibot": toStandardJsonSchema(valibotTree),
-  "a tree of ArkType": scope({ tree: { name: "string", children: "tree[]" } }).export().tree
+  "recursive Zod": zodTree,
+  "recursive Valibot": toStandardJsonSchema(valibotTree),
+  "recursive ArkType": scope({ tree: { name: "string", children: "tree[]" } }).export().tree
 })
 
-describe("HTTP", () => {
-  it.live.each(carts)("validates, stores and lists with %s", ([, schema]) => {
-    const W = Workflow.define("W")
-      .tag("shop", z.int())
-      .tag("code", v.string())
-      .state("A", schema, ["B"])
-      .exit("B", schema)
-      .start("A")
-    const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w" }))
-    const w = W.implement({ A: ({ payload, to }) => to.B(payload) })
-    const runs = Layer.provide(Durable.layer(w, { tags: () => ({ shop: 5, code: "1.0" }) }), MemoryJournal.layer)
-    const routes = HttpApiBuilder.layer(Api).pipe(Layer.provide(Http.layer(Api, W)), Layer.provide(runs))
-    return Effect.gen(function* () {
-      const refused = yield* send("POST", "/w", { input: { ...cart, cents: 0 } })
-      expect([refused.status, JSON.stringify(refused.body)]).toEqual([400, expect.stringContaining("cents")])
-      const started = yield* send("POST", "/w", { input: cart, id: "a", wait: "10s" })
-      expect(JSON.stringify(started.body)).toContain(at.toISOString())
-      const client = yield* HttpApiClient.make(Api)
-      const listed = (shop: number) => client.W.list({ query: { "tag.shop": shop, "tag.code": "1.0" } })
-      expect((yield* listed(5)).runs).toMatchObject([{ id: "a", tags: { shop: 5, code: "1.0" } }])
-      expect((yield* listed(6)).runs).toEqual([])
-    }).pipe(Effect.provide(served(routes)))
-  })
+describe("the HTTP API", () => {
+  it.live.each(carts)(
+    "the API validates inputs, stores runs and lists them by tag for a workflow with %s schemas",
+    ([, schema]) => {
+      const W = Workflow.define("W")
+        .tag("shop", z.int())
+        .tag("code", v.string())
+        .state("A", schema, ["B"])
+        .exit("B", schema)
+        .start("A")
+      const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w" }))
+      const w = W.implement({ A: ({ payload, to }) => to.B(payload) })
+      const runs = Layer.provide(Durable.layer(w, { tags: () => ({ shop: 5, code: "1.0" }) }), MemoryJournal.layer)
+      const routes = HttpApiBuilder.layer(Api).pipe(Layer.provide(Http.layer(Api, W)), Layer.provide(runs))
+      return Effect.gen(function* () {
+        const refused = yield* send("POST", "/w", { input: { ...cart, cents: 0 } })
+        expect([refused.status, JSON.stringify(refused.body)]).toEqual([400, expect.stringContaining("cents")])
+        const started = yield* send("POST", "/w", { input: cart, id: "a", wait: "10s" })
+        expect(JSON.stringify(started.body)).toContain(at.toISOString())
+        const client = yield* HttpApiClient.make(Api)
+        const listed = (shop: number) => client.W.list({ query: { "tag.shop": shop, "tag.code": "1.0" } })
+        expect((yield* listed(5)).runs).toMatchObject([{ id: "a", tags: { shop: 5, code: "1.0" } }])
+        expect((yield* listed(6)).runs).toEqual([])
+      }).pipe(Effect.provide(served(routes)))
+    }
+  )
 
-  it.each([...carts, ...trees])("describes %s in OpenAPI, with no reference that leads nowhere", (_, schema) => {
-    const document = OpenApi.fromApi(HttpApi.make("Api").add(Http.group(definitionOf(schema), { path: "/w" })))
-    const text = JSON.stringify(document)
-    expect(text).toMatch(/"cents":\{"type":"integer"|"name":\{"type":"string"\},"children"|"children":\{"type":"array"/)
-    for (const [, path] of text.matchAll(/"\$ref":"([^"]*)"/g))
-      expect(Object.keys(document.components.schemas)).toContain(path!.replace("#/components/schemas/", ""))
-  })
+  it.each([...carts, ...trees])(
+    "the OpenAPI document describes %s schemas without dangling references",
+    (_, schema) => {
+      const document = OpenApi.fromApi(HttpApi.make("Api").add(Http.group(definitionOf(schema), { path: "/w" })))
+      const text = JSON.stringify(document)
+      expect(text).toMatch(
+        /"cents":\{"type":"integer"|"name":\{"type":"string"\},"children"|"children":\{"type":"array"/
+      )
+      for (const [, path] of text.matchAll(/"\$ref":"([^"]*)"/g))
+        expect(Object.keys(document.components.schemas)).toContain(path!.replace("#/components/schemas/", ""))
+    }
+  )
 })
 
-describe("a form", () => {
+describe("dashboard forms", () => {
   const formOf = (schema: StandardSchema, value: unknown) => {
     const given = { name: "A", payload: definitionOf(schema).payload("A") }
     const present = toCurrentPayload(given, value)
@@ -88,35 +99,41 @@ describe("a form", () => {
     return { form, read: () => parsePayloadForm(given, form, present) }
   }
 
-  it.each(carts)("has a field for each property of %s, with its problem", (_, schema) => {
-    const { form, read } = formOf(schema, cart)
-    expect(Object.fromEntries(form)).toEqual({
-      "payload.to": cart.to,
-      "payload.cents": "5",
-      "payload.at": at.toISOString()
-    })
-    expect(read()).toEqual(Result.succeed(cart))
-    form.set("payload.cents", "0")
-    expect([...Result.getOrThrow(Result.flip(read())).issues.keys()]).toEqual(["cents"])
-  })
+  it.each(carts)(
+    "a form for %s schemas has one field per property, and reports an error at the invalid field",
+    (_, schema) => {
+      const { form, read } = formOf(schema, cart)
+      expect(Object.fromEntries(form)).toEqual({
+        "payload.to": cart.to,
+        "payload.cents": "5",
+        "payload.at": at.toISOString()
+      })
+      expect(read()).toEqual(Result.succeed(cart))
+      form.set("payload.cents", "0")
+      expect([...Result.getOrThrow(Result.flip(read())).issues.keys()]).toEqual(["cents"])
+    }
+  )
 
-  it.each(trees)("has fields for %s", (_, schema) => {
-    const tree = { name: "a", children: [{ name: "b", children: [] }] }
-    const { form, read } = formOf(schema, tree)
-    expect([form.get("payload.name"), read()]).toEqual(["a", Result.succeed(tree)])
-  })
+  it.each(trees)(
+    "a form for %s schemas has fields and returns the original value when submitted unchanged",
+    (_, schema) => {
+      const tree = { name: "a", children: [{ name: "b", children: [] }] }
+      const { form, read } = formOf(schema, tree)
+      expect([form.get("payload.name"), read()]).toEqual(["a", Result.succeed(tree)])
+    }
+  )
 
-  it("keeps properties that have no field", () => {
+  it("submitting a form keeps the properties of a loose object that have no form field", () => {
     expect(formOf(z.looseObject({ a: z.string() }), { a: "a", b: 1 }).read()).toEqual(Result.succeed({ a: "a", b: 1 }))
   })
 
-  it("takes JSON without a JSON Schema", () => {
+  it("a schema without a JSON Schema gets a single form field that accepts JSON", () => {
     const { form, read } = formOf(v.object({ a: v.number() }), { a: 1 })
     expect([[...form.keys()], read()]).toEqual([["payload"], Result.succeed({ a: 1 })])
   })
 })
 
-describe("a published definition", () => {
+describe("published definitions", () => {
   const compared = (before: StandardSchema, now: StandardSchema) =>
     Effect.gen(function* () {
       const text = writeDefinitions([toPublished(definitionOf(before).graph, undefined)], true)
@@ -127,26 +144,28 @@ describe("a published definition", () => {
   const bare = ["Valibot without a JSON Schema", v.object({ a: v.string() })] as const
   const flags = ["a pattern with flags", z.string().regex(/^a+$/i)] as const
 
-  it.live.each([...carts, ...trees, bare, flags])("fits itself: %s", ([, schema]) =>
-    Effect.map(compared(schema, schema), (found) => expect(found).toMatchObject({ problems: [], unchecked: [] }))
+  it.live.each([...carts, ...trees, bare, flags])(
+    "an unchanged schema is compatible with its own published definition: %s",
+    ([, schema]) =>
+      Effect.map(compared(schema, schema), (found) => expect(found).toMatchObject({ problems: [], unchecked: [] }))
   )
 
   it.live.each<readonly [string, StandardSchema, StandardSchema]>([
-    ["a new property", z.object({ a: z.email() }), z.object({ a: z.email(), b: z.int() })],
-    ["a new refinement", z.object({ a: z.number() }), z.object({ a: z.number().refine((n) => n > 0) })],
+    ["a required property", z.object({ a: z.email() }), z.object({ a: z.email(), b: z.int() })],
+    ["a refinement", z.object({ a: z.number() }), z.object({ a: z.number().refine((n) => n > 0) })],
     [
-      "a refinement beside a format",
+      "a refinement on top of a string format",
       z.object({ a: z.email() }),
       z.object({ a: z.email().refine((a) => a.length > 99) })
     ],
-    ["a new limit", type({ a: "number" }), type({ a: "number > 0" })]
-  ])("does not fit %s", ([, before, now]) =>
+    ["a lower bound", type({ a: "number" }), type({ a: "number > 0" })]
+  ])("the deploy check reports an incompatibility if a schema gains %s", ([, before, now]) =>
     Effect.map(compared(before, now), ({ problems }) =>
       expect(problems).toMatchObject([{ kind: "input" }, { kind: "state" }])
     )
   )
 
-  it.live("warns of a property that is dropped, and of a schema that it cannot see", () =>
+  it.live("the deploy check warns about a removed property, and about a schema that it cannot inspect", () =>
     Effect.gen(function* () {
       const { warnings } = yield* compared(z.object({ a: z.string(), b: z.string() }), z.object({ a: z.string() }))
       expect(warnings[0]?.problem).toContain("'b' no longer exists")
@@ -155,22 +174,25 @@ describe("a published definition", () => {
   )
 })
 
-describe("scenarios", () => {
+describe("inputs generated by `scenarios`", () => {
   const inputsOf = (schema: StandardSchema) =>
     fc
       .sample(scenarios(definitionOf(schema).implement({ A: ({ to }) => to.B() })), { numRuns: 20, seed: 1 })
       .map(({ input }) => input)
 
-  it.each(carts)("have output of %s", (_, schema) => {
-    for (const input of inputsOf(schema))
-      expect(input).toEqual({ to: expect.stringContaining("@"), cents: expect.any(Number), at: expect.any(Date) })
-  })
+  it.each(carts)(
+    "inputs generated from %s schemas are decoded values, with real dates and email addresses",
+    (_, schema) => {
+      for (const input of inputsOf(schema))
+        expect(input).toEqual({ to: expect.stringContaining("@"), cents: expect.any(Number), at: expect.any(Date) })
+    }
+  )
 
-  it.each(trees)("have %s with children", (_, schema) => {
+  it.each(trees)("inputs generated from %s schemas include nested children", (_, schema) => {
     expect(JSON.stringify(inputsOf(schema))).toContain('"children":[{')
   })
 
-  it("say what Valibot needs", () => {
+  it("a plain Valibot schema throws an error that suggests `toStandardJsonSchema`", () => {
     expect(() => inputsOf(v.string())).toThrow("wrap it in `toStandardJsonSchema`")
   })
 })

@@ -1,4 +1,7 @@
-/** Signals that cannot be read, as operators meet them: over HTTP, on the page, and with the definitions that a journal has stored. */
+/**
+ * Tests how operators see signals whose payloads cannot be decoded: over HTTP, in the dashboard, and through the
+ * definitions stored in a journal.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Result, Schema } from "effect"
 import { HttpClient } from "effect/http"
@@ -22,42 +25,45 @@ import { send, served } from "./http/shop.ts"
 const { Invoice, client, worker, workflow } = invoices(10)
 const card = { number: "4242 4242", until: "31.12.2026" }
 
-it.live("HTTP rejects such a signal, and HTTP, the page and the command show those that are set aside", () => {
-  class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { path: "/invoices" })) {}
-  const journal = make()
-  const routes = Layer.merge(
-    Layer.provide(HttpApiBuilder.layer(Api), Http.layer(Api, Invoice)),
-    Page.layer({ workflows: [workflow] })
-  )
-  const runs = worker(journal)
-  return Effect.gen(function* () {
-    expect((yield* send("POST", "/invoices/i/signals/Card", card)).status).toBe(400)
-    yield* until(Durable.get(Invoice, "i"), ({ setAside }) => setAside?.length === 2)
-    expect((yield* send("GET", "/invoices/i")).body).toMatchObject({
-      setAside: [
-        { signal: "Pay", payload: "<b>ten", reason: "Expected number", at: expect.any(String) },
-        { signal: "Card", payload: "<redacted>", reason: "its payload does not match its schema" }
-      ]
-    })
-    const page = yield* Effect.flatMap(HttpClient.get("/runs/Invoice/i"), ({ text }) => text)
-    expect(page).toMatch(/Signals set aside.*Pay.*ten.*Expected number.*Card/s)
-    expect(page).not.toMatch(/4242 4242|<b>ten/)
-    const stored = (yield* loadStoredGraph(journal, "Invoice", 1))!
-    const shown = yield* readUnconsumedSignals(journal, stored, (yield* journal.find("Invoice", "i"))!)
-    expect(formatUnconsumedSignals(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
-      'signal Pay set aside  "<b>ten"  Expected number',
-      "signal Card set aside  <redacted>  its payload does not match its schema"
-    ])
-  }).pipe(Effect.provide(Layer.provideMerge(served(Layer.provide(routes, runs)), runs)), (test) =>
-    Effect.provide(Durable.start(Invoice, [], { id: "i" }), client(journal)).pipe(
-      Effect.andThen(sendJson(journal, "Pay", "<b>ten")),
-      Effect.andThen(sendJson(journal, "Card", card)),
-      Effect.andThen(test)
+it.live(
+  "HTTP rejects a signal with an invalid payload, and HTTP, the dashboard and the CLI show stored signals that could not be decoded",
+  () => {
+    class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { path: "/invoices" })) {}
+    const journal = make()
+    const routes = Layer.merge(
+      Layer.provide(HttpApiBuilder.layer(Api), Http.layer(Api, Invoice)),
+      Page.layer({ workflows: [workflow] })
     )
-  )
-})
+    const runs = worker(journal)
+    return Effect.gen(function* () {
+      expect((yield* send("POST", "/invoices/i/signals/Card", card)).status).toBe(400)
+      yield* until(Durable.get(Invoice, "i"), ({ setAside }) => setAside?.length === 2)
+      expect((yield* send("GET", "/invoices/i")).body).toMatchObject({
+        setAside: [
+          { signal: "Pay", payload: "<b>ten", reason: "Expected number", at: expect.any(String) },
+          { signal: "Card", payload: "<redacted>", reason: "its payload does not match its schema" }
+        ]
+      })
+      const page = yield* Effect.flatMap(HttpClient.get("/runs/Invoice/i"), ({ text }) => text)
+      expect(page).toMatch(/Signals set aside.*Pay.*ten.*Expected number.*Card/s)
+      expect(page).not.toMatch(/4242 4242|<b>ten/)
+      const stored = (yield* loadStoredGraph(journal, "Invoice", 1))!
+      const shown = yield* readUnconsumedSignals(journal, stored, (yield* journal.find("Invoice", "i"))!)
+      expect(formatUnconsumedSignals(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
+        'signal Pay set aside  "<b>ten"  Expected number',
+        "signal Card set aside  <redacted>  its payload does not match its schema"
+      ])
+    }).pipe(Effect.provide(Layer.provideMerge(served(Layer.provide(routes, runs)), runs)), (test) =>
+      Effect.provide(Durable.start(Invoice, [], { id: "i" }), client(journal)).pipe(
+        Effect.andThen(sendJson(journal, "Pay", "<b>ten")),
+        Effect.andThen(sendJson(journal, "Card", card)),
+        Effect.andThen(test)
+      )
+    )
+  }
+)
 
-/** Returns a signal as the command knows it. */
+/** Returns a signal's declaration as the CLI rebuilds it from the journal. */
 const storedSignal = (payload: Schema.Codec<unknown, unknown>) =>
   Effect.gen(function* () {
     const { graph } = Workflow.define("Any").signal("Go", payload).state("Open", Schema.Void, ["Open"]).start("Open")
@@ -95,29 +101,33 @@ it.effect.each<readonly [string, Schema.Codec<unknown, unknown>, unknown, unknow
   ["a record", Schema.Record(Schema.String, Schema.Date), at(day), at(typo)],
   ["an Option", Schema.Option(Schema.Date), { _tag: "None" }, { _tag: "Some", value: typo }],
   ["a union", Either, { _tag: "Text", until: typo }, { _tag: "Day", until: typo }]
-])("the stored description of %s rejects what the definition does, and changes no payload", ([, schema, good, bad]) =>
-  Effect.gen(function* () {
-    const codec = textCodec((yield* storedSignal(schema)).payload)
-    for (const { decode } of [codec, textCodec(schema)]) {
-      expect(() => decode(JSON.stringify(good))).not.toThrow()
-      expect(() => decode(JSON.stringify(bad))).toThrow(/Expected a/)
-    }
-    expect(JSON.parse(codec.encode(codec.decode(JSON.stringify(good))))).toEqual(good)
-  })
+])(
+  "a signal schema rebuilt from the journal rejects the same invalid value as the original, and leaves valid values unchanged: %s",
+  ([, schema, good, bad]) =>
+    Effect.gen(function* () {
+      const codec = textCodec((yield* storedSignal(schema)).payload)
+      for (const { decode } of [codec, textCodec(schema)]) {
+        expect(() => decode(JSON.stringify(good))).not.toThrow()
+        expect(() => decode(JSON.stringify(bad))).toThrow(/Expected a/)
+      }
+      expect(JSON.parse(codec.encode(codec.decode(JSON.stringify(good))))).toEqual(good)
+    })
 )
 
 it.effect.each<readonly [string, Schema.Codec<unknown, unknown>]>([
-  ["a date or a text", Schema.Union([Schema.Date, Schema.String])],
+  ["a date or a string", Schema.Union([Schema.Date, Schema.String])],
   ["any number", Schema.NumberFromString],
   ["a date with a default", Schema.Date.pipe(Schema.catchDecoding(() => Effect.succeedSome(new Date(0))))]
-])("the stored description of %s accepts any text, as the definition does", ([, schema]) =>
-  Effect.map(storedSignal(schema), ({ payload }) => {
-    expect(() => textCodec(schema).decode(JSON.stringify(typo))).not.toThrow()
-    expect(textCodec(payload).decode(JSON.stringify(typo))).toBe(typo)
-  })
+])(
+  "a signal schema rebuilt from the journal accepts a malformed date string if the original schema does: %s",
+  ([, schema]) =>
+    Effect.map(storedSignal(schema), ({ payload }) => {
+      expect(() => textCodec(schema).decode(JSON.stringify(typo))).not.toThrow()
+      expect(textCodec(payload).decode(JSON.stringify(typo))).toBe(typo)
+    })
 )
 
-it.effect("a page without the definition names the field of a wrong date", () =>
+it.effect("a dashboard form built from the journal's stored schema names the field that holds an invalid date", () =>
   Effect.map(storedSignal(Schema.Struct({ until: Schema.Date })), (signal) => {
     const read = parsePayloadForm(signal, new URLSearchParams({ "payload.until": typo }))
     expect(Result.isFailure(read) && [...read.failure.issues]).toEqual([["until", "Expected a valid Date"]])

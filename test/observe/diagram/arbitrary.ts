@@ -1,13 +1,13 @@
-/** Graphs whose places have the names that a language of pictures, or JavaScript itself, has a use for. */
+/** Generates graphs whose state and exit names have a special meaning in Mermaid, Graphviz or JavaScript. */
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import type { Drawable } from "sluice/types"
 import { character } from "../../support/character.ts"
 
-/** What every object has without having been given it. */
+/** The property names that every object inherits. */
 export const inherited = Object.getOwnPropertyNames(Object.prototype)
 
-/** The words of Mermaid and of Graphviz, and those that the pictures use themselves. */
+/** Keywords of Mermaid and Graphviz, and names that Sluice's diagrams use internally. */
 export const words = [
   ..."end state graph subgraph flowchart direction style linkStyle default class classDef click href call".split(" "),
   ..."interpolate TB TD BT LR RL v x o _self _blank _parent _top swimlane accTitle accDescr".split(" "),
@@ -21,7 +21,7 @@ const texts = [
   ...["\u00fcber", "状態", "😀", "\u202eabc", "", " ", "a\nb", "\u0000", "\u001b[31m", "\uffff", "A:B", "A:n"]
 ]
 
-/** Names that are words of something, and what could be mistaken for syntax. */
+/** Names that are keywords, or that could be mistaken for syntax. */
 export const awkward: ReadonlyArray<string> = [...inherited, ...words, ...texts]
 
 const name = fc.oneof(
@@ -30,7 +30,7 @@ const name = fc.oneof(
   fc.string({ unit: character })
 )
 
-/** The graph of a definition, also of one that is not sound: an exit is what has no targets. */
+/** Builds a definition's graph, which need not be valid. A name without targets becomes an exit. */
 export const graphOf = (
   title: string,
   names: ReadonlyArray<string>,

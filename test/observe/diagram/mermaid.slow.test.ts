@@ -1,7 +1,7 @@
 // @vitest-environment jsdom
 /**
- * Flowcharts as Mermaid itself draws them. What parses may still not be drawn: its layout looks nodes up in objects that
- * have more keys than they were given.
+ * Renders the generated flowcharts with Mermaid itself. Parsing alone is not enough, because Mermaid's layout looks
+ * nodes up in plain objects, where names such as `constructor` collide with inherited properties.
  */
 import * as fc from "fast-check"
 import mermaid from "mermaid"
@@ -17,18 +17,19 @@ import { awkward, drawable, graphOf, inherited } from "./arbitrary.ts"
 import { diamond, everything, Inner, middle, outer } from "./graphs.ts"
 
 beforeAll(() => {
-  // There is no layout here, so that no text has a size.
+  // jsdom has no layout engine, so text sizes must be stubbed.
   Object.assign(SVGElement.prototype, {
     getBBox: () => ({ x: 0, y: 0, width: 80, height: 20 }),
     getComputedTextLength: () => 80
   })
-  // Where an edge meets no border for that reason, Mermaid encodes the whole node in place of a point, its text included.
+  // Because of the stubbed sizes, an edge may miss its node's border. Mermaid then encodes the whole node instead of a
+  // point, and its text may be outside the range of `btoa`.
   vi.stubGlobal("btoa", (text: string) => Buffer.from(text).toString("base64"))
   mermaid.initialize({ startOnLoad: false })
 })
 afterAll(() => vi.unstubAllGlobals())
 
-/** What a page shows of a flowchart; fails when Mermaid does not draw it. */
+/** Renders a flowchart and returns its visible contents. Rejects if Mermaid cannot draw it. */
 const render = async (source: string) => {
   const { svg } = await mermaid.render("picture", source)
   const page = document.createElement("div")
@@ -42,7 +43,7 @@ const render = async (source: string) => {
   }
 }
 
-/** A text as a page shows it. */
+/** Normalizes whitespace and control characters as a browser displays them. */
 const collapsed = (text: string): string =>
   text
     .replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, " ")
@@ -51,11 +52,11 @@ const collapsed = (text: string): string =>
 
 const namesOf = ({ graph }: Drawable): ReadonlyArray<string> => graph.places.map(({ name }) => collapsed(name))
 
-/** All edges: also those that lead to an entry, and to the fallback. */
+/** Counts all edges, including those that lead to an entry or to a fallback. */
 const edgesOf = ({ graph: { entries, fallback, places } }: Drawable): number =>
   places.reduce((sum, { targets }) => sum + new Set(targets).size, entries.length + new Set(fallback).size)
 
-/** The nodes that stand for no place: the marks of the entries, and "any state". */
+/** The labels of nodes that are neither states nor exits: the entry markers, and "any state". */
 const marksOf = ({ graph: { entries, fallback } }: Drawable): ReadonlyArray<string> => [
   ...entries.map(() => ""),
   ...(fallback.length === 0 ? [] : ["any state"])
@@ -71,14 +72,14 @@ const expectDrawn = async (drawable: Drawable) => {
 /** A chain through all names. */
 const chainOf = (names: ReadonlyArray<string>) => graphOf("Chain", names, (index) => names.slice(index + 1, index + 2))
 
-describe("Mermaid draws", () => {
-  it("states and exits of any name", () => {
+describe("rendering with Mermaid", () => {
+  it("states and exits are rendered even if their names are keywords or look like syntax", () => {
     // Every other one is an exit, and each state leads to the next exit and the next state.
     const targetsOf = (index: number) => (index % 2 === 0 ? awkward.slice(index + 1, index + 3) : [])
     return expectDrawn(graphOf("Names", awkward, targetsOf))
   })
 
-  it("workflows of any name, within those that call them", async () => {
+  it("child workflows named after keywords or `Object.prototype` properties are rendered as groups inside their parent", async () => {
     const places = [...inherited, "end", "subgraph", "default"].map((name) => ({
       ...chainOf([`call ${name}`]).graph.places[0]!,
       work: { kind: "call" as const, callee: name, policies: [] }
@@ -88,7 +89,7 @@ describe("Mermaid draws", () => {
     expect(groups.toSorted()).toEqual(places.map(({ work }) => work.callee).toSorted())
   })
 
-  it("a run in states of any name", async () => {
+  it("a run is rendered over states that are named after `Object.prototype` properties", async () => {
     const drawable = chainOf([...inherited, "Last"])
     const run = new Script("Chain", "r-1").start(inherited[0]!)
     for (const name of inherited.slice(1)) run.to(name)
@@ -99,11 +100,11 @@ describe("Mermaid draws", () => {
 
   it.each([
     ["a definition", diamond, []],
-    ["all there is", everything, []],
-    ["the ad exchange", adExchange, []],
-    ["calls", trip, [Flight, Hotel]],
-    ["calls within calls", outer, [middle, Inner]]
-  ])("%s", async (_, drawable, callees) => {
+    ["a workflow with every feature", everything, []],
+    ["the ad exchange example", adExchange, []],
+    ["a workflow with child workflows", trip, [Flight, Hotel]],
+    ["a workflow with nested child workflows", outer, [middle, Inner]]
+  ])("every state and exit is rendered in the diagram of %s", async (_, drawable, callees) => {
     const { groups, nodes } = await render(Diagram.mermaid(drawable, { callees, direction: "right" }))
     for (const { name } of drawable.graph.places) {
       expect(nodes.filter((text) => text.startsWith(name)).length).toBeGreaterThanOrEqual(1)
@@ -111,19 +112,19 @@ describe("Mermaid draws", () => {
     expect(groups.length).toBeGreaterThanOrEqual(callees.length)
   })
 
-  it("whatever the places are called and however they are connected", () =>
+  it("random graphs with random names are rendered with all their nodes and edges", () =>
     fc.assert(fc.asyncProperty(drawable, expectDrawn), { numRuns: 5 }))
 })
 
-describe("a flowchart that Mermaid refuses", () => {
+describe("flowcharts that exceed Mermaid's limits", () => {
   const states = (count: number) => Array.from({ length: count }, (_, index) => `S${index}`)
-  /** A chain that begins with a mark has as many edges as places. */
+  /** A chain has as many edges as nodes, counting the edge from its start marker. */
   const edges = (count: number) => Diagram.mermaid(chainOf(states(count)))
   const notes = (source: string) => source.match(/^%%.*$/gm)
 
-  it("says so when it has more edges than a page takes", async () => {
+  it("a flowchart with more than 500 edges contains a comment that explains Mermaid's `maxEdges` limit", async () => {
     const more = edges(501)
-    // It has taken 500 of them.
+    // Mermaid's message counts only the 500 edges that it accepted.
     await expect(mermaid.parse(more)).rejects.toThrow("Edge limit exceeded. 500 edges found, but the limit is 500")
     expect(notes(edges(500))).toBeNull()
     expect(notes(more)).toEqual([
@@ -131,7 +132,7 @@ describe("a flowchart that Mermaid refuses", () => {
     ])
   })
 
-  it("says so when it is longer than a page takes", async () => {
+  it("a flowchart longer than 50,000 characters contains a comment that explains Mermaid's `maxTextSize` limit", async () => {
     const long = Diagram.mermaid(chainOf(["First", "x".repeat(50_000)]))
     expect((await render(long)).nodes).toEqual(["Maximum text size in diagram exceeded"])
     expect(notes(long)).toEqual([
@@ -141,7 +142,7 @@ describe("a flowchart that Mermaid refuses", () => {
     ])
   })
 
-  it("is taken by a page that allows it, what it says of itself included", async () => {
+  it("Mermaid parses an oversized flowchart, including its warning comment, once `maxEdges` is raised", async () => {
     mermaid.initialize({ startOnLoad: false, maxEdges: 501 })
     await expect(mermaid.parse(edges(501))).resolves.toMatchObject({ diagramType: "flowchart-v2" })
     mermaid.initialize({ startOnLoad: false })

@@ -1,4 +1,4 @@
-/** Without the package that draws it, there is no SVG, but a failure that says so. */
+/** Tests diagrams when the optional Graphviz package is not installed. */
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import * as Diagram from "sluice/diagram"
@@ -9,7 +9,7 @@ vi.mock("@hpcc-js/wasm-graphviz", () => {
   throw new Error("not installed")
 })
 
-it.effect("a missing package is a failure that names it", () =>
+it.effect("`Diagram.svg` fails with `GraphvizUnavailable`, naming the package to install, if Graphviz is missing", () =>
   Effect.gen(function* () {
     const error = yield* Effect.flip(Diagram.svg(chain))
     expect(error._tag).toBe("GraphvizUnavailable")
@@ -21,7 +21,7 @@ it.effect("a missing package is a failure that names it", () =>
   })
 )
 
-it("the texts need no package", () => {
+it("`Diagram.mermaid` and `Diagram.dot` work without the Graphviz package", () => {
   expect(Diagram.mermaid(chain)).toContain("Pick --> Pack")
   expect(Diagram.dot(chain)).toContain('"Pick" -> "Pack"')
 })

@@ -1,4 +1,4 @@
-/** Pictures of workflows with a run drawn over them. */
+/** Tests workflow diagrams with a run drawn over them. */
 import { it as effectIt } from "@effect/vitest"
 import { Cause, Effect, Exit, Schema } from "effect"
 import * as fc from "fast-check"
@@ -16,7 +16,7 @@ import { decodeId, readMermaid, readSvg } from "./read.ts"
 
 const down = { _tag: "Down" }
 
-/** A workflow in which one state has an edge of its own to where any may fall back. */
+/** A workflow in which `Ask` has its own edge to the fallback exit, whereas `Tell` does not. */
 class Guarded extends Workflow.define("Guarded")
   .fallback(["GivenUp"])
   .state("Ask", Schema.Void, ["Tell", "GivenUp"])
@@ -25,7 +25,7 @@ class Guarded extends Workflow.define("Guarded")
   .exit("GivenUp", Schema.Void)
   .start("Ask", "Tell") {}
 
-/** What a picture says of a run: the lines of its nodes, what the run has to do with them, and the way it took. */
+/** Returns what a run adds to a diagram: extra lines and a status for each node, and the edges that the run took. */
 const overlay = (drawable: Drawable, run: ReadonlyArray<RunEvent>, callees: ReadonlyArray<Drawable> = []) => {
   const source = Diagram.mermaid(drawable, { run, callees })
   const before = readMermaid(Diagram.mermaid(drawable, { callees }))
@@ -44,8 +44,8 @@ const overlay = (drawable: Drawable, run: ReadonlyArray<RunEvent>, callees: Read
   }
 }
 
-describe("a run", () => {
-  it("stands out from what it has not touched, in Mermaid", () => {
+describe("a run drawn over a diagram", () => {
+  it("Mermaid output highlights the states and edges that the run used, and fades the others", () => {
     const run = new Script("Diamond", "r-1").start("Choose").at(2).to("Left").at(10).to("Meet").at(12).exit("Done")
     expect(Diagram.mermaid(diamond, { run: run.events })).toMatchInlineSnapshot(`
       "---
@@ -76,7 +76,7 @@ describe("a run", () => {
     `)
   })
 
-  it("stands out from what it has not touched, in DOT", () => {
+  it("DOT output highlights the states and edges that the run used, and fades the others", () => {
     const run = new Script("Diamond", "r-1").start("Choose").at(2).to("Left").at(10).to("Meet").at(12).exit("Done")
     expect(Diagram.dot(diamond, { run: run.events })).toMatchInlineSnapshot(`
       "digraph "Diamond, 12 ms" {
@@ -101,7 +101,7 @@ describe("a run", () => {
     `)
   })
 
-  it("says how often and how long it was in each state", () => {
+  it("each state shows how many times the run entered it and how long the run spent there", () => {
     const run = new Script("Everything", "r-1")
       .start("Choose")
       .at(1)
@@ -123,7 +123,7 @@ describe("a run", () => {
     ])
   })
 
-  it("lasts until now if it has not ended", () => {
+  it("the `now` option extends the durations of an unfinished run, but not of a finished one", () => {
     const run = new Script("Everything", "r-1").start("Approve").wait("signal", { signals: ["Yes"] })
     const now = 2 * 3_600_000
     expect(Diagram.mermaid(everything, { run: run.events, now })).toContain("2 h waiting")
@@ -131,7 +131,7 @@ describe("a run", () => {
     expect(Diagram.mermaid(everything, { run: events, now })).toContain('"Everything, 5 ms"')
   })
 
-  it("says where it is, and for what it waits", () => {
+  it("a waiting run's current state is highlighted and lists the signals that the run waits for", () => {
     const run = new Script("Everything", "r-1").start("Approve").wait("signal", { signals: ["Yes", "No"] })
     const { added, statusOf, taken, with: all } = overlay(everything, run.events)
     expect(statusOf("Approve")).toBe("current")
@@ -143,7 +143,7 @@ describe("a run", () => {
     ])
   })
 
-  it("says how long it waited, and that it had to wait for a transition", () => {
+  it("a state shows its waiting time, including the wait for a delayed transition", () => {
     const run = new Script("Everything", "r-1").start("Rest").wait("time", { until: 30 }).at(30).to("Until").at(40)
     run.choose("Book").wait("transition", { until: 60 })
     expect(overlay(everything, run.events).added("Rest")).toEqual(["30 ms waiting"])
@@ -153,7 +153,7 @@ describe("a run", () => {
     expect(taken).toEqual(["Rest Until", "Until Book"])
   })
 
-  it("says where it failed, what it tried again, and what was caught", () => {
+  it("states show their retries and caught errors, and the state in which the run failed is marked", () => {
     const run = new Script("Everything", "r-1").start("Choose").at(5).fail(down).retry(5, down).at(20).fail(down)
     run.to("Approve").at(30).fail("no")
     const { added, statusOf, title } = overlay(everything, run.finish(Exit.fail({ _tag: "Refusal" })).events)
@@ -164,7 +164,7 @@ describe("a run", () => {
     expect(added("Approve")).toEqual(["took 10 ms", "failed: Refusal"])
   })
 
-  it("names the branches that failed, were interrupted, and were undone", () => {
+  it("a state names its branches and items that failed, were interrupted or were undone", () => {
     const run = new Script("Everything", "r-1").start("Gather").branch("user", "geo", "device", "inventory")
     run.at(10).failBranch("user", down).failBranch("device", down).stopBranch("inventory").succeed("geo")
     run.undo("Gather", { branch: "geo" }, 5).choose("Each").enter("Each").branch(0, 1, 2, 3, 4, 5, 6, 7, 8, 9)
@@ -179,7 +179,7 @@ describe("a run", () => {
     ])
   })
 
-  it("marks the steps that were undone, and the one that is being", () => {
+  it("states are marked as undone, not undone or being undone during a rollback", () => {
     const run = new Script("Everything", "r-1").start("Book").at(10).to("Gather").at(20).to("Each").at(30).fail(down)
     run.undo("Gather", { target: "Each" }, 5, down)
     const started = run.undo("Book", { target: "Gather" }, 5).events
@@ -188,7 +188,7 @@ describe("a run", () => {
     expect(overlay(everything, started.slice(0, -1)).added("Book")).toEqual(["took 10 ms", "↺ is being undone"])
   })
 
-  it("says where it was interrupted", () => {
+  it("the state in which the run was interrupted is marked as interrupted", () => {
     const run = new Script("Diamond", "r-1")
       .start("Choose")
       .at(10)
@@ -200,7 +200,7 @@ describe("a run", () => {
     expect(added("Choose")).toEqual(["took 10 ms", "interrupted"])
   })
 
-  it("that failed at an exit, as not everything could be undone, failed there", () => {
+  it("an exit is marked as failed if the rollback that it started has failed", () => {
     const run = new Script("Everything", "r-1").start("Approve").at(5).choose("Refused")
     const failed = run.events.concat(
       new Script("Everything", "r-1", 9)
@@ -212,23 +212,23 @@ describe("a run", () => {
     expect(added("Refused")).toEqual(["failed: CompensationFailed"])
   })
 
-  it("lights up the fallback when a state went there that has no such edge of its own", () => {
+  it("the fallback edge is highlighted if the run took it from a state with no direct edge to the fallback", () => {
     const run = new Script("Everything", "r-1").start("Choose").at(10).fail(down).to("Apologise").at(12).exit("Failed")
     const { statusOf, taken } = overlay(everything, run.events)
     expect(taken).toEqual(["to_Choose Choose", "Apologise Failed", "any Apologise"])
-    // It stays as it is.
+    // The "any state" node itself is neither highlighted nor faded.
     expect(statusOf("any")).toBeUndefined()
     expect(statusOf("to_Approve")).toBe("missed")
   })
 
-  it("does not, when the state has one", () => {
+  it("a state's own edge to the fallback exit is highlighted instead of the shared fallback edge", () => {
     const runTo = (state: "Ask" | "Tell") =>
       new Script("Guarded", "r-1").start(state).at(10).fail(down).exit("GivenUp").events
     expect(overlay(Guarded, runTo("Ask")).taken).toEqual(["to_Ask Ask", "Ask GivenUp"])
     expect(overlay(Guarded, runTo("Tell")).taken).toEqual(["to_Tell Tell", "any GivenUp"])
   })
 
-  it("of which the beginning is missing is drawn from where it is known", () => {
+  it("a run whose first events are missing is drawn from its earliest known state", () => {
     const run = new Script("Diamond", "r-1").start("Choose").at(2).to("Left").at(10).to("Meet").at(12).exit("Done")
     const { taken, with: all } = overlay(diamond, run.events.slice(3))
     expect(taken).toEqual(["Choose Left", "Left Meet", "Meet Done"])
@@ -236,8 +236,8 @@ describe("a run", () => {
   })
 })
 
-describe("several runs", () => {
-  it("of one workflow count together", () => {
+describe("several runs drawn over a diagram", () => {
+  it("counts and durations are summed over all runs of the same workflow", () => {
     const runs = [0, 1, 2].flatMap((n) => {
       const run = new Script("Diamond", `r-${n}`)
         .start("Choose")
@@ -254,7 +254,7 @@ describe("several runs", () => {
     expect(statusOf("Left")).toBe("current")
   })
 
-  it("of others are not in the picture", () => {
+  it("runs of other workflows are ignored", () => {
     const run = new Script("Other", "r-1").start("Choose").at(10).to("Left").at(20).exit("Done")
     for (const events of [run.events, []]) {
       const { taken, title, with: all } = overlay(diamond, events)
@@ -264,7 +264,7 @@ describe("several runs", () => {
     }
   })
 
-  it("that a run calls are drawn where they were called", () => {
+  it("a child run is drawn under the parent state that called it", () => {
     const caller = (state: string) => ({ workflow: "Outer", runId: "o-1", state })
     const run = new Script("Outer", "o-1").start("Call").at(30).to("Again")
     const first = new Script("Middle", "o-1/Call").start("Call", caller("Call")).at(20).exit("Done")
@@ -281,12 +281,12 @@ describe("several runs", () => {
       ...["to_Call Call", "Call Again", "Call Call_Call", "Again Again_Call", "Call_Call Call_Done"],
       ...["Call_Call Call_Call_Work", "Call_Call_any Call_Call_Failed"]
     ])
-    // A picture of a callee takes its runs out of the same events.
+    // The child's own diagram finds its runs in the same list of events.
     expect(overlay(middle, events).added("Call")).toEqual(["2 visits, > 20 ms", "now"])
     expect(Diagram.mermaid(outer, { run: events, callees: [middle] })).toContain('["Middle, 20 ms"]')
   })
 
-  it("that a run of the same workflow calls are not mixed with it", () => {
+  it("the steps of a recursive child run are not counted as steps of its parent", () => {
     const run = new Script("Countdown", "c-1").start("Check").at(10).to("Again").at(40).exit("Done")
     const again = new Script("Countdown", "c-1/Again", 10)
     again.start("Check", { workflow: "Countdown", runId: "c-1", state: "Again" }).at(40).exit("Done")
@@ -296,8 +296,8 @@ describe("several runs", () => {
   })
 })
 
-describe("as SVG", () => {
-  effectIt.effect("a run and those it calls are drawn", () =>
+describe("runs drawn over an SVG diagram", () => {
+  effectIt.effect("the SVG shows the durations of a run and of its child runs", () =>
     Effect.gen(function* () {
       const run = new Script("Trip", "t-1").start("BookFlight").at(50).to("BookHotel")
       const flight = new Script("Flight", "t-1/BookFlight")
@@ -318,10 +318,10 @@ describe("as SVG", () => {
     })
   )
 
-  effectIt.effect("the way of a run arrives wherever it leads", () =>
+  effectIt.effect("a highlighted edge ends in an arrowhead at its target, anywhere in a sixty-state workflow", () =>
     Effect.gen(function* () {
       const all = sixty().graph.places.flatMap(({ name, targets }) => targets.map((target) => ({ name, target })))
-      // Each picture takes a while: one way of three is drawn.
+      // Rendering is slow, so only every third edge is tested.
       const ways = all.filter((_, index) => index % 3 === 0)
       for (const [index, { name, target }] of ways.entries()) {
         const run = new Script("Sixty", "s-1").start(name).at(5).choose(target).events
@@ -335,9 +335,9 @@ describe("as SVG", () => {
   )
 
   it.each([
-    ["runs as an engine tells them", runs],
-    ["events in any order", anything]
-  ] as const)("%s leave every node and edge in the picture", async (_, arbitrary) => {
+    ["realistic runs", runs],
+    ["shuffled events", anything]
+  ] as const)("every node and edge stays in the diagram when %s are drawn over it", async (_, arbitrary) => {
     const workflow = (name: string) => ({ graph: { ...everything.graph, name } })
     const plain = readMermaid(Diagram.mermaid(workflow("Trip"), { callees: [workflow("Flight")] }))
     const places = everything.graph.places.map(({ name }) => name)

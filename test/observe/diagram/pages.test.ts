@@ -1,4 +1,4 @@
-/** Pictures in pages are those that the code draws. */
+/** The diagrams in the documentation must match what the code generates. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { Data, Effect, Schema } from "effect"
@@ -9,11 +9,11 @@ import { adExchange } from "../../../examples/ad-exchange/handlers.ts"
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, "../../..", path), "utf8")
 
-it("that of the ad exchange shows it", () => {
+it("the diagram in the ad exchange example's README matches the generated Mermaid output", () => {
   expect(read("examples/ad-exchange/README.md")).toContain(`\`\`\`mermaid\n${Diagram.mermaid(adExchange)}\`\`\``)
 })
 
-it("that of the page about pictures shows the workflow that it begins with", () => {
+it("the checkout diagram in the diagrams reference page matches the generated Mermaid output", () => {
   class Failed extends Data.TaggedError("Failed") {}
   class Checkout extends Workflow.define("Checkout")
     .state("Check", Schema.String, ["Charge", "Declined"])

@@ -1,4 +1,4 @@
-/** Whatever its places are called and however they are connected, a diagram has each of them, and each edge, once. */
+/** For any names and any connections, a diagram contains each state, exit and edge exactly once. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import * as Diagram from "sluice/diagram"
@@ -6,18 +6,18 @@ import { expect, it } from "vitest"
 import { drawable } from "./arbitrary.ts"
 import { contentsOf, decodeId, readMermaid, readSvg, withoutPort } from "./read.ts"
 
-/** A text as a diagram can show it. */
+/** Replaces the characters that a diagram cannot display with spaces. */
 const shown = (text: string): string => text.replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, " ")
 const collapsed = (text: string): string => shown(text).replace(/\s+/g, " ").trim()
 
-it("a Mermaid flowchart has every place and every edge once", () => {
+it("the Mermaid flowchart of a random graph contains every state, exit and edge exactly once", () => {
   fc.assert(
     fc.property(drawable, (drawable) => {
       const { fallback, places, entries } = drawable.graph
       const { edges, nodes, unread } = readMermaid(Diagram.mermaid(drawable))
       const added = new Set(["start", "entry", "anyState"])
       const drawn = nodes.filter(({ kind = "state" }) => !added.has(kind))
-      // What no page can show looks like a space.
+      // Characters that cannot be displayed appear as spaces.
       expect(drawn.map(({ lines }) => lines[0])).toEqual(places.map(({ name }) => shown(name) || " "))
       const ids = new Map(places.map(({ name }, index) => [name, drawn[index]!.id]))
       const transitions = places.flatMap(({ name, targets }) =>
@@ -35,7 +35,7 @@ it("a Mermaid flowchart has every place and every edge once", () => {
   )
 })
 
-it("an SVG has every place and every edge once, and no node upon another", async () => {
+it("the SVG of a random graph contains every state, exit and edge exactly once, with no overlapping nodes", async () => {
   await fc.assert(
     fc.asyncProperty(drawable, async (drawable) => {
       const picture = readSvg(await Effect.runPromise(Diagram.svg(drawable)))

@@ -1,4 +1,4 @@
-/** Reading a diagram back: the nodes and edges that are in it. */
+/** Parses generated diagrams back into their nodes and edges. */
 import type { Drawable } from "sluice/types"
 import { type Element, elementsOf, parseXml } from "./xml.ts"
 
@@ -17,11 +17,11 @@ export interface Box {
 
 const titleOf = (element: Element): string => element.children.find(({ name }) => name === "title")!.text
 
-/** A title or an id as the names it was made of. */
+/** Decodes the escapes in an SVG title or id. */
 export const decodeId = (id: string): string =>
   id.replace(/~(fff[ef]|[0-9a-f]{2})/g, (_, hex) => String.fromCodePoint(Number.parseInt(hex, 16)))
 
-/** A title of an edge without the side of the node that it arrives at. */
+/** Removes the port (the side of the target node) from an edge's title. */
 export const withoutPort = (title: string): string => title.replace(/:[nesw]$/, "")
 
 const boxOf = (element: Element): Box => {
@@ -78,7 +78,7 @@ export const readSvg = (source: string) => {
 
 const decodeText = (text: string): string => text.replace(/#(\d+);/g, (_, code) => String.fromCodePoint(Number(code)))
 
-/** What a Mermaid flowchart says, its ids resolved to the first lines of the nodes. */
+/** Parses a Mermaid flowchart into its nodes and edges. */
 export const readMermaid = (source: string) => {
   const nodes = [...source.matchAll(/^ *(?<id>\w+)[([{]{1,2}"(?<text>[^"]*)"[)\]}]{1,2}(?::::(?<kind>\w+))?$/gm)].map(
     ({ groups }) => ({ id: groups!.id!, kind: groups!.kind, lines: groups!.text!.split("<br/>").map(decodeText) })
@@ -98,14 +98,14 @@ export const readMermaid = (source: string) => {
     nodes,
     edges,
     unread: other - nodes.length - edges.length,
-    /** What a run has to do with each node. */
+    /** Each node's status in the run, such as "visited" or "missed". */
     statuses,
     /** The edges that a run took. */
     taken: taken.map((index) => edges[Number(index)]!)
   }
 }
 
-/** Every place of a graph, and every edge, as the ids of an SVG have them. */
+/** Returns the SVG ids of all states, exits and edges of a graph. */
 export const contentsOf = ({ graph }: Drawable, path = "") => ({
   places: graph.places.map(({ name }) => path + name),
   edges: graph.places.flatMap(({ name, targets }) =>

@@ -1,4 +1,4 @@
-/** An SVG shows every state and edge once, and no node lies upon another. */
+/** An SVG diagram shows every state and edge once, and no nodes overlap. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import * as Diagram from "sluice/diagram"
@@ -20,19 +20,21 @@ const transitionsIn = ({ edges }: ReturnType<typeof readSvg>) =>
 
 const graphs = { chain, diamond, "ad exchange": adExchange, "sixty states": sixty(), everything } as const
 
-describe.each(["down", "right"] as const)("drawn %s", (direction) => {
-  it.effect.each(Object.entries(graphs))("%s", ([, drawable]) =>
-    Effect.gen(function* () {
-      const picture = yield* draw(drawable, { direction })
-      const { edges, places } = contentsOf(drawable)
-      expect(placesIn(picture).toSorted()).toEqual(places.toSorted())
-      expect(transitionsIn(picture).toSorted()).toEqual(edges.toSorted())
-      expect(picture.edges.filter(({ drawn }) => !drawn)).toEqual([])
-      expect(picture.overlaps).toEqual([])
-    })
+describe.each(["down", "right"] as const)("SVG diagrams with direction '%s'", (direction) => {
+  it.effect.each(Object.entries(graphs))(
+    "every state and edge is drawn once without overlapping nodes: %s",
+    ([, drawable]) =>
+      Effect.gen(function* () {
+        const picture = yield* draw(drawable, { direction })
+        const { edges, places } = contentsOf(drawable)
+        expect(placesIn(picture).toSorted()).toEqual(places.toSorted())
+        expect(transitionsIn(picture).toSorted()).toEqual(edges.toSorted())
+        expect(picture.edges.filter(({ drawn }) => !drawn)).toEqual([])
+        expect(picture.overlaps).toEqual([])
+      })
   )
 
-  it.effect("a workflow that calls two others", () =>
+  it.effect("a workflow's two child workflows are drawn as groups, with all their states and edges", () =>
     Effect.gen(function* () {
       const picture = yield* draw(trip, { direction, callees: [Hotel, Flight] })
       const contents = [contentsOf(trip), contentsOf(Flight, "BookFlight/"), contentsOf(Hotel, "BookHotel/")]
@@ -50,8 +52,8 @@ describe.each(["down", "right"] as const)("drawn %s", (direction) => {
   )
 })
 
-describe("an SVG", () => {
-  it.effect("marks where runs begin", () =>
+describe("SVG diagrams", () => {
+  it.effect("the start state and each additional entry get a start marker", () =>
     Effect.gen(function* () {
       const { edges } = yield* draw(sixty())
       expect(edges.map(({ title }) => title).filter((title) => title.startsWith("~to"))).toEqual([
@@ -61,28 +63,28 @@ describe("an SVG", () => {
     })
   )
 
-  it.effect("has one dashed edge for the fallback of sixty states", () =>
+  it.effect("a fallback shared by sixty states is drawn as a single dashed edge", () =>
     Effect.gen(function* () {
       const { edges } = yield* draw(sixty())
       expect(edges.filter(({ dashed }) => dashed).map(({ title }) => title)).toEqual(["~any->Failed"])
     })
   )
 
-  it.effect("stays narrow when many states lead to one", () =>
+  it.effect("the diagram stays narrow even if many states lead to the same exit", () =>
     Effect.gen(function* () {
       const [, width] = /<svg width="(\d+)pt"/.exec(yield* Diagram.svg(sixty()))!
       expect(Number(width)).toBeLessThan(600)
     })
   )
 
-  it.effect("says in each node what its state does", () =>
+  it.effect("a node lists its state's policies and marks its compensation", () =>
     Effect.gen(function* () {
       const { nodes } = yield* draw(everything)
       expect(nodes.find(({ id }) => id === "Book")!.lines).toEqual(["Book ↺", "retry, guard"])
     })
   )
 
-  it.effect("shows calls within calls, and a workflow wherever it is called", () =>
+  it.effect("nested child workflows are drawn once for each state that calls them", () =>
     Effect.gen(function* () {
       const picture = yield* draw(outer, { callees: [middle, Inner] })
       const called = (path: string) => ["Call", "Done", "Call/Work", "Call/Done", "Call/Failed"].map((id) => path + id)
@@ -97,14 +99,14 @@ describe("an SVG", () => {
     })
   )
 
-  it.effect("shows a workflow that calls itself once", () =>
+  it.effect("a workflow that calls itself is drawn only once", () =>
     Effect.gen(function* () {
       const picture = yield* draw(countdown, { callees: [countdown] })
       expect(placesIn(picture)).toEqual(["Check", "Again", "Done"])
     })
   )
 
-  it.effect("keeps names apart that only look like others", () =>
+  it.effect("a state whose name looks like the path of a child workflow's state gets its own node", () =>
     Effect.gen(function* () {
       const nested = {
         graph: { ...trip.graph, places: [...trip.graph.places, place("BookFlight/Hold"), place("~any")] }

@@ -1,10 +1,10 @@
-/** A reader of XML that is strict about what SVG consists of: elements, attributes, text and entities. */
+/** A strict parser for the subset of XML that SVG uses: elements, attributes, text and entities. */
 
 export interface Element {
   readonly name: string
   readonly attributes: ReadonlyMap<string, string>
   readonly children: ReadonlyArray<Element>
-  /** The text right within it. */
+  /** The element's own text, excluding that of its children. */
   readonly text: string
 }
 

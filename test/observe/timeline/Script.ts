@@ -1,4 +1,4 @@
-/** Events of a run, written down by hand in the order in which an engine tells them. */
+/** Builds a run's events by hand, in the order in which the engine would emit them. */
 import { Cause, Exit } from "effect"
 import type { Event } from "sluice"
 
@@ -7,7 +7,7 @@ type Tag = RunEvent["_tag"]
 type EventOf<T extends Tag> = Extract<RunEvent, { readonly _tag: T }>
 type Signature = "_tag" | "workflow" | "runId" | "time" | "state"
 
-/** A run whose time and state are kept, so that each line says only what happens. Milliseconds, from when it is told. */
+/** Tracks a run's current time (in milliseconds) and state, so that each call only has to say what happens next. */
 export class Script {
   readonly events: Array<RunEvent> = []
   readonly workflow: string
@@ -23,7 +23,7 @@ export class Script {
     this.time = start
   }
 
-  /** Lets time pass until a moment. */
+  /** Sets the current time. */
   at(time: number): this {
     this.time = time
     return this
@@ -58,16 +58,16 @@ export class Script {
   }
 
   succeed(...names: ReadonlyArray<string | number>): this {
-    for (const branch of names) this.add("BranchSucceeded", this.ofBranch(branch))
+    for (const branch of names) this.add("BranchSucceeded", this.branchFields(branch))
     return this
   }
 
   failBranch(branch: string | number, error: unknown): this {
-    return this.add("BranchFailed", { ...this.ofBranch(branch), cause: Cause.fail(error) })
+    return this.add("BranchFailed", { ...this.branchFields(branch), cause: Cause.fail(error) })
   }
 
   stopBranch(...names: ReadonlyArray<string | number>): this {
-    for (const branch of names) this.add("BranchInterrupted", this.ofBranch(branch))
+    for (const branch of names) this.add("BranchInterrupted", this.branchFields(branch))
     return this
   }
 
@@ -84,14 +84,14 @@ export class Script {
   }
 
   fail(error: unknown): this {
-    return this.add("AttemptFailed", { ...this.ofAttempt(), cause: Cause.fail(error) })
+    return this.add("AttemptFailed", { ...this.attemptFields(), cause: Cause.fail(error) })
   }
 
   stop(): this {
-    return this.add("AttemptInterrupted", this.ofAttempt())
+    return this.add("AttemptInterrupted", this.attemptFields())
   }
 
-  /** Tries again, after waiting so long. */
+  /** Starts the next attempt after waiting `duration` milliseconds. */
   retry(duration: number, error: unknown): this {
     this.time += duration
     this.add("Retried", { attempt: this.attempt + 1, duration, cause: Cause.fail(error) })
@@ -106,7 +106,7 @@ export class Script {
     return this.add("Signalled", { signal, payload: undefined })
   }
 
-  /** Chooses a place, which is not entered yet. */
+  /** Takes a transition, without entering its target yet. */
   choose(target: string): this {
     return this.add("TransitionTaken", {
       attempt: this.attempt,
@@ -132,26 +132,26 @@ export class Script {
     return this.add("RunFinished", { exit, duration: this.since("run") })
   }
 
-  /** Undoes what a state did, in so many milliseconds; with an error, it could not. */
+  /** Runs a state's compensation, which takes `duration` milliseconds, and fails if `error` is given. */
   undo(
     state: string,
     step: { readonly target: string } | { readonly branch: string | number },
     duration: number,
     error?: unknown
   ): this {
-    const present = this.state
+    const currentState = this.state
     this.state = state
     this.add("Compensating", { ...step, payload: undefined })
     this.time += duration
     if (error === undefined) this.add("Compensated", { ...step, duration })
     else this.add("CompensationFailed", { ...step, duration, cause: Cause.fail(error) })
-    this.state = present
+    this.state = currentState
     return this
   }
 
   add<T extends Tag>(_tag: T, what: Omit<EventOf<T>, Signature>): this {
     const { runId, state, time, workflow } = this
-    // The parts of an event of this tag, put together.
+    // The cast is sound because the common fields and `what` together make up the event with this tag.
     this.events.push({ _tag, workflow, runId, time, state, ...what } as unknown as RunEvent)
     return this
   }
@@ -160,16 +160,16 @@ export class Script {
     return this.time - (this.began.get(what) ?? this.time)
   }
 
-  private ofAttempt() {
+  private attemptFields() {
     return { attempt: this.attempt, duration: this.since("attempt") }
   }
 
-  private ofBranch(branch: string | number) {
+  private branchFields(branch: string | number) {
     return { attempt: this.attempt, branch, duration: this.since(`branch ${branch}`) }
   }
 }
 
-/** The events as a clock tells them that is set back before one of them. */
+/** Shifts the events as if the clock had been set back by `millis` just before the event at index `before`. */
 export const setBack = (events: ReadonlyArray<RunEvent>, before: number, millis: number): ReadonlyArray<RunEvent> =>
   events.map((event, index) => {
     if (index < before) return event

@@ -1,4 +1,4 @@
-/** Timelines of real runs: of the examples, of what the documentation shows, and of random workflows. */
+/** Tests timelines of real runs: the examples, the workflow in the documentation, and random workflows. */
 import { readFileSync } from "node:fs"
 import { it as effectIt } from "@effect/vitest"
 import { Array, Data, Effect, Exit, Fiber, Layer, Schedule, Schema, Stream } from "effect"
@@ -26,7 +26,7 @@ import { readMermaid } from "../diagram/read.ts"
 import { readTimeline } from "./read.ts"
 import type { RunEvent } from "./Script.ts"
 
-/** What is told of everything that an Effect runs, within a minute. */
+/** Collects the events of all runs that an Effect executes within one minute of test time. */
 const eventsOf = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
   Effect.gen(function* () {
     const events: Array<RunEvent> = []
@@ -97,40 +97,42 @@ const book = eventsOf(
   ])
 )
 
-describe("the ad exchange", () => {
-  effectIt.effect("over time", () =>
-    Effect.gen(function* () {
-      // 48 columns, 5 ms each.
-      expect(Timeline.text(yield* trade, { width: 96 })).toBe(
-        [
-          "                 0 ms                100 ms              200 ms",
-          "AdExchange r-1   ████████████████████████████████████████████████  240 ms  Filled",
-          "  Validate       █                                                   0 ms  → GatherContext",
-          "  GatherContext  █                                                   0 ms  → RequestBids",
-          "    profile      █                                                   0 ms",
-          "    country      █                                                   0 ms",
-          "    devicetype   █                                                   0 ms",
-          "  RequestBids    ████████████████████████████████████████          200 ms  → ScoreBids, 2 of 4",
-          "    Agency       █████████                                          45 ms",
-          "    Broken       xxxxxx                                             30 ms  failed: PartnerFailed",
-          "    Retarget     ████████████████████████                          120 ms",
-          "    Sleeper      ////////////////////////////////////////          200 ms  interrupted",
-          "  ScoreBids                                              █           0 ms  → RunAuction",
-          "    item 0                                               █           0 ms",
-          "    item 1                                               █           0 ms",
-          "  RunAuction                                             █           0 ms  → TrackResults",
-          "  TrackResults                                           ████████   40 ms  → Filled",
-          "    wins                                                 ████████   40 ms",
-          "    losses                                               ████████   40 ms",
-          "    sales                                                █           0 ms",
-          "    auction                                              █           0 ms",
-          "█ ran  x failed  / interrupted"
-        ].join("\n")
-      )
-    })
+describe("a run of the ad exchange example", () => {
+  effectIt.effect(
+    "the text timeline shows every state and branch, including a failed and an interrupted partner request",
+    () =>
+      Effect.gen(function* () {
+        // 48 columns, 5 ms each.
+        expect(Timeline.text(yield* trade, { width: 96 })).toBe(
+          [
+            "                 0 ms                100 ms              200 ms",
+            "AdExchange r-1   ████████████████████████████████████████████████  240 ms  Filled",
+            "  Validate       █                                                   0 ms  → GatherContext",
+            "  GatherContext  █                                                   0 ms  → RequestBids",
+            "    profile      █                                                   0 ms",
+            "    country      █                                                   0 ms",
+            "    devicetype   █                                                   0 ms",
+            "  RequestBids    ████████████████████████████████████████          200 ms  → ScoreBids, 2 of 4",
+            "    Agency       █████████                                          45 ms",
+            "    Broken       xxxxxx                                             30 ms  failed: PartnerFailed",
+            "    Retarget     ████████████████████████                          120 ms",
+            "    Sleeper      ////////////////////////////////////////          200 ms  interrupted",
+            "  ScoreBids                                              █           0 ms  → RunAuction",
+            "    item 0                                               █           0 ms",
+            "    item 1                                               █           0 ms",
+            "  RunAuction                                             █           0 ms  → TrackResults",
+            "  TrackResults                                           ████████   40 ms  → Filled",
+            "    wins                                                 ████████   40 ms",
+            "    losses                                               ████████   40 ms",
+            "    sales                                                █           0 ms",
+            "    auction                                              █           0 ms",
+            "█ ran  x failed  / interrupted"
+          ].join("\n")
+        )
+      })
   )
 
-  effectIt.effect("over its diagram", () =>
+  effectIt.effect("the diagram highlights the run's path and names the branches that failed or were interrupted", () =>
     Effect.gen(function* () {
       const { nodes, statuses, taken } = readMermaid(Diagram.mermaid(adExchange, { run: yield* trade }))
       const linesOf = (id: string) => nodes.find((node) => node.id === id)!.lines
@@ -151,8 +153,8 @@ describe("the ad exchange", () => {
   )
 })
 
-describe("a trip", () => {
-  effectIt.effect("over time, with what is undone in the runs it called", () =>
+describe("a travel booking that is rolled back", () => {
+  effectIt.effect("the text timeline shows the compensations inside the child runs", () =>
     Effect.gen(function* () {
       // 67 columns, 10 ms each.
       expect(Timeline.text(yield* book, { width: 116 })).toBe(
@@ -178,7 +180,7 @@ describe("a trip", () => {
     })
   )
 
-  effectIt.effect("over its diagram, with the runs it called", () =>
+  effectIt.effect("the diagram marks the failed state and the undone steps of the child runs", () =>
     Effect.gen(function* () {
       const source = Diagram.mermaid(trip, { run: yield* book, callees: [Flight, Hotel] })
       const { nodes, statuses, taken } = readMermaid(source)
@@ -232,8 +234,8 @@ const purchase = () => {
   })
 }
 
-describe("a handle", () => {
-  effectIt.effect("has the events of the timeline in the documentation", () =>
+describe("timelines from a run handle's events", () => {
+  effectIt.effect("the timeline in the documentation matches the one generated from a real run", () =>
     Effect.gen(function* () {
       const { events } = yield* purchase().fork(["north", "south", "east", "west"], { id: "p-1" })
       yield* TestClock.adjust("1 second")
@@ -243,7 +245,7 @@ describe("a handle", () => {
     })
   )
 
-  effectIt.effect("has what the policies of single branches did", () =>
+  effectIt.effect("the timeline and diagram show which branches were retried or recovered by their own policies", () =>
     Effect.gen(function* () {
       const ask = inTurn(Effect.never, succeedAfter(10, 1))
       const Compare = Purchase.split("Compare", { north: () => ask, south: () => prices.south! })
@@ -263,7 +265,7 @@ describe("a handle", () => {
     })
   )
 
-  effectIt.effect("of a run that goes on has the events of a timeline with open ends", () =>
+  effectIt.effect("the timeline leaves the lanes of an unfinished run and its current state open", () =>
     Effect.gen(function* () {
       const { events } = yield* purchase().fork(["north", "south", "east", "west"], { id: "p-1" })
       yield* TestClock.adjust("150 millis")
@@ -273,7 +275,7 @@ describe("a handle", () => {
     })
   )
 
-  effectIt.effect("that has dropped the oldest events has those of a timeline that says so", () =>
+  effectIt.effect("the timeline says that the oldest events are missing if the handle has dropped them", () =>
     Effect.gen(function* () {
       class Loop extends Workflow.define("Loop")
         .state("Turn", Schema.Number, ["Turn", "Done"])
@@ -291,18 +293,24 @@ describe("a handle", () => {
   )
 })
 
-describe("a random workflow", () => {
-  /** What an engine told of it. */
-  const tellOf = async (random: typeof scenario extends fc.Arbitrary<infer A> ? A : never) => {
+describe("random workflows", () => {
+  /** Executes a random workflow and returns its events. */
+  const collectEvents = async (random: typeof scenario extends fc.Arbitrary<infer A> ? A : never) => {
     const events: Array<RunEvent> = []
     const watching = Observer.layer((event) => Effect.sync(() => events.push(event)))
     await Effect.runPromise(observe(random).pipe(Effect.provide(watching), Effect.provide(patientClock)))
     return events
   }
 
-  const withCallees = (run: RecordedRun): ReadonlyArray<RecordedRun> => [run, ...childRunsOf(run).flatMap(withCallees)]
+  const withChildRuns = (run: RecordedRun): ReadonlyArray<RecordedRun> => [
+    run,
+    ...childRunsOf(run).flatMap(withChildRuns)
+  ]
 
-  /** Compares what the history knows of the runs of an id, a retried call being one more, with the events of them. */
+  /**
+   * Compares the history of all runs with one id against their events. A retried child call counts as another run with
+   * the same id.
+   */
   const compare = (runs: ReadonlyArray<RecordedRun>, events: ReadonlyArray<RunEvent>) => {
     const visits = runs.flatMap(visitsOf)
     const attempts = visits.flatMap((visit) => visit.attempts)
@@ -338,26 +346,26 @@ describe("a random workflow", () => {
       expect(visits.filter(({ ending }) => ending !== "succeeded")).toEqual([])
   }
 
-  it("is told by its history as by its events", async () => {
+  it("`readHistory` reconstructs the same steps, attempts, branches and compensations that the events report", async () => {
     await fc.assert(
       fc.asyncProperty(scenario, async (random) => {
-        const told = await tellOf(random)
-        const runs = Array.groupBy(readHistory(told).runs.flatMap(withCallees), runKeyOf)
+        const told = await collectEvents(random)
+        const runs = Array.groupBy(readHistory(told).runs.flatMap(withChildRuns), runKeyOf)
         const events = Array.groupBy(told, runKeyOf)
         expect(new Set(Object.keys(runs))).toEqual(new Set(Object.keys(events)))
-        for (const [key, ofKey] of Object.entries(events)) compare(runs[key]!, ofKey)
+        for (const [key, runEvents] of Object.entries(events)) compare(runs[key]!, runEvents)
       }),
       { numRuns: 100 }
     )
   })
 
-  it("is drawn, to whatever event it is known", async () => {
+  it("any prefix of a run's events gives an SVG without overlaps and a text timeline of at most 100 columns", async () => {
     await fc.assert(
       fc.asyncProperty(scenario, fc.nat(100), async (random, percentage) => {
-        const events = await tellOf(random)
+        const events = await collectEvents(random)
         const known = events.slice(0, Math.ceil((events.length * percentage) / 100))
-        const picture = readTimeline(Timeline.svg(known))
-        expect(picture.overlaps).toEqual([])
+        const timeline = readTimeline(Timeline.svg(known))
+        expect(timeline.overlaps).toEqual([])
         const lines = Timeline.text(known).split("\n")
         expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(100)
       }),

@@ -1,4 +1,7 @@
-/** Whatever happened, it is drawn: in lines that are wide enough, as SVG that is well-formed, with nothing upon another. */
+/**
+ * Any sequence of events can be drawn as a timeline: as text that fits its width, and as well-formed SVG without
+ * overlaps.
+ */
 import * as fc from "fast-check"
 import * as Timeline from "sluice/timeline"
 import { describe, expect, it } from "vitest"
@@ -15,10 +18,10 @@ const widths = fc.constantFrom(60, 61, 80, 100, 173)
 const idsOf = (events: ReadonlyArray<RunEvent>) => new Set(events.map(({ runId, workflow }) => `${workflow} ${runId}`))
 
 describe.each([
-  ["runs as an engine tells them", runs],
-  ["events in any order", anything]
-] as const)("of %s", (_, arbitrary) => {
-  it("a text keeps its width", () => {
+  ["realistic random runs", runs],
+  ["randomly shuffled events", anything]
+] as const)("timelines of %s", (_, arbitrary) => {
+  it("no line of a text timeline exceeds the requested width", () => {
     fc.assert(
       fc.property(arbitrary, widths, (events, width) => {
         const lines = Timeline.text(events, { width }).split("\n")
@@ -27,20 +30,20 @@ describe.each([
     )
   })
 
-  it("an SVG shows the same lanes, and nothing upon another", () => {
+  it("the SVG has as many lanes as the text timeline, and nothing overlaps or leaves the image", () => {
     fc.assert(
       fc.property(arbitrary, (events) => {
-        const picture = readTimeline(Timeline.svg(events))
+        const timeline = readTimeline(Timeline.svg(events))
         const lines = Timeline.text(events).split("\n").slice(1, -1)
-        expect(picture.lanes).toHaveLength(lines.length)
-        expect(picture.overlaps).toEqual([])
-        expect(picture.outside).toEqual([])
+        expect(timeline.lanes).toHaveLength(lines.length)
+        expect(timeline.overlaps).toEqual([])
+        expect(timeline.outside).toEqual([])
       }),
       { numRuns: 25 }
     )
   })
 
-  it("every lane has a bar, and every run is a lane unless it is folded with others", () => {
+  it("every lane has a bar, and every run gets its own lane unless it is collapsed with others", () => {
     fc.assert(
       fc.property(arbitrary, (events) => {
         const { lanes } = readTimeline(Timeline.svg(events))
@@ -54,7 +57,7 @@ describe.each([
   })
 })
 
-it("what has ended has no open end", () => {
+it("a timeline has open-ended lanes if and only if some run has not finished", () => {
   fc.assert(
     fc.property(runs, (events) => {
       const ended = new Set(events.filter(({ _tag }) => _tag === "RunFinished").map(({ runId }) => runId))

@@ -1,4 +1,4 @@
-/** Reading a timeline back from its SVG. */
+/** Parses a timeline's SVG back into its lanes, ticks and legend. */
 import { type Element, elementsOf, parseXml } from "../diagram/xml.ts"
 
 interface Box {
@@ -11,13 +11,15 @@ interface Box {
 
 const numberOf = ({ attributes }: Element, key: string): number => Number(attributes.get(key) ?? 0)
 
-const ofClass = (elements: ReadonlyArray<Element>, name: string) =>
+const withClass = (elements: ReadonlyArray<Element>, name: string) =>
   elements.filter(({ attributes }) => attributes.get("class") === name)
 
 const titleOf = ({ children }: Element): ReadonlyArray<string> =>
   children.find(({ name }) => name === "title")?.text.split("\n") ?? []
 
-/** The advance widths of Helvetica, as far as they are told apart: the least that any text of a picture takes. */
+/**
+ * Approximates a character's advance width in Helvetica, in ems. This is a lower bound for the space that text takes.
+ */
 const emsOf = (character: string): number => {
   if (/[ijl.,:;'|!]/.test(character)) return 0.25
   if (/[a-z0-9]/.test(character)) return /[mw]/.test(character) ? 0.78 : 0.53
@@ -50,19 +52,19 @@ const pairsOf = (boxes: ReadonlyArray<Box>): ReadonlyArray<readonly [string, str
   )
 
 const readLane = (lane: Element) => {
-  const textOf = (kind: string) => ofClass(lane.children, kind)[0]?.text
+  const textOf = (kind: string) => withClass(lane.children, kind)[0]?.text
   return {
     label: textOf("label") ?? "",
     duration: textOf("duration"),
     notes: textOf("notes"),
     title: titleOf(lane),
-    bars: ofClass(lane.children, "bar").map((bar) => ({
+    bars: withClass(lane.children, "bar").map((bar) => ({
       ...boxOf(bar),
       kind: /^url\(#\w+-(\w+)\)$/.exec(bar.attributes.get("fill")!)![1],
       title: titleOf(bar)
     })),
-    marks: ofClass(lane.children, "mark").flatMap(titleOf),
-    isOpen: ofClass(lane.children, "open").length > 0
+    marks: withClass(lane.children, "mark").flatMap(titleOf),
+    isOpen: withClass(lane.children, "open").length > 0
   }
 }
 
@@ -71,17 +73,17 @@ export const readTimeline = (source: string) => {
   const root = parseXml(source)
   const [width, height] = [numberOf(root, "width"), numberOf(root, "height")]
   const elements = elementsOf(root)
-  const lanes = ofClass(elements, "lane")
-  const axis = ofClass(elements, "axis")[0]!
+  const lanes = withClass(elements, "lane")
+  const axis = withClass(elements, "axis")[0]!
   const texts = elements.filter(({ name }) => name === "text")
-  const boxes = [...texts, ...lanes.flatMap(({ children }) => ofClass(children, "bar"))].map(boxOf)
+  const boxes = [...texts, ...lanes.flatMap(({ children }) => withClass(children, "bar"))].map(boxOf)
   return {
     width,
     lanes: lanes.map(readLane),
     ticks: axis.children
       .filter(({ attributes, name }) => name === "text" && attributes.get("text-anchor") === "middle")
       .map((tick) => ({ label: tick.text, x: numberOf(tick, "x") })),
-    legend: elementsOf(ofClass(elements, "legend")[0]!).flatMap(({ name, text }) => (name === "text" ? [text] : [])),
+    legend: elementsOf(withClass(elements, "legend")[0]!).flatMap(({ name, text }) => (name === "text" ? [text] : [])),
     overlaps: pairsOf(boxes),
     outside: boxes.filter(({ bottom, left, right, top }) => left < 0 || top < 0 || right > width || bottom > height)
   }

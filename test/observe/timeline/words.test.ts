@@ -1,4 +1,4 @@
-/** Durations, as pictures tell them. */
+/** Tests how durations are formatted in diagrams and timelines. */
 import { expect, it } from "vitest"
 import { formatMillis } from "../../../src/observe/history/labels.ts"
 
@@ -24,6 +24,6 @@ it.each([
   [86_399_999, "1 d"],
   [187_200_000, "2 d 4 h"],
   [31_536_000_000, "365 d"]
-])("%d milliseconds are %s", (millis, text) => {
+])("`formatMillis` formats %d milliseconds as '%s'", (millis, text) => {
   expect(formatMillis(millis)).toBe(text)
 })

@@ -1,4 +1,7 @@
-/** A shop whose orders are durable runs: the module that a service runs, and that of its next version. */
+/**
+ * Source code of the modules for the `sluice runs` tests: a durable order workflow, a service that executes it, and the
+ * workflow's next version.
+ */
 
 const imports = `
 import { Effect, Layer, Schema } from "effect"
@@ -55,7 +58,8 @@ export class Parcel extends Workflow.define("Parcel")
   .exit("Sent", Schema.Void)
   .start("Send") {}
 `,
-  // Works on the runs of a file, and on those of a server. Says that it is up, and stays so.
+  // Executes the runs in both a SQLite file and PostgreSQL. Tells its parent process once it is ready, and then keeps
+  // running.
   "service.mjs": `${imports}
 import { PgClient } from "@effect/sql-pg"
 import { Redacted } from "effect"

@@ -1,4 +1,4 @@
-/** The command with definitions from `Workflow.durable`. */
+/** Tests the CLI with definitions created by `Workflow.durable`. */
 import { rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { Effect } from "effect"
@@ -35,7 +35,7 @@ writeOrder("after.mjs", ['Workflow.durable("Order", { timeout: "7 days" })', "un
 
 const sluice = (line: string) => runHere(project, line.split(" "))
 
-it("`check --against` accepts the switch from `define` without a new version", async () => {
+it("`check --against` accepts a switch from `Workflow.define` to `Workflow.durable` without a new version", async () => {
   const published = join(project, "published.mjs")
   expect(await sluice(`publish before.mjs --out ${published}`)).toMatchObject({ code: 0 })
   await sluice("publish after.mjs")
@@ -44,13 +44,13 @@ it("`check --against` accepts the switch from `define` without a new version", a
   expect(stdout).not.toMatch(/warning|version 2/)
 })
 
-it("`diagram` marks the steps that `.undo` covers, and its JSON has the timeout", async () => {
+it("`sluice diagram` marks the steps that have an `.undo`, and its JSON output includes the definition's timeout", async () => {
   const { stdout } = await sluice("diagram after.mjs")
   expect(stdout).toContain("undo unfinished")
   expect(JSON.parse((await sluice("diagram after.mjs --format json")).stdout).durable).toEqual({ timeout: 604_800_000 })
 })
 
-it("`runs start` applies the definition's timeout", async () => {
+it("`sluice runs start` sets the run's deadline from the definition's timeout", async () => {
   const journal = SqliteJournal.layer({ filename: join(project, "orders.db") })
   const find = Effect.provide(
     Durable.Journal.use(({ find }) => find("Order", "o")),

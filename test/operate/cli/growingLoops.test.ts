@@ -1,18 +1,18 @@
-/** Loops on which `sluice check` remarks. */
+/** Tests how `sluice check` finds loops in which a run accumulates steps to undo without limit. */
 import { assert, it } from "@effect/vitest"
 import { Function, Schema } from "effect"
 import { Workflow } from "sluice"
 import { findUnboundedUndoLoops } from "../../../src/operate/cli/unboundedUndoLoops.ts"
 import { billing, defineBilling, Payment, payment } from "../../support/billing.ts"
 
-it("finds a loop with compensations, unless it passes a final state", () => {
+it("a loop with compensations is reported as unbounded unless it passes through a final state", () => {
   const loopsOf = (final: boolean) =>
     findUnboundedUndoLoops(billing(Function.constVoid, defineBilling(final)).graph, [])
   assert.deepStrictEqual(loopsOf(false), [["Charge", "Pending", "Active"]])
   assert.deepStrictEqual(loopsOf(true), [])
 })
 
-it("does not count the compensation of a step that leaves the loop", () => {
+it("a loop is not reported if its only compensation belongs to the transition that leaves the loop", () => {
   const Poll = Workflow.define("Poll").state("Ask", Schema.Boolean, ["Ask", "Got"]).exit("Got").start("Ask")
   const Ask = Poll.task("Ask", ({ payload, to }) => (payload ? to.Got() : to.Ask(true)))
   assert.deepStrictEqual(
@@ -25,7 +25,7 @@ it("does not count the compensation of a step that leaves the loop", () => {
   )
 })
 
-it("counts the steps that a callee passes to its caller", () => {
+it("a loop that calls a child workflow with compensations is reported unless the child's exits are final", () => {
   const Monthly = Workflow.define("Monthly").state("Renew", Schema.Void, ["Renew"]).start("Renew")
   const { graph } = Monthly.implement({
     Renew: Workflow.call(Payment, () => "paid" as const, {
@@ -33,11 +33,11 @@ it("counts the steps that a callee passes to its caller", () => {
       Held: ({ to }) => to.Renew()
     })
   })
-  const callee = payment(Function.constVoid).graph
+  const childGraph = payment(Function.constVoid).graph
   const settled = {
-    ...callee,
-    places: callee.places.map((place) => (place.kind === "exit" ? { ...place, final: true as const } : place))
+    ...childGraph,
+    places: childGraph.places.map((place) => (place.kind === "exit" ? { ...place, final: true as const } : place))
   }
-  assert.deepStrictEqual(findUnboundedUndoLoops(graph, [callee]), [["Renew"]])
+  assert.deepStrictEqual(findUnboundedUndoLoops(graph, [childGraph]), [["Renew"]])
   assert.deepStrictEqual(findUnboundedUndoLoops(graph, [settled]), [])
 })

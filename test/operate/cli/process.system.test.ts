@@ -1,6 +1,7 @@
 /**
- * The command `sluice` as a user has it: of the packed package, each time a process of its own. What Node has a part in is
- * seen on the Node of the machine and on a recent one; all else is in `command.test.ts`.
+ * Tests the `sluice` CLI as users run it: installed from the packed package, in a new process each time. Behaviour that
+ * depends on Node is tested with both the machine's Node and a recent one. Everything else is tested in
+ * `command.test.ts`.
  */
 import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
@@ -16,28 +17,28 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(project, { recursive: true }))
 
-/** The path of a file of the project. */
+/** Returns the absolute path of a file in the test project. */
 const at = (path: string) => join(project, path)
 
-/** Nothing but what is wrong; `%` is the project. */
+/** The expected result of a command that prints only an error. `%` stands for the project's path. */
 const failure = (message: string) => ({
   code: 1,
   stdout: "",
   stderr: `\nERROR\n  ${message.replaceAll("%", project)}\n`
 })
 
-/** Runs a line of a shell; its exit code is that of the first command of a pipe that fails. */
+/** Runs a shell command line with `pipefail`, so that a failure anywhere in a pipeline gives a non-zero exit code. */
 const shell = (node: string, line: string) => run(node, project, "bash", ["--norc", "-c", `set -o pipefail; ${line}`])
 
-describe.concurrent("the command", () => {
-  it("is what npx runs", async () => {
+describe.concurrent("the installed CLI", () => {
+  it("`npx sluice --version` runs the installed CLI and prints its version", async () => {
     const env = { npm_config_update_notifier: "false", npm_config_cache: at("cache") }
     const { code, stderr, stdout } = await run(own, project, "npx", ["--no-install", "sluice", "--version"], env)
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" })
     expect(stdout).toMatch(/^sluice v\d+\.\d+\.\d+\n$/)
   })
 
-  it("completes subcommands, flags, their values and files in bash", async () => {
+  it("the bash completion script completes subcommands, flags, flag values and file names", async () => {
     const { code, stderr, stdout } = await run(own, project, "bash", ["--norc", "-c", completions])
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" })
     expect(stdout.split("\n")).toEqual([
@@ -50,31 +51,37 @@ describe.concurrent("the command", () => {
     ])
   })
 
-  long.it("knows the workflows of another copy of the package, and which definition is whose", async () => {
-    expect(await runHere(project, ["check", "other/checkout.mjs"], await packedCommand(project))).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining("implemented by checkout")
-    })
-  })
+  long.it(
+    "`sluice check` matches a workflow to its definition even if they come from another copy of the package",
+    async () => {
+      expect(await runHere(project, ["check", "other/checkout.mjs"], await packedCommand(project))).toMatchObject({
+        code: 0,
+        stdout: expect.stringContaining("implemented by checkout")
+      })
+    }
+  )
 
-  long.it("says which package is missing that draws SVG", async () => {
-    const args = ["diagram", "checkout.mjs", "--out", "missing.svg"]
-    expect(await runHere(project, args, await packedCommand(project))).toEqual(
-      failure(
-        "SVG needs the package '@hpcc-js/wasm-graphviz', which could not be loaded: run `npm install @hpcc-js/wasm-graphviz`"
+  long.it(
+    "SVG output fails with an error that names the Graphviz package if that package is not installed",
+    async () => {
+      const args = ["diagram", "checkout.mjs", "--out", "missing.svg"]
+      expect(await runHere(project, args, await packedCommand(project))).toEqual(
+        failure(
+          "SVG needs the package '@hpcc-js/wasm-graphviz', which could not be loaded: run `npm install @hpcc-js/wasm-graphviz`"
+        )
       )
-    )
-    expect(existsSync(at("missing.svg"))).toBe(false)
-  })
+      expect(existsSync(at("missing.svg"))).toBe(false)
+    }
+  )
 
-  long.it("ends though a module would never be loaded", async () => {
+  long.it("the process exits with a timeout error if a module never finishes loading", async () => {
     const { code, stderr } = await run(own, project, "sluice", ["check", "never.mjs", "--timeout", "100 millis"])
     expect(code).toBe(1)
     expect(stderr).toContain(`'${at("never.mjs")}' did not load within 100ms`)
   })
 })
 
-/** Completes some beginnings of lines, as bash does when Tab is pressed. */
+/** A script that completes several partial command lines, as bash does when Tab is pressed. */
 const completions = `
 eval "$(sluice --completions bash)"
 complete_line() {
@@ -88,7 +95,7 @@ complete_line sluice diagram --format ""
 complete_line sluice check tw
 `
 
-/** The oldest Node that the package allows; in the long tests, a recent one, too. */
+/** The oldest Node that the package supports. The long tests also use a recent Node. */
 const nodes = isLong ? [own, recent] : [own]
 
 describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "process.version") })))(
@@ -96,19 +103,22 @@ describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "proces
   ({ node }) => {
     const sluice = (...args: ReadonlyArray<string>) => run(node, project, "sluice", args)
 
-    it("knows the export of a CommonJS module", async () => {
+    it("`sluice check` finds a definition that a CommonJS module exports", async () => {
       const { code, stdout } = await sluice("check", "common.cjs")
       expect(code).toBe(0)
       expect(stdout.match(/^\S.*$/gm)).toEqual(["default (definition 'Old'): 1 state, 1 exit, 1 edge"])
     })
 
-    long.it("writes all of what a pipe takes slowly, and ends though the module would go on", async () => {
-      const { code, stdout } = await shell(node, "sluice diagram large.mjs --format json | (sleep 1; cat)")
-      expect(code).toBe(0)
-      expect(JSON.parse(stdout).places).toHaveLength(2_001)
-    })
+    long.it(
+      "the CLI writes its whole output to a slow pipe, then exits although the loaded module keeps a timer running",
+      async () => {
+        const { code, stdout } = await shell(node, "sluice diagram large.mjs --format json | (sleep 1; cat)")
+        expect(code).toBe(0)
+        expect(JSON.parse(stdout).places).toHaveLength(2_001)
+      }
+    )
 
-    long.it("ends well when its reader has enough", async () => {
+    long.it("the CLI exits with code 0 if `head` closes the pipe after the first line", async () => {
       expect(await shell(node, "sluice diagram large.mjs --format json | head -n 1")).toEqual({
         code: 0,
         stdout: "{\n",
@@ -128,11 +138,11 @@ describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "proces
         "no-name.mjs",
         "SyntaxError: The requested module './two.mjs' does not provide an export named 'Nobody'\n  at file://%/no-name.mjs:1"
       ]
-    ])("says why a module does not load, and where it says so: %s", async (file, issue) => {
+    ])("the error gives the reason and the source location if a module fails to load: %s", async (file, issue) => {
       expect(await sluice("check", file)).toEqual(failure(`'%/${file}' could not be loaded:\n  ${issue}`))
     })
 
-    long.it("does not take the end of the process for a success", async () => {
+    long.it("the CLI exits with code 1 if a module calls `process.exit(0)` while loading", async () => {
       expect(await sluice("check", "ends.mjs")).toEqual({
         code: 1,
         stdout: "",
@@ -143,29 +153,35 @@ describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "proces
 )
 
 long.describe("a pipe without a reader", () => {
-  it.each(["check two.mjs", "--help"])("is no failure: %s", async (args) => {
-    expect(await shell(recent, withoutReader(`sluice ${args}`))).toEqual({ code: 0, stdout: "", stderr: "" })
-  })
+  it.each(["check two.mjs", "--help"])(
+    "the CLI exits with code 0 and no error if stdout is a closed pipe: %s",
+    async (args) => {
+      expect(await shell(recent, withoutReader(`sluice ${args}`))).toEqual({ code: 0, stdout: "", stderr: "" })
+    }
+  )
 })
 
 long.describe.skipIf(!existsSync("/dev/full"))("a full disk", () => {
   const full = "could not be written: ENOSPC: no space left on device, write\n"
 
-  it.each(["diagram checkout.mjs", "--help"])("is not taken for a success: %s", async (args) => {
-    expect(await shell(recent, `sluice ${args} > /dev/full`)).toEqual({
-      code: 1,
-      stdout: "",
-      stderr: `The standard output ${full}`
-    })
-  })
+  it.each(["diagram checkout.mjs", "--help"])(
+    "the CLI exits with code 1 and reports ENOSPC if stdout cannot be written: %s",
+    async (args) => {
+      expect(await shell(recent, `sluice ${args} > /dev/full`)).toEqual({
+        code: 1,
+        stdout: "",
+        stderr: `The standard output ${full}`
+      })
+    }
+  )
 
-  it("is not taken for a success by --out", async () => {
+  it("the CLI exits with code 1 and reports ENOSPC if the `--out` file cannot be written", async () => {
     const { code, stderr } = await shell(recent, "sluice diagram checkout.mjs --format json --out /dev/full")
     expect({ code, stderr }).toEqual({ code: 1, stderr: `\nERROR\n  '/dev/full' ${full}` })
   })
 })
 
-describe.concurrent("TypeScript", () => {
+describe.concurrent("loading TypeScript modules", () => {
   const strip = { NODE_OPTIONS: "--no-experimental-strip-types" }
   const unable = [
     { node: own, env: {} },
@@ -175,7 +191,7 @@ describe.concurrent("TypeScript", () => {
     .filter(({ env, node }) => env === strip || ask(node, "process.features.typescript") !== "strip")
     .map((one) => ({ ...one, release: ask(one.node, "process.version") }))
 
-  it("is loaded by a Node that strips types", async () => {
+  it("the CLI loads a TypeScript module on a Node that can strip types", async () => {
     expect(await run(recent, project, "sluice", ["diagram", "travel-booking/trip.ts"])).toEqual({
       code: 0,
       stdout: Diagram.mermaid(trip),
@@ -183,11 +199,14 @@ describe.concurrent("TypeScript", () => {
     })
   })
 
-  long.it.each(unable)("is refused by one that does not, with what to do: $release", async ({ env, node, release }) => {
-    expect(await run(node, project, "sluice", ["check", "travel-booking/trip.ts"], env)).toEqual(
-      failure(`'%/travel-booking/trip.ts' could not be loaded:
+  long.it.each(unable)(
+    "the CLI advises upgrading or compiling first on a Node that cannot strip types: $release",
+    async ({ env, node, release }) => {
+      expect(await run(node, project, "sluice", ["check", "travel-booking/trip.ts"], env)).toEqual(
+        failure(`'%/travel-booking/trip.ts' could not be loaded:
   TypeError: Unknown file extension ".ts" for %/travel-booking/trip.ts
   Node ${release} does not run TypeScript: use 22.18 or later, or compile it first`)
-    )
-  })
+      )
+    }
+  )
 })

@@ -1,6 +1,6 @@
 /**
- * Projects whose user runs the command: modules to load, and either the sources of the package, for a command within this
- * process, or the packed package with its command linked by npm.
+ * Creates temporary projects in which tests run the CLI. Each has modules to load, and either Sluice's sources (to call
+ * the CLI in the test process) or the packed package with its binary linked by npm.
  */
 import { execFile } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, symlinkSync, writeFileSync } from "node:fs"
@@ -24,7 +24,7 @@ export const own = path.map((directory) => join(directory, "node")).find((file) 
 /** The Node that the package is developed with. */
 export const recent = process.execPath
 
-/** Asks a Node for the value of an expression. */
+/** Evaluates an expression with the given Node binary. */
 export const ask = (node: string, expression: string): string => executeSync(node, ["-p", expression]).trim()
 
 const repository = fileURLToPath(new URL("../../..", import.meta.url))
@@ -35,7 +35,10 @@ const writeModules = (project: string) => {
   cpSync(join(repository, "test/support/travel-booking"), join(project, "travel-booking"), { recursive: true })
 }
 
-/** Makes a project that has the sources of the package, and gives its path. Node loads it, by the name of its directory. */
+/**
+ * Creates a project that imports Sluice's sources, and returns its path. Because of its directory's name, Node itself
+ * loads the project's modules.
+ */
 export const makeSourceProject = (): string => {
   const project = realpathSync(mkdtempSync(join(tmpdir(), "sluice-command-")))
   const library = join(project, "node_modules", "sluice")
@@ -52,8 +55,8 @@ export const makeSourceProject = (): string => {
 }
 
 /**
- * Makes a project that has the packed package, and gives its path. In its folder `other` is one more, with a copy of the
- * package for itself.
+ * Creates a project with the packed package installed, and returns its path. Its folder `other` holds a second project
+ * with a separate copy of the package.
  */
 export const makePackedProject = (): string => {
   const project = makeProject()
@@ -64,14 +67,14 @@ export const makePackedProject = (): string => {
   return project
 }
 
-/** What a process has left behind. */
+/** The exit code and output of a finished process. */
 export interface Ended {
   readonly code: number | null
   readonly stdout: string
   readonly stderr: string
 }
 
-/** Runs a program in a project as a shell does, where `node` is the Node that is found. */
+/** Runs a program in a project as a shell would, with the given `node` binary on the PATH. */
 export const run = (
   node: string,
   cwd: string,
@@ -88,15 +91,23 @@ export const run = (
     )
   })
 
-/** A line of a shell that runs a command whose standard output is a pipe that its reader has closed. */
+/**
+ * Returns a shell command line that runs `command` with its stdout connected to a pipe whose reader has already closed
+ * it.
+ */
 export const withoutReader = (command: string): string =>
   `pipe=$(mktemp -u) && mkfifo $pipe && exec 3<>$pipe 4>$pipe 3>&- && rm $pipe && ${command} >&4`
 
-/** The command of the packed package in a project, to be run within this process: another one for each line takes long. */
+/**
+ * Imports the CLI from a project's packed package so that it can run in the test process, because spawning a process
+ * per command is slow.
+ */
 export const packedCommand = async (project: string): Promise<typeof sluice> =>
   (await import(join(project, "node_modules/sluice/dist/operate/cli/command.js"))).sluice
 
-/** Runs the command within this process, as if it had been started in a project: that of the sources, unless given. */
+/**
+ * Runs the CLI in the test process as if it had been started in `cwd`. By default, it uses the CLI from the sources.
+ */
 export const runHere = async (cwd: string, args: ReadonlyArray<string>, command = sluice): Promise<Ended> => {
   const written = { stdout: "", stderr: "" }
   const writeTo =

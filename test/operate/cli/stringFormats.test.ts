@@ -59,7 +59,7 @@ it.each([
   ["z.jwt", z.jwt(), ["eyJhbGciOiJIUzI1NiJ9.e30.c2ln"], ["token"]],
   ["ArkType's ISO date", type("string.date.iso"), ["2027", "2027-03-04", "2027-W09"], ["04.03.2027"]]
 ] as const)(
-  "a signal of %s accepts what the library accepts, and rejects other shapes",
+  "the CLI accepts valid values and rejects malformed ones for a signal whose schema is %s",
   async (_, schema, valid, invalid) => {
     const objectionTo = await describedInJournal(schema)
     for (const value of valid) {
@@ -85,11 +85,11 @@ it.each([
   ["a format that is only metadata", z.string().meta({ format: "duration" }), "5 minutes"],
   ["an annotation of Effect", Schema.String.annotate({ format: "time" }), "9:30"],
   ["Valibot's `fallback`", toStandardJsonSchema(v.fallback(v.pipe(v.string(), v.isoDate()), "2027-01-01")), "soon"]
-] as const)("a signal whose schema has %s is not rejected for its format", async (_, schema, value) => {
+] as const)("the CLI does not enforce the string format of a signal whose schema has %s", async (_, schema, value) => {
   expect((await describedInJournal(schema))(value)).toBeUndefined()
 })
 
-it("a wrong format within a payload is reported with its path and an example", async () => {
+it("a malformed string nested in a payload is reported with its path and an example of the expected format", async () => {
   const objectionTo = await describedInJournal(z.object({ days: z.array(z.iso.date().nullable()) }))
   expect(objectionTo({ days: [null, "04.03.2027"] })).toMatch(/a date such as 2027-03-04.*"days"\]\[1\]/)
 })

@@ -1,4 +1,6 @@
-/** The three answers of the checks before a deploy: holds, breaks, and not looked at. */
+/**
+ * Tests the three verdicts of the pre-deploy checks: compatible (exit code 0), incompatible (1), and not checked (3).
+ */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { Effect, Layer } from "effect"
@@ -24,8 +26,11 @@ const Odd = Schema.String.check(Schema.makeFilter((text) => text.startsWith("DE8
 const Cents = Schema.String.pipe(Schema.decodeTo(Schema.Int, { decode: SchemaGetter.transform(Number), encode: SchemaGetter.transform(String) }))
 `
 
-/** Module of a workflow whose second state has a field. From version 2, it has a migration without functions. */
-const holding = (field: string, version = 1, name = "Order") => `${imports}
+/**
+ * Returns the source of a workflow whose second state has the given field. From version 2 on, it includes a migration
+ * without conversion functions.
+ */
+const moduleWithField = (field: string, version = 1, name = "Order") => `${imports}
 export class Order extends Workflow.define("${name}", { version: ${version} })
   .state("Open", Schema.Void, ["Hold"]).state("Hold", Schema.Struct({ note: Schema.NullOr(Schema.String), ${field} }), ["Done"])
   .exit("Done", Schema.Void).start("Open") {}
@@ -49,64 +54,73 @@ const change = async (before: string, now: string) => {
   return check(changed.change(now))
 }
 
-describe.each(isLong ? [1, 2] : [2])("a field in version %i", (version) => {
-  it.each([
-    ["Schema.NullOr(Schema.String)", "Schema.String", 1],
-    ["Schema.String", "Schema.DateTimeUtcFromString", 1],
-    ["Schema.String", "Schema.FiniteFromString", 1],
-    ["Schema.String", "Schema.String.check(Schema.isMaxLength(500))", 1],
-    ["Schema.String", "Odd", 1],
-    ["Schema.String", "Cents", 1],
-    ["Schema.Struct({ x: Schema.Int, at: Schema.String })", "Point", 1],
-    ["Schema.Tuple([Schema.Int, Schema.optionalKey(Schema.String)])", "Schema.Tuple([Schema.Int, Schema.String])", 1],
-    ["Schema.Int", 'Schema.Union([Schema.Int, Schema.Finite], { mode: "oneOf" })', 1],
-    ["Schema.String", 'Schema.String.check(Schema.makeFilter((text) => text !== "rare"))', 3],
-    ["Schema.FiniteFromString", "Schema.String", 0],
-    ["Schema.Struct({ x: Schema.Int, at: Schema.DateFromString })", "Point", 0],
-    ["Schema.Int", "Schema.Int.pipe(Schema.withDecodingDefault(Effect.succeed(1)))", 0],
-    ["Schema.URLFromString", "Schema.NullOr(Schema.URLFromString)", 0]
-  ])("that changes from %s to %s gives the exit code %i", async (before, now, code) => {
-    const result = await change(holding(`it: ${before}`), holding(`it: ${now}`, version))
-    expect(result.code, result.stdout + result.stderr).toBe(code)
-    expect(result.stdout).toContain(code === 0 ? "all its runs can continue" : "at Hold")
-  })
+describe.each(isLong ? [1, 2] : [2])(
+  "`check --against` after a payload field changes, with the new code at version %i",
+  (version) => {
+    it.each([
+      ["Schema.NullOr(Schema.String)", "Schema.String", 1],
+      ["Schema.String", "Schema.DateTimeUtcFromString", 1],
+      ["Schema.String", "Schema.FiniteFromString", 1],
+      ["Schema.String", "Schema.String.check(Schema.isMaxLength(500))", 1],
+      ["Schema.String", "Odd", 1],
+      ["Schema.String", "Cents", 1],
+      ["Schema.Struct({ x: Schema.Int, at: Schema.String })", "Point", 1],
+      ["Schema.Tuple([Schema.Int, Schema.optionalKey(Schema.String)])", "Schema.Tuple([Schema.Int, Schema.String])", 1],
+      ["Schema.Int", 'Schema.Union([Schema.Int, Schema.Finite], { mode: "oneOf" })', 1],
+      ["Schema.String", 'Schema.String.check(Schema.makeFilter((text) => text !== "rare"))', 3],
+      ["Schema.FiniteFromString", "Schema.String", 0],
+      ["Schema.Struct({ x: Schema.Int, at: Schema.DateFromString })", "Point", 0],
+      ["Schema.Int", "Schema.Int.pipe(Schema.withDecodingDefault(Effect.succeed(1)))", 0],
+      ["Schema.URLFromString", "Schema.NullOr(Schema.URLFromString)", 0]
+    ])("changing a field from %s to %s gives exit code %i", async (before, now, code) => {
+      const result = await change(moduleWithField(`it: ${before}`), moduleWithField(`it: ${now}`, version))
+      expect(result.code, result.stdout + result.stderr).toBe(code)
+      expect(result.stdout).toContain(code === 0 ? "all its runs can continue" : "at Hold")
+    })
 
-  it.each([
-    "Point",
-    "Tree",
-    "Odd",
-    "Cents",
-    "Schema.optional(Schema.DateTimeUtcFromString)",
-    "Schema.optionalKey(Schema.FiniteFromString.check(Schema.isGreaterThan(0)))",
-    "Schema.OptionFromNullOr(Schema.BigDecimalFromString)",
-    "Schema.Redacted(Schema.String)",
-    "Schema.ReadonlyMap(Schema.String, Schema.Duration)",
-    "Schema.Date.check(Schema.isGreaterThanDate(new Date(0)))",
-    "Schema.fromJsonString(Point)",
-    "Schema.Defect()",
-    "Schema.Cause(Schema.String, Schema.Defect())",
-    "Schema.Json",
-    "Schema.BigInt.check(Schema.isBetweenBigInt({ minimum: 0n, maximum: 9n, exclusiveMaximum: true }))",
-    "Schema.String.check(Schema.isUUID())",
-    "Schema.Array(Schema.Trim).check(Schema.isUnique())",
-    "Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 }), Schema.isMultipleOf(0.5))",
-    'Schema.TemplateLiteral(["a-", Schema.Int])',
-    'Schema.Union([Schema.Int, Schema.String], { mode: "oneOf" })'
-  ])("of %s is published, and holds if only its neighbours change", async (schema) => {
-    const result = await change(
-      holding(`it: ${schema}`),
-      holding(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
+    it.each([
+      "Point",
+      "Tree",
+      "Odd",
+      "Cents",
+      "Schema.optional(Schema.DateTimeUtcFromString)",
+      "Schema.optionalKey(Schema.FiniteFromString.check(Schema.isGreaterThan(0)))",
+      "Schema.OptionFromNullOr(Schema.BigDecimalFromString)",
+      "Schema.Redacted(Schema.String)",
+      "Schema.ReadonlyMap(Schema.String, Schema.Duration)",
+      "Schema.Date.check(Schema.isGreaterThanDate(new Date(0)))",
+      "Schema.fromJsonString(Point)",
+      "Schema.Defect()",
+      "Schema.Cause(Schema.String, Schema.Defect())",
+      "Schema.Json",
+      "Schema.BigInt.check(Schema.isBetweenBigInt({ minimum: 0n, maximum: 9n, exclusiveMaximum: true }))",
+      "Schema.String.check(Schema.isUUID())",
+      "Schema.Array(Schema.Trim).check(Schema.isUnique())",
+      "Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 }), Schema.isMultipleOf(0.5))",
+      'Schema.TemplateLiteral(["a-", Schema.Int])',
+      'Schema.Union([Schema.Int, Schema.String], { mode: "oneOf" })'
+    ])(
+      "a field of type %s can be published, and stays compatible when an optional field is added next to it",
+      async (schema) => {
+        const result = await change(
+          moduleWithField(`it: ${schema}`),
+          moduleWithField(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
+        )
+        expect(result.code, result.stdout + result.stderr).toBe(0)
+      }
     )
-    expect(result.code, result.stdout + result.stderr).toBe(0)
-  })
 
-  it("that is renamed gives a warning", async () => {
-    const optional = "Schema.optionalKey(Schema.String)"
-    const { code, stdout } = await change(holding(`iban: ${optional}`), holding(`account: ${optional}`, version))
-    expect(code).toBe(0)
-    expect(stdout).toContain("warning: at Hold: the field 'iban' no longer exists, so its stored data is dropped")
-  })
-})
+    it("renaming an optional field passes, with a warning that its stored data is dropped", async () => {
+      const optional = "Schema.optionalKey(Schema.String)"
+      const { code, stdout } = await change(
+        moduleWithField(`iban: ${optional}`),
+        moduleWithField(`account: ${optional}`, version)
+      )
+      expect(code).toBe(0)
+      expect(stdout).toContain("warning: at Hold: the field 'iban' no longer exists, so its stored data is dropped")
+    })
+  }
+)
 
 const trip = `${imports}
 export class Pay extends Workflow.define("Pay").state("Charge", Schema.Int, ["Paid"]).exit("Paid", Schema.Int).start("Charge") {}
@@ -123,7 +137,7 @@ export const trip = Trip.implement({
   Bill: Workflow.call(Pay, ({ payload }) => payload, { Paid: ({ to }) => to.Done() })
 })`
 
-describe("a workflow", () => {
+describe("`check --against` after a workflow changes", () => {
   it.each([
     ['"Trip"', '"Journey"', 1, "the module exports no workflow of this name"],
     ['.signal("Stop", Schema.Void)', "", 1, "signal Stop  the signal no longer exists"],
@@ -133,13 +147,13 @@ describe("a workflow", () => {
     ["Done", "Ended", 3, "not looked at: exit Done"],
     ["export const trip", "const trip", 3, "not looked at: branch hotel of Book"],
     ["to.Seat(1)", "to.Seat(2)", 0, "Trip, version 1 of HEAD: all its runs can continue"]
-  ])("in which %s becomes '%s' gives the exit code %i", async (before, now, code, text) => {
+  ])("replacing %s with '%s' in the workflow's source gives exit code %i", async (before, now, code, text) => {
     const result = await change(trip, trip.replaceAll(before, now))
     expect(result.stdout).toContain(text)
     expect(result.code).toBe(code)
   })
 
-  it("whose branches have a payload that only the program can check holds, unless a compensation is gone", async () => {
+  it("a split whose payload has a custom refinement is assumed to be compatible, unless a branch loses its compensation", async () => {
     const odd = trip.replace('"Book", Schema.Int', '"Book", Odd')
     expect(await change(odd, odd)).toMatchObject({
       code: 0,
@@ -151,7 +165,7 @@ describe("a workflow", () => {
     })
   })
 
-  it("gets a migration with a name of its own, which loads, and fails until it is written", async () => {
+  it("each changed workflow gets a uniquely named migration template, which fails the check until it is filled in", async () => {
     const next = trip.replaceAll('define("Pay")', 'define("Pay", { version: 2 })').replaceAll("Charge", "Debit")
     const changed = (await published(trip)).change(next.replace('define("Trip")', 'define("Trip", { version: 2 })'))
     const proposed = (await check(changed)).stdout.match(/^export const .*\{\n[\s\S]*?^\}\)|^export const .*\)$/gm)!
@@ -162,8 +176,8 @@ describe("a workflow", () => {
   })
 })
 
-describe("a published file", () => {
-  it("has one class for each definition, whatever their names", async () => {
+describe("the file of published definitions", () => {
+  it("each distinct definition gets its own class, even if workflow names collide or are not valid identifiers", async () => {
     const define = (name: string, version: number, n: number) =>
       `export const w${n} = Workflow.define("${name}", { version: ${version} }).state("A", Schema.Void, ["B"]).state("C", Schema.Void, ["B"]).exit("B", Schema.Void).start("A", "C")`
     const names = [
@@ -179,9 +193,9 @@ describe("a published file", () => {
     expect({ code, holding: stdout.match(/all its runs can continue/g)?.length }).toEqual({ code: 0, holding: 5 })
   })
 
-  /** Publishes a module in the form of an earlier release. */
+  /** Publishes a module in the format that an earlier release wrote. */
   const earlier = async (field: string) => {
-    const shop = await published(holding(field))
+    const shop = await published(moduleWithField(field))
     const text = readFileSync(publishedOf(shop), "utf8")
     writeFileSync(
       publishedOf(shop),
@@ -191,20 +205,20 @@ describe("a published file", () => {
     return shop
   }
 
-  it("of an earlier release says what it cannot show", async () => {
-    const plain = await check((await earlier("it: Schema.Int")).change(holding("it: Schema.Int")))
+  it("with a file that an earlier release published without codecs, the check says what it could not verify", async () => {
+    const plain = await check((await earlier("it: Schema.Int")).change(moduleWithField("it: Schema.Int")))
     expect(plain).toMatchObject({ code: 0, stdout: expect.stringContaining("published without its codecs") })
     const shop = await earlier("it: Schema.URLFromString")
-    const same = await check(shop.change(holding("it: Schema.URLFromString")))
+    const same = await check(shop.change(moduleWithField("it: Schema.URLFromString")))
     expect(same).toMatchObject({ code: 0, stdout: expect.stringContaining("warning: at Hold: an earlier release") })
-    const wider = holding("it: Schema.URLFromString, more: Schema.optionalKey(Schema.Int)")
+    const wider = moduleWithField("it: Schema.URLFromString, more: Schema.optionalKey(Schema.Int)")
     const changed = shop.change(wider)
     await changed.sluice("publish", "order.ts")
     expect(await check(changed.change(wider))).toMatchObject({
       code: 3,
       stdout: expect.stringContaining("not looked at: at Hold: an earlier release")
     })
-    const broken = await check(shop.change(holding("it: Schema.URLFromString, more: Schema.Int")))
+    const broken = await check(shop.change(moduleWithField("it: Schema.URLFromString, more: Schema.Int")))
     expect(broken).toMatchObject({ code: 1, stdout: expect.stringContaining("could not continue") })
   })
 
@@ -214,7 +228,7 @@ describe("a published file", () => {
     shop.commit()
   }
 
-  it("of an earlier release holds for branches while the workflow is unchanged, also for its earlier versions", async () => {
+  it("with a file from an earlier release, branches are assumed to be compatible only while the workflow is unchanged", async () => {
     const first = await published(trip)
     toFirstFormat(first)
     const assumed = { code: 0, stdout: expect.stringMatching(/warning: at Book: .* assumed to be unchanged/) }
@@ -233,14 +247,14 @@ export const fromV1 = Durable.migrate(Trip1, Trip)`
     expect(await check(second.change(next))).toMatchObject(assumed)
   })
 
-  it("that the revision lacks is not looked at", async () => {
+  it("the check is incomplete (exit code 3) if the Git revision has no published definitions", async () => {
     const shop = makeShop(orderModule(1))
     shop.commit()
     await shop.sluice("publish", "order.ts")
     expect(await check(shop)).toMatchObject({ code: 3, stdout: expect.stringContaining("no published definitions") })
   })
 
-  it("that Git cannot show is not looked at", async () => {
+  it("the check is incomplete (exit code 3) if Git cannot read the published file", async () => {
     const shop = await published(orderModule(1))
     const cwd = dirname(shop.file)
     const blob = executeSync("git", ["rev-parse", "HEAD:order.published.ts"], { cwd }).trim()
@@ -248,7 +262,7 @@ export const fromV1 = Durable.migrate(Trip1, Trip)`
     expect(await check(shop)).toMatchObject({ code: 3, stdout: expect.stringContaining("Git cannot show") })
   })
 
-  it("is not written if it could not be loaded", async () => {
+  it("`sluice publish` fails without writing the file if the result could not be loaded as a module", async () => {
     const shop = makeShop(orderModule(1))
     const { code, stderr } = await shop.sluice("publish", "order.ts", "--out", "order.json")
     expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining("was not written") })
@@ -256,7 +270,10 @@ export const fromV1 = Durable.migrate(Trip1, Trip)`
   })
 })
 
-/** The run of `Tour` waits in `Meet`, where a branch has taken `Name`. `Note` is stored for `Last`. Its callees have ended. */
+/**
+ * The test's `Tour` run waits in `Meet`, where one branch has already received `Name`. A `Note` signal is stored for
+ * the state `Last`, and the run's child workflows have ended.
+ */
 const meet = `Tour.split("Meet", { name: Workflow.signal("Name"), go: Workflow.signal("Go") }).join(Join.all, ({ to }) => to.Last())`
 const book = `Tour.split("Book", { hotel: () => Effect.succeed(1) }).journal({ hotel: Schema.Int }).compensate({ hotel: () => {} })`
 const tour = `${imports}
@@ -277,8 +294,8 @@ export const tour = Tour.implement({
   Last: Tour.wait("Last", { Note: ({ signal, to }) => to.Done(signal) })
 })`
 
-describe("a run with ended callees, branches and signals", () => {
-  /** Executes `use` with the workflows of a module, on the file of a shop. */
+describe("checking a waiting run that has completed children, completed branches and a stored signal", () => {
+  /** Executes `use` with the shop module's workflows running on the SQLite file `filename`. */
   const serve = async <A>(
     { file }: Shop,
     filename: string,
@@ -315,15 +332,31 @@ describe("a run with ended callees, branches and signals", () => {
   const lost = "branch name of Meet  the signal that it has taken would be lost"
 
   it.each([
-    ["a callee loses a compensation", ".compensate({ Paid: () => {} })", "", 1, "from Charge to Paid", 1, undone],
-    ["the exit of a callee changes", '"old"', '"new"', 1, "exit Paid", 1, undone],
-    ["the handlers of a callee are hidden", "export const card", "const card", 3, "not looked at", 3, "of 'Card'"],
+    [
+      "a child workflow loses a compensation",
+      ".compensate({ Paid: () => {} })",
+      "",
+      1,
+      "from Charge to Paid",
+      1,
+      undone
+    ],
+    ["the exit of a child workflow changes", '"old"', '"new"', 1, "exit Paid", 1, undone],
+    [
+      "the handlers of a child workflow are not exported",
+      "export const card",
+      "const card",
+      3,
+      "not looked at",
+      3,
+      "of 'Card'"
+    ],
     ["a split becomes a forEach", book, items, 1, "branch hotel of Book  the code has no compensation", 1, undone],
-    ["a branch with a signal is renamed", "{ name:", "{ who:", 1, lost, 1, signal],
+    ["a branch that received a signal is renamed", "{ name:", "{ who:", 1, lost, 1, signal],
     ["a split becomes a wait", meet, wait, 1, lost, 1, signal],
     ["a branch that still waits is renamed", " go:", " on:", 1, "branch go of Meet", 0, "0 would stop"],
     [
-      "a key loses its initial value",
+      "a store key loses its initial value",
       ", { seats: 5 }",
       "",
       0,
@@ -331,20 +364,23 @@ describe("a run with ended callees, branches and signals", () => {
       0,
       "0 would stop"
     ]
-  ])("is judged by both checks if %s", async (_, before, now, code, text, runsCode, runsText) => {
-    const { filename, shop } = await waiting()
-    const changed = shop.change(tour.replaceAll(before, now))
-    await changed.sluice("publish", "order.ts")
-    const against = await check(changed.change(tour.replaceAll(before, now)))
-    expect(against).toMatchObject({ code, stdout: expect.stringContaining(text) })
-    expect(against.stdout).not.toMatch(/Durable\.migrate\(\w+, \w+\)/)
-    expect(await changed.sluice("runs", "check", "order.ts", "--db", filename)).toMatchObject({
-      code: runsCode,
-      stdout: expect.stringContaining(runsText)
-    })
-  })
+  ])(
+    "`check --against` and `runs check` each report the effect on the run if %s",
+    async (_, before, now, code, text, runsCode, runsText) => {
+      const { filename, shop } = await waiting()
+      const changed = shop.change(tour.replaceAll(before, now))
+      await changed.sluice("publish", "order.ts")
+      const against = await check(changed.change(tour.replaceAll(before, now)))
+      expect(against).toMatchObject({ code, stdout: expect.stringContaining(text) })
+      expect(against.stdout).not.toMatch(/Durable\.migrate\(\w+, \w+\)/)
+      expect(await changed.sluice("runs", "check", "order.ts", "--db", filename)).toMatchObject({
+        code: runsCode,
+        stdout: expect.stringContaining(runsText)
+      })
+    }
+  )
 
-  it("could not be undone if a callee without steps cannot be read, unless its exit is final", async () => {
+  it("`runs check` reports that rollback would fail if a child's stored outcome no longer decodes, unless the child's exit is final", async () => {
     const answer = async (module: string) => {
       const { filename, shop } = await waiting(module)
       return shop.change(module.replaceAll('"old"', '"new"')).sluice("runs", "check", "order.ts", "--db", filename)
@@ -354,7 +390,7 @@ describe("a run with ended callees, branches and signals", () => {
     expect(await answer(plain.replace('Literal("old")', 'Literal("old"), { final: true }'))).toMatchObject({ code: 0 })
   })
 
-  it("is not looked at if a branch is gone, and an earlier release has not stored its signal", async () => {
+  it("`runs check` is incomplete if a branch was renamed and an earlier release did not record which signal it waited for", async () => {
     const { filename, shop } = await waiting()
     await Effect.gen(function* () {
       const journal = yield* Journal
@@ -370,7 +406,7 @@ describe("a run with ended callees, branches and signals", () => {
     })
   })
 
-  it("is told which unfinished work has lost its compensation", () => {
+  it("the `NoCompensation` error names the state whose unfinished work has lost its compensation", () => {
     const step = { seq: 0, n: 0, undo: true, state: "Book", kind: "unfinished", name: "", value: "null" } as const
     expect(new NoCompensation(step).message).toBe(
       "The code has no compensation for the unfinished work of state 'Book' any more: restore it"
@@ -380,22 +416,25 @@ describe("a run with ended callees, branches and signals", () => {
   it.each([
     ["{ reply: Schema.String }", '.reply("ok")'],
     ['{ early: "drop" }', ""]
-  ])("takes a stored signal that is now declared with %s", async (options, reply) => {
-    const { filename, shop } = await waiting()
-    const next = tour
-      .replace('"Note", Schema.String', `"Note", Schema.String, ${options}`)
-      .replace("to.Done(signal)", `to.Done(signal)${reply}`)
-    const ended = await serve(shop.change(next), filename, (Tour) =>
-      Effect.andThen(
-        (Tour as Sender).signal("t-1", "Go"),
-        until(Durable.get(Tour, "t-1"), ({ status }) => status === "done")
+  ])(
+    "the run still receives a stored signal after the signal's declaration gains the options %s",
+    async (options, reply) => {
+      const { filename, shop } = await waiting()
+      const next = tour
+        .replace('"Note", Schema.String', `"Note", Schema.String, ${options}`)
+        .replace("to.Done(signal)", `to.Done(signal)${reply}`)
+      const ended = await serve(shop.change(next), filename, (Tour) =>
+        Effect.andThen(
+          (Tour as Sender).signal("t-1", "Go"),
+          until(Durable.get(Tour, "t-1"), ({ status }) => status === "done")
+        )
       )
-    )
-    expect(JSON.stringify(ended)).toContain("window")
-  })
+      expect(JSON.stringify(ended)).toContain("window")
+    }
+  )
 })
 
-it("`runs check` tells runs that could not be undone from those that lose a signal, and from those not looked at", async () => {
+it("`runs check` distinguishes runs that could not be undone, runs that would lose a signal, and runs it could not check", async () => {
   const shop = makeShop(orderModule(1))
   const filename = join(dirname(shop.file), "orders.db")
   const { Order, order } = await import(shop.file)

@@ -19,7 +19,7 @@ const items = 'Order.forEach("Pay", () => [1], pay).join(Join.all, done)'
 const split = (...names: Array<string>) =>
   `Order.split("Pay", { ${names.map((name) => `${name}: pay`)} }).join(Join.all, done)`
 
-/** Timers with limits in days, or with the code of their limits. */
+/** Returns `.after` calls for the given delays. A number is a count of days, and a string is source code. */
 const timers = (...limits: Array<number | string>) =>
   limits
     .map((limit) => `.after(${typeof limit === "number" ? `"${limit} days"` : limit}, ({ stay }) => stay())`)
@@ -43,7 +43,7 @@ const change = async (before: string, now: string, ...more: Array<string>) => {
   return check(changed.change(now), ...more)
 }
 
-describe("`check --against`", () => {
+describe("`check --against` when a state's branches or timers change", () => {
   it.each([
     ["a handler without branches to branch 'bank', branch 'log'", task, split("bank", "log")],
     ["branch 'bank' to branch 'sepa'", split("bank", "log"), split("sepa", "log")],
@@ -54,7 +54,7 @@ describe("`check --against`", () => {
     ["[3d, 7d] to [3d]", wait(3, 7), wait(3)],
     ["[30d, 1d] to [30d, 3d, 7d]", wait(30, 1), wait(30, 3, 7)],
     ["[computed, computed] to [computed]", wait(computed, computed), wait(computed)]
-  ])("fails at a change from %s", async (words, before, now) => {
+  ])("the check fails if a state's branches or timers change from %s", async (words, before, now) => {
     const { code, stderr, stdout } = await change(moduleOf(before), moduleOf(now))
     expect(stdout).toContain("Order, version 1 of HEAD: 1 unsafe change found\n  unsafe: at Pay: ")
     expect(stdout).toContain(`from ${words}, so`)
@@ -67,18 +67,22 @@ describe("`check --against`", () => {
     ["a branch is added", split("bank"), split("log", "bank")],
     ["a branch is removed", split("bank", "log"), split("bank")],
     ["a task becomes a wait", task, wait(1)],
-    ["limits change in their places", wait(3, 7, 9), wait(2, 7, 8)],
-    ["a limit becomes computed", wait(3, 7), wait(3, computed)],
+    ["timer delays change but keep their positions", wait(3, 7, 9), wait(2, 7, 8)],
+    ["a fixed timer delay becomes a computed one", wait(3, 7), wait(3, computed)],
     ["timers are reordered, and one is added", wait(3, 7), wait(7, 1, 3)],
-    ["a reminder is removed", wait(3, 7), wait(7)],
+    ["the earlier of two timers is removed", wait(3, 7), wait(7)],
     ["all timers are removed", wait(3, 7), wait()],
-    ["a date changes beside an endless timer", wait("new Date(4e12)", "Infinity"), wait("new Date(5e12)", "Infinity")]
-  ])("passes without a warning if %s", async (_, before, now) => {
+    [
+      "a timer's date changes while another timer is infinite",
+      wait("new Date(4e12)", "Infinity"),
+      wait("new Date(5e12)", "Infinity")
+    ]
+  ])("the check passes without a warning if %s", async (_, before, now) => {
     const result = await change(moduleOf(before), moduleOf(now))
     expect(result).toEqual({ code: 0, stderr: "", stdout: expect.not.stringContaining("warning") })
   })
 
-  it("passes if the new handler has a new state beside the old one", async () => {
+  it("the check passes if the changed handler gets a new state and the old state is kept", async () => {
     const both = moduleOf(`${split("bank")}, Transfer: ${split("sepa").replace("Pay", "Transfer")}`)
     const now = both.replace('.start("Pay")', '.state("Transfer", Schema.Void, ["Done"]).start("Transfer", "Pay")')
     const changed = (await published(moduleOf(split("bank")))).change(now)
@@ -86,7 +90,7 @@ describe("`check --against`", () => {
     expect(await check(changed.change(now))).toMatchObject({ code: 0, stderr: "" })
   })
 
-  it("names ambiguous timers of a shared policy, also in Markdown", async () => {
+  it("the Markdown report flags an unsafe change to the timers of a policy that all states share", async () => {
     const sharing = (...days: Array<number>) =>
       moduleOf(task, { options: `{ policy: (step) => step${timers(...days)} }` })
     const { code, stdout } = await change(sharing(3, 7), sharing(1, 3), "--markdown")
@@ -95,19 +99,19 @@ describe("`check --against`", () => {
     expect(code).toBe(1)
   })
 
-  it("only warns of an unsafe change with a new version", async () => {
+  it("an unsafe change to a branch gives only a warning if the workflow's version is increased", async () => {
     const { code, stdout } = await change(moduleOf(split("bank")), moduleOf(split("sepa"), { version: 2 }))
     expect(stdout).toContain("warning: at Pay: its work changes from branch 'bank' to branch 'sepa'")
     expect(code).toBe(0)
   })
 
-  it("only warns if a harmless change of a timer is not published", async () => {
+  it("a harmless timer change that has not been published yet gives only a warning", async () => {
     const { code, stderr } = await check((await published(moduleOf(wait(3)))).change(moduleOf(wait(4))))
     expect(stderr).toContain("has other branches or timers than the code")
     expect(code).toBe(0)
   })
 
-  it("passes with the file of a release that did not publish handlers", async () => {
+  it("the check passes if the published file comes from a release that did not record branches and timers", async () => {
     const shop = await published(moduleOf(split("bank") + timers(3, 7)))
     const file = shop.file.replace(/ts$/, "published.ts")
     writeFileSync(file, readFileSync(file, "utf8").replace(/export const handlers = .*?\n}/s, ""))

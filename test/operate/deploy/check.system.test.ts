@@ -25,7 +25,10 @@ const check = (shop: Shop, ...more: ReadonlyArray<string>) =>
 
 const publishedIn = ({ file }: Shop) => readFileSync(file.replace(/ts$/, "published.ts"), "utf8")
 
-/** Renames a state, narrows the payload of another one, and wants a word of whoever approves. */
+/**
+ * Renames one state, adds a required field to another state's payload, and restricts the `Approval` signal to positive
+ * amounts.
+ */
 const changes = {
   '"Charge"': '"Pay"',
   "Charge:": "Pay:",
@@ -48,7 +51,7 @@ export const fromV1 = Durable.migrate(Order1, Order, {
 })
 `
 
-/** Has ten orders in a file: half of them have ended, and the others wait for an approval. */
+/** Stores ten orders in a SQLite file. Half of them have ended, and the others wait for approval. */
 const runOrders = async (file: string, filename: string) => {
   const { Order, order } = await import(file)
   const live = Durable.layer(order as never).pipe(Layer.provide(SqliteJournal.layer({ filename })))
@@ -64,8 +67,8 @@ const runOrders = async (file: string, filename: string) => {
   await Effect.runPromise(Effect.provide(running, live as never) as never)
 }
 
-describe("a published table", () => {
-  it("has a line for each place, with its schema written out", () => {
+describe("`sluice publish`", () => {
+  it("the published file has one line for each state and exit, with its schema written out", () => {
     expect(
       publishedIn(shop)
     ).toBe(`// Definitions whose runs may be in progress. \`npx --no sluice publish\` writes this file, and \`npx --no sluice check --against\` reads it.
@@ -99,7 +102,7 @@ export const formats = {
 `)
   })
 
-  it("fits the code that it was made of", async () => {
+  it("unchanged code passes `check --against` with the definitions published from it", async () => {
     expect(await check(shop)).toEqual({
       code: 0,
       stdout:
@@ -110,7 +113,7 @@ export const formats = {
 })
 
 describe("a workflow without exits", () => {
-  it("is published and checked as any other", async () => {
+  it("a workflow without exits can be published, and an incompatible payload change fails its check", async () => {
     const lamp = (colour: string) => `import { Schema } from "effect"
 import { Workflow } from "sluice"
 export class Lamp extends Workflow.define("Lamp")
@@ -133,8 +136,8 @@ export const lamp = Lamp.implement({
   })
 })
 
-describe("a change", () => {
-  it("is refused if it strands runs, with values that show why, and the migration that is missing", async () => {
+describe("`sluice check --against`", () => {
+  it("a change that would strand runs fails the check, which prints example values and a template for the missing migration", async () => {
     const changed = shop.change(orderModule(1, changes))
     const { code, stderr, stdout } = await check(changed)
     expect({ code, stderr }).toEqual({
@@ -168,7 +171,7 @@ describe("a change", () => {
     `)
   })
 
-  it("of a workflow with Zod schemas names `open` for the missing migration", async () => {
+  it("the advice about a missing migration mentions `open` if the workflow uses Zod schemas", async () => {
     const withZod = (version: number) =>
       orderModule(version, { "Schema.String": "z.string()" }, 'import { z } from "zod"')
     const first = makeShop(withZod(1))
@@ -179,12 +182,12 @@ describe("a change", () => {
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
 
-  it("of a workflow with Effect's schemas and an async task names `open` for the missing migration", async () => {
+  it("the advice about a missing migration mentions `open` if the workflow uses Effect schemas but has an async handler", async () => {
     const { stdout } = await check(shop.change(orderModule(2, { "Charge: (": "Charge: async (" })))
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
 
-  it("against a revision without definitions says that the check is incomplete", async () => {
+  it("the check reports that it is incomplete if the Git revision has no published definitions", async () => {
     const unpublished = makeShop(orderModule(1))
     unpublished.commit()
     await unpublished.sluice("publish", "order.ts")
@@ -194,7 +197,7 @@ describe("a change", () => {
     })
   })
 
-  it("is described for a pull request, with the runs that there are", async () => {
+  it("`--markdown` with `--db` prints a pull request comment that includes the effect on existing runs", async () => {
     const database = join(shop.file, "../orders.db")
     await runOrders(shop.file, database)
     const changed = shop.change(orderModule(1, { ...changes, "cents > 900": "cents > 500" }))
@@ -202,7 +205,7 @@ describe("a change", () => {
     await expect(stdout).toMatchFileSnapshot("comment.md")
   })
 
-  it("passes with the migration, as soon as its own table is published", async () => {
+  it("a breaking change with a migration passes the check once the new version has been published", async () => {
     const changed = shop.change(orderModule(2, changes, migration))
     const { code, stderr, stdout } = await check(changed)
     expect(stdout).toContain("Order, version 1 of HEAD: all its runs can continue")
@@ -217,14 +220,14 @@ describe("a change", () => {
     expect(publishedIn(next).match(/^export class \w+/gm)).toEqual(["export class Order1", "export class Order2"])
   })
 
-  it("is refused if it takes away what undoes a step", async () => {
+  it("the check reports a transition whose compensation has been removed", async () => {
     const changed = shop.change(orderModule(1, { ".compensate({ Approve: () => Effect.void })": "" }))
     expect((await check(changed)).stdout).toContain(
       "transition from Check to Approve  the code has no compensation for it any more"
     )
   })
 
-  it("is compared with what there is", async () => {
+  it("the check fails if `--against` names neither a file nor a Git revision", async () => {
     expect(await shop.sluice("check", "order.ts", "--against", "nowhere")).toEqual({
       code: 1,
       stdout: "",
@@ -233,8 +236,8 @@ describe("a change", () => {
   })
 })
 
-describe("the published table of an example", () => {
-  it("is that of its workflow", async () => {
+describe("the durable-orders example", () => {
+  it("the example's workflow passes the check against its committed file of published definitions", async () => {
     const directory = join(import.meta.dirname, "../../../examples/durable-orders")
     const published = join(directory, "order.published.ts")
     const { code, stderr } = await runHere(directory, ["check", "order.ts", "--against", published])

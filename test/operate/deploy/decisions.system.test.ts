@@ -1,5 +1,6 @@
 /**
- * Past decisions that are given to changed code: orders that were declined, sorted and approved, in a file and in a server.
+ * Replays the decisions of past runs with changed code, to find runs that would now take a different transition. The
+ * runs are stored in SQLite and in PostgreSQL.
  */
 import { DateTime, Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -71,10 +72,10 @@ const make = ({ fraud = 0.9, grace = 0, luck = () => 0, patience = "1 hour" }: R
 const server = serverOfTests()
 
 describe.each([
-  ["in a file", sqliteJournal],
-  ["in a server", postgresJournal(() => server().url)]
-])("decisions %s", (_, journals) => {
-  /** Thirty orders that have ended, and what changed code makes of them. */
+  ["in SQLite", sqliteJournal],
+  ["in PostgreSQL", postgresJournal(() => server().url)]
+])("replaying the decisions of past runs stored %s", (_, journals) => {
+  /** Runs thirty orders to their end, then passes `use` a function that replays their decisions with changed code. */
   const comparing = <A>(
     use: (compare: (rules?: Rules) => ReturnType<typeof compareDecisions>) => Effect.Effect<A, unknown>
   ) =>
@@ -85,7 +86,7 @@ describe.each([
         Array.from({ length: 30 }, (_, n) => n),
         Effect.fnUntraced(function* (n) {
           yield* Durable.start(Order, { cents: n * 30, score: (n % 10) / 10 + 0.01 }, { id: `o-${n}` })
-          // Only who waits for it takes it, and the first one is refused.
+          // Only orders that wait for approval handle these signals, and they decline the first one.
           for (const upTo of [0, 750]) yield* Effect.ignore(Order.signal(`o-${n}`, "Approval", { upTo }))
           yield* Durable.wait(Order, `o-${n}`)
         }),
@@ -104,7 +105,7 @@ describe.each([
       return given
     }).pipe(Effect.scoped, Effect.runPromise)
 
-  it("differ nowhere with unchanged code", async () => {
+  it("no differences are found if the code is unchanged", async () => {
     const { replayed: asked, differences, notReplayable: notAsked, runs } = await comparing((compare) => compare())
     expect({ runs, differences }).toEqual({ runs: 30, differences: [] })
     // Three orders were declined for fraud, and three of the eleven that had to be approved.
@@ -112,7 +113,7 @@ describe.each([
     expect(Object.fromEntries(notAsked)).toEqual({ Charge: 24 })
   })
 
-  it("say which runs would have gone another way", async () => {
+  it("the comparison lists the runs that would take a different transition after a threshold or timer changes", async () => {
     const { found, moved, patient } = await comparing((compare) =>
       Effect.all({
         found: compare({ fraud: 0.8 }),
@@ -139,7 +140,7 @@ describe.each([
     )
   })
 
-  it("are not compared where they are taken by chance", async () => {
+  it("a state that decides nondeterministically is reported as such, and its decisions are not compared", async () => {
     let n = 0
     const { differences, nondeterministic: random } = await comparing((compare) => compare({ luck: () => n++ % 2 }))
     expect({ differences, random: [...random] }).toEqual({ differences: [], random: ["Check"] })

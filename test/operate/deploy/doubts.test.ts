@@ -1,6 +1,6 @@
 /**
- * Comparison of two schemas: if it says that all values fit, no value shows otherwise. All schemas of some workflows are tried, in many
- * changed forms.
+ * Checks that `compareSchemas` is sound: if it finds no possible incompatibility, the new schema decodes every sampled
+ * value of the old one. The test applies many changes to every schema of several workflows.
  */
 import { Arbitrary, Array, Effect, Option, Result, Schema, SchemaAST } from "effect"
 import { Workflow } from "sluice"
@@ -28,7 +28,7 @@ class Negotiation extends Workflow.define("Negotiation")
 const others = [DurableOrder, Negotiation, Onboarding, Order, Trip]
 
 const schemas = Array.dedupe(
-  // Those of OpenRTB are large, and take a minute.
+  // The OpenRTB schemas are large and take a minute, so only the long tests include them.
   [...(isLong ? [adExchange] : []), ...others].flatMap(({ graph }) =>
     [...graph.places, ...graph.signals].flatMap(({ payload }) => (Schema.isSchema(payload) ? [payload] : []))
   )
@@ -39,7 +39,7 @@ const make = (ast: SchemaAST.AST) => Schema.make<Schema.Schema<unknown>>(ast)
 const struct = (ast: SchemaAST.Objects, properties: ReadonlyArray<SchemaAST.PropertySignature>) =>
   new SchemaAST.Objects(properties, ast.indexSignatures, undefined, ast.checks)
 
-/** Forms that a change could have given a schema: some read all of its values, and some do not. */
+/** Returns changed variants of a schema. Some accept all of the original's values, and some do not. */
 const changesOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
   if (ast.encoding !== undefined) return []
   if (SchemaAST.isString(ast)) {
@@ -99,20 +99,22 @@ const isRead = (now: SchemaAST.AST) => {
   return (text: string) => Result.isSuccess(Result.try(() => codec.decode(text)))
 }
 
-describe("the comparison of two schemas", () => {
-  it("says of no change that all values fit when one does not", () => {
+describe("`compareSchemas`", () => {
+  it("a schema change is never declared compatible if the new schema rejects a sampled value of the old one", () => {
     const found = { known: 0, broken: 0, open: 0 }
     for (const schema of schemas) {
       for (const now of changesOf(schema.ast)) {
-        const doubts = compareSchemas(schema.ast, now)
-        const candidates = [...doubts.map(({ narrowed }) => narrowed), schema.ast].flatMap((ast) => texts(schema, ast))
+        const incompatibilities = compareSchemas(schema.ast, now)
+        const candidates = [...incompatibilities.map(({ narrowed }) => narrowed), schema.ast].flatMap((ast) =>
+          texts(schema, ast)
+        )
         const broken = candidates.find((text) => !isRead(now)(text))
-        if (doubts.length === 0) expect({ schema, now, broken }).toEqual({ schema, now, broken: undefined })
-        found[doubts.length === 0 ? "known" : broken === undefined ? "open" : "broken"]++
+        if (incompatibilities.length === 0) expect({ schema, now, broken }).toEqual({ schema, now, broken: undefined })
+        found[incompatibilities.length === 0 ? "known" : broken === undefined ? "open" : "broken"]++
       }
     }
     expect(found.known).toBeGreaterThan(100)
-    // Almost every other change has a value that shows what it breaks.
+    // For almost every change that is not declared compatible, a sampled value proves the incompatibility.
     expect(found.broken).toBeGreaterThan(10 * found.open)
   })
 })

@@ -27,7 +27,7 @@ const published = async (all: ReadonlyArray<string>) => {
   return shop
 }
 
-it("each of them is published, holds, and reads what its runs have stored, also in a later version", async () => {
+it("every schema that Effect exports can be published, decodes its stored values, and passes the check after a version increase", async () => {
   expect(schemas.length).toBeGreaterThan(350)
   const shop = await published(schemas)
   expect(await check(shop)).toMatchObject({ code: 0, stdout: expect.stringContaining("all its runs can continue") })
@@ -48,7 +48,7 @@ it("each of them is published, holds, and reads what its runs have stored, also 
   expect(code, stdout).toBe(0)
 })
 
-it("each of them holds against a file of the first format", async () => {
+it("every schema that Effect exports passes the check against a file published in the oldest format", async () => {
   const shop = makeShop(moduleWith(schemas))
   const { Order } = await import(shop.file)
   writeFileSync(fileOf(shop), writeDefinitions([{ ...toPublished(Order.graph), format: firstFormat }], true))
@@ -64,14 +64,14 @@ it.each([
   ["Schema.ErrorInstance()", "Schema.NullOr(Schema.ErrorInstance())", 0],
   ["Schema.ErrorInstance()", "Schema.String", 1],
   ['Schema.Graph("directed", Schema.Int, Schema.Int)', 'Schema.Graph("undirected", Schema.Int, Schema.Int)', 1]
-])("a change from %s to %s gives the exit code %i", async (before, now, code) => {
+])("changing a field from %s to %s makes `check --against` exit with code %i", async (before, now, code) => {
   const changed = (await published([before])).change(moduleWith([now]))
   await changed.sluice("publish", "order.ts")
   const result = await check(changed.change(moduleWith([now])))
   expect(result.code, result.stdout + result.stderr).toBe(code)
 })
 
-it("a file in which an earlier release has written no schema is not looked at, and is published anew", async () => {
+it("a published file in which an earlier release wrote an invalid schema cannot be checked, and `publish` repairs it", async () => {
   const module = moduleWith(["Schema.ErrorInstance()"])
   const first = await published(["Schema.ErrorInstance()"])
   const right = readFileSync(fileOf(first), "utf8")

@@ -32,7 +32,10 @@ const sizes = (suffix: string, schema: string): Uses => [
   [new RegExp(`^isBetween${suffix}$`), `${schema}.check($(1, 3))`]
 ]
 
-/** Uses of the functions of `Schema`, where `$` is the function. The first line that matches a name applies. */
+/**
+ * Example calls of the functions in `Schema`, where `$` stands for the function. The first row that matches a name
+ * applies.
+ */
 const uses: Uses = [
   ...key("AeadKey", "Aead.aes128Gcm"),
   ...key("CipherKey", "Cipher.aes128Ctr"),
@@ -102,7 +105,7 @@ const uses: Uses = [
   [/^isPropertyNames$/, `${record}.check($(Schema.NonEmptyString))`, `${record}.check($(Schema.Literals(["a", "b"])))`],
   [/^makeFilter$/, `${int}.check($((n) => n > 0))`],
   [/^makeFilterGroup$/, `${int}.check($([Schema.isGreaterThan(0), Schema.isLessThan(9)]))`],
-  // These make no schema, or none of another form than those above.
+  // These functions create no schema, or only kinds of schema that are already covered above.
   [/^(de|en)code(Unknown)?(Effect|Exit|Option|Promise|Result|Sync)$/],
   [/^(is|asserts|isSchema|isSchemaError|SchemaError|(resolve|reveal|override|annotate|link|makeIs)\w*)$/],
   [/^to(Differ\w+|EncoderXml|Equivalence|Formatter|Iso\w*|JsonSchemaDocument|Representation|Standard\w+|TaggedUnion)$/],
@@ -120,7 +123,7 @@ const codeOf = ([name, value]: readonly [string, unknown]): ReadonlyArray<string
 /** An expression for each schema. */
 export const schemas: ReadonlyArray<string> = Object.entries(Schema).flatMap(codeOf)
 
-/** Module of a workflow that has a state for each schema, with a field of it. */
+/** Returns the source of a workflow with one state per schema, whose payload has a field of that schema. */
 export const moduleWith = (all: ReadonlyArray<string>, version = 1): string => `${imports}
 import { Workflow } from "sluice"
 export class Order extends Workflow.define("Order", { version: ${version} })

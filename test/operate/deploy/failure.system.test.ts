@@ -1,5 +1,6 @@
 /**
- * `sluice runs test`: a run that failed in the night becomes a test, without the name and the address that it had.
+ * Tests `sluice runs test`, which turns a failed run into a test case and removes personal data such as names and
+ * addresses.
  */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -32,7 +33,7 @@ export const parcel = Parcel.implement({
 })
 `
 
-it("a run that has failed becomes a test with the smallest payload that fails", async () => {
+it("`sluice runs test` turns a failed run into a test with the smallest payload that still fails", async () => {
   const { file, sluice } = makeShop(parcels)
   const database = join(file, "../parcels.db")
   const { Parcel, parcel } = await import(file)
@@ -58,7 +59,7 @@ it.effect("Label, as in p-17", () =>
 `
   })
 
-  // What it prints is a test that fails.
+  // The printed test really fails when it is executed.
   const test = file.replace("order.ts", "written.ts")
   const body = written.stdout.replace("it.effect(", "export const test = ((name, run) => run)(")
   writeFileSync(test, `import { parcel } from "./order.ts"\n${body}`)
@@ -97,7 +98,7 @@ export const payout = Payout.implement({
 })
 `
 
-it("a test has no text of the run, unless a flag asks for it", async () => {
+it("a generated test contains no strings from the run's payload unless `--with-texts` is passed", async () => {
   const { file, sluice } = makeShop(payouts)
   const database = join(file, "../payouts.db")
   const { Payout, payout } = await import(file)

@@ -1,4 +1,7 @@
-/** The commands that repeat decisions call no function that does real work. The partner counts its calls in a file. */
+/**
+ * The commands that replay past decisions must never call a function with side effects. A fake external service records
+ * its calls in a file, so that the tests can detect any.
+ */
 import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { Effect, Layer } from "effect"
@@ -62,7 +65,7 @@ ${states.map((state, n) => `${state}: ${(handlers[state] ?? "({ to }) => Effect.
 })
 `
 
-it("calls no function that might act, and says so", async () => {
+it("commands that replay decisions skip every handler that might have side effects, and list the skipped states", async () => {
   const calls = join(makeShop("").file, "../calls")
   // The run is recorded with Effects, so its journal does not show what the new code does.
   const old = makeShop(moduleOf(calls, { Last: '() => Effect.die("down")' }))
@@ -98,7 +101,7 @@ it("calls no function that might act, and says so", async () => {
   expect(existsSync(calls)).toBe(false)
 })
 
-it("`runs compare` has not looked at a module if it has compared no decision", async () => {
+it("`runs compare` reports an incomplete check (exit code 3) if it could not compare any decision", async () => {
   const asyncOnly = `import { Schema } from "effect"
 import { Workflow } from "sluice"
 export class Order extends Workflow.define("Order").state("Pay", Schema.Void, ["Paid"]).exit("Paid").start("Pay") {}
@@ -125,7 +128,7 @@ export const order = Order.implement({ Pay: async ({ to }) => to.Paid() })`
   expect(await compare(shop.change(asyncOnly.replace("async ", "")))).toMatchObject({ code: 0, stderr: "" })
 })
 
-it("sees the imports of a module that Node itself has loaded", () => {
+it("`isHarmless` tells pure handlers from those with side effects in a module loaded by plain Node", () => {
   const { file } = makeShop("")
   const all = Object.entries({ ...acting, ...deciding }).map(([name, source]) => `${name}: ${source}`)
   const harmless = new URL("../../../src/operate/deploy/purityCheck.ts", import.meta.url)
@@ -137,7 +140,7 @@ console.log(Object.entries({ ${all.join(",\n")} }).filter(([, f]) => isHarmless(
   expect(executeSync(process.execPath, [file]).trim()).toBe(Object.keys(deciding).join())
 })
 
-it("follows functions that call each other", () => {
+it("`isHarmless` can analyse recursive functions, and rejects one that calls `setTimeout`", () => {
   const isEven = (n: number): boolean => n === 0 || !isEven(n - 1)
   const retry = (n: number): unknown => (n === 0 ? setTimeout(isEven) : retry(n - 1))
   expect([isEven, retry].map(isHarmless)).toEqual([true, false])

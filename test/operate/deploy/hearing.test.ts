@@ -1,4 +1,4 @@
-/** Past decisions of functions for signals and times, given to changed code. */
+/** Replays the past decisions of signal handlers and timer handlers with changed code. */
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -21,7 +21,7 @@ class Offer extends Workflow.define("Offer")
   .fallback(["Cancelled"])
   .start("Ask") {}
 
-/** Offers of which only those that are called "late" end by themselves. */
+/** Implements the workflow so that only the offer with the payload "late" times out during the test. */
 const make = ({ mayCancel = true } = {}) =>
   Offer.implement(
     {
@@ -42,7 +42,7 @@ const make = ({ mayCancel = true } = {}) =>
     }
   )
 
-it("is compared, unless it needs an Effect", () =>
+it("past decisions of signal and timer handlers are replayed and compared, unless the handler returns an Effect", () =>
   Effect.gen(function* () {
     const journal = yield* yield* sqliteJournal
     yield* Effect.gen(function* () {

@@ -1,4 +1,7 @@
-/** For random changes of a definition: if the check says that all runs can continue, real runs of the old code do, and roll back. */
+/**
+ * Applies random changes to a definition. Whenever a pre-deploy check says that all runs can continue, real runs
+ * started by the old code must be able to finish and to roll back.
+ */
 import { expect, it } from "@effect/vitest"
 import { Array, Duration, Effect, Layer, Logger, Random, Record, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -22,7 +25,10 @@ afterAll(removeShops)
 
 const { Int, NullOr, String: Text, Struct, Tuple, optionalKey } = Schema
 
-/** Schemas with two stored values each, which the check does not know. Most changes stay within a family. */
+/**
+ * Schemas with two stored values each, which the check never sees. Most changes pick another schema from the same
+ * family.
+ */
 const families: ReadonlyArray<ReadonlyArray<readonly [Schema.Top, unknown, unknown]>> = [
   [
     [Text, "next week", "x".repeat(300)],
@@ -86,7 +92,10 @@ const changed = Effect.fnUntraced(function* (model: Model) {
   return { ...model, kinds: { ...kinds, [slot]: yield* pick(families.find((all) => all.includes(kinds[slot]))!) } }
 })
 
-/** Value of a slot for a run. The id of a run says where it stands, which values it has, and how it ends. */
+/**
+ * Returns the value that a run uses for a slot. The run's id encodes the state in which it waits, which values it uses,
+ * and how it ends.
+ */
 const valueIn = ({ kinds }: Model, slot: (typeof slots)[number], id: string): unknown =>
   textCodec(kinds[slot][0]).decode(JSON.stringify(kinds[slot][id.includes("first") ? 1 : 2]))
 
@@ -195,7 +204,7 @@ const deploy = Effect.fnUntraced(function* (old: Model, next: Model, migrations:
 const seeds = Array.range(1, isLong ? 40 : 2)
 
 it.effect.each(seeds)(
-  "runs continue and roll back if a check says so, with seed %i",
+  "after a random change that a pre-deploy check accepts, existing runs really do finish and roll back (seed %i)",
   (seed) =>
     Effect.gen(function* () {
       const old = yield* randomModel

@@ -1,4 +1,4 @@
-/** What a deploy check says about a field that the old processes do not know. */
+/** Tests what the pre-deploy check says about a new field, which processes that still run the old code would drop. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { expect, it } from "vitest"
@@ -25,7 +25,7 @@ it.each([
   ["Zod", Item, Noted, "note"],
   ["Effect Schema", Schema.Struct({ id }), Schema.Struct({ id, note: Schema.optionalKey(id) }), "note"],
   ["a list", z.object({ items: z.array(Item) }), z.object({ items: z.array(Noted) }), "items.note"]
-])("check warns of a new optional field in %s, and passes", (_, before, now, path) => {
+])("the deploy check passes but warns that old code would drop a new optional field in %s", (_, before, now, path) => {
   const { problems, warnings } = compareDefinition(toPublished(define(before)), {
     graph: define(now),
     migrations: [],
@@ -37,10 +37,10 @@ it.each([
 })
 
 it.each([
-  ["the field is not new", Noted, 1],
+  ["the old schema already had the field", Noted, 1],
   ["the old schema keeps unknown fields", Item.loose(), 1],
-  ["the version is new", Item, 2]
-])("check does not warn of a field if %s", (_, before, version) => {
+  ["the workflow's version is increased", Item, 2]
+])("the deploy check gives no warning about a new field if %s", (_, before, version) => {
   const [from, graph] = [define(before), define(Noted, version)]
   const migrations = version === 1 ? [] : [untyped<never>({ from, to: graph, cases: {} })]
   const { warnings } = compareDefinition(toPublished(from), { graph, migrations, specs: undefined })

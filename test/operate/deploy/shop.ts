@@ -1,4 +1,7 @@
-/** Repositories of a shop whose order workflow is changed: each version is a folder of its own, as Node loads a file only once. */
+/**
+ * Creates Git repositories with an order workflow that the tests then change. Each version gets its own folder, because
+ * Node loads a file only once.
+ */
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -27,7 +30,7 @@ export const order = Order.implement({
 })
 `
 
-/** The module of the shop, with some texts replaced, and more code at its end. */
+/** Returns the source of the order module, with the replacements in `changes` applied and `more` appended. */
 export const orderModule = (version: number, changes: Readonly<Record<string, string>> = {}, more = ""): string => {
   const definition = Object.entries(changes).reduce(
     (text, [before, now]) => text.replaceAll(before, now),
@@ -47,7 +50,7 @@ export interface Shop {
   readonly file: string
   readonly sluice: (...args: ReadonlyArray<string>) => ReturnType<typeof runHere>
   readonly commit: () => void
-  /** The same repository in another folder, where the module is another one. */
+  /** Copies the repository to a new folder, and replaces the module there. */
   readonly change: (module: string) => Shop
 }
 

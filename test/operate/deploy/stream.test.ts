@@ -1,4 +1,4 @@
-/** What a deploy check says about the events in the streams of stored runs. */
+/** Tests what the pre-deploy check says about changes to the events that are stored in runs' streams. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { expect, it } from "vitest"
@@ -9,15 +9,15 @@ const base = Workflow.define("Chat").state("Think", Schema.Void, ["Done"]).exit(
 const streaming = (token: Schema.Codec<unknown>) => base.event("Token", token, { keep: "all" }).start("Think").graph
 const published = toPublished(streaming(Schema.String))
 
-it("publishes them", () => {
+it("the published definition includes an event that is stored in the run's stream", () => {
   expect(writeDefinitions([published], true)).toContain('.event("Token", Schema.String, { keep: "all" })')
 })
 
 it.each([
-  ["a wider schema", streaming(Schema.NullOr(Schema.String)), []],
-  ["another schema", streaming(Schema.Int), ["Expected number"]],
-  ["an event that is not stored", base.event("Token", Schema.String).start("Think").graph, ["no longer"]]
-])("lets the runs continue after %s, and warns of what readers lose", (_, graph, texts) => {
+  ["a wider event schema", streaming(Schema.NullOr(Schema.String)), []],
+  ["an incompatible event schema", streaming(Schema.Int), ["Expected number"]],
+  ["an event that is no longer stored", base.event("Token", Schema.String).start("Think").graph, ["no longer"]]
+])("the deploy check passes with %s, and warns only if readers of the stream would lose events", (_, graph, texts) => {
   const {
     unchecked: leftOut,
     problems,

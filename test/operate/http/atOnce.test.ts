@@ -1,9 +1,9 @@
-/** Whoever clicks twice has asked once. */
+/** Tests concurrent HTTP requests, such as the duplicates that a double click sends. */
 import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { asked, card, charged, send } from "./shop.ts"
+import { card, charged, inProcessClient, send } from "./shop.ts"
 
-it.live("300 starts at once with 30 keys start 30 runs", () =>
+it.live("300 concurrent start requests with 30 distinct idempotency keys start exactly 30 runs", () =>
   Effect.gen(function* () {
     charged.length = 0
     const keys = Array.from({ length: 30 }, (_, n) => `k-${n}`)
@@ -15,10 +15,10 @@ it.live("300 starts at once with 30 keys start 30 runs", () =>
     const { next, runs } = (yield* send("GET", "/orders?limit=300")).body
     assert.deepStrictEqual([next, runs.map(({ id }: { readonly id: string }) => id).sort()], [undefined, keys.sort()])
     assert.deepStrictEqual(charged.sort(), keys)
-  }).pipe(Effect.provide(asked))
+  }).pipe(Effect.provide(inProcessClient))
 )
 
-/** Every order of three. */
+/** All permutations of three requests. */
 const orders = [
   [0, 1, 2],
   [0, 2, 1],
@@ -28,7 +28,7 @@ const orders = [
   [2, 1, 0]
 ] as const
 
-it.live("a start, a signal and a cancellation at once have one outcome, which everybody is told", () =>
+it.live("when a start, a signal and a cancellation race, every client sees the same final status", () =>
   Effect.gen(function* () {
     const id = (n: number) => `o-${n}`
     const order = { input: { item: "lamp", card }, wait: "60s" }
@@ -46,15 +46,15 @@ it.live("a start, a signal and a cancellation at once have one outcome, which ev
           const inOrder = orders[n % orders.length]!.map((request) => requests[request]!)
           const answers = yield* Effect.all([...inOrder, start], { concurrency: "unbounded" })
           for (const { status } of answers) assert.include([200, 202, 409], status)
-          const told = answers.filter(({ body }) => body?.id !== undefined).map(({ body }) => body.status)
-          assert.lengthOf(told, 2)
-          assert.strictEqual(told[0], told[1])
-          assert.strictEqual((yield* send("GET", `/orders/${id(n)}`)).body.status, told[0])
-          return told[0]
+          const statuses = answers.filter(({ body }) => body?.id !== undefined).map(({ body }) => body.status)
+          assert.lengthOf(statuses, 2)
+          assert.strictEqual(statuses[0], statuses[1])
+          assert.strictEqual((yield* send("GET", `/orders/${id(n)}`)).body.status, statuses[0])
+          return statuses[0]
         })
       },
       { concurrency: 10 }
     )
     assert.includeMembers(["done", "cancelled"], [...new Set(ended)])
-  }).pipe(Effect.provide(asked))
+  }).pipe(Effect.provide(inProcessClient))
 )

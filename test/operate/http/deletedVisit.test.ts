@@ -11,7 +11,7 @@ const count = Count.implement({
   Add: ({ payload, to }) => (payload < 5 ? to.Add(payload + 1) : to.Done.after("1 day"))
 })
 
-it("does not answer with a later step for a deleted one", async () => {
+it("requesting a step that was trimmed from the history returns 404 rather than a later step", async () => {
   const journal = make()
   await using runs = await open(count, { journal: Layer.succeed(Durable.Journal, journal) })
   for await (const { seq } of runs.follow(await runs.start(0, { id: "c" }))) if (seq === 5) break

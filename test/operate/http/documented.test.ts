@@ -1,4 +1,7 @@
-/** HTTP accepts what its OpenAPI document says, also if a schema coerces, and what a schema converts on purpose. */
+/**
+ * The HTTP API accepts the values that its OpenAPI document describes, and those that a schema deliberately converts. A
+ * schema that coerces must not let other values through.
+ */
 import { expect, it } from "@effect/vitest"
 import { type } from "arktype"
 import { Effect, Layer } from "effect"
@@ -34,16 +37,19 @@ const recommended: ReadonlyArray<readonly [string, StandardSchema]> = [
   ["ArkType", type("string.date.iso.parse")]
 ]
 
-it.each(recommended)("the recommended date of %s refuses what is no ISO date, also without HTTP", (_, schema) => {
-  const W = Workflow.define("W").state("A", schema, ["B"]).exit("B").start("A")
-  const reads = (json: unknown) => Effect.runSync(Effect.isSuccess(W.decodeInput(json)))
-  expect([dates.filter(reads), noDates.filter(reads)]).toEqual([dates, []])
-})
+it.each(recommended)(
+  "the date schema recommended for %s accepts only ISO timestamps, even outside the HTTP API",
+  (_, schema) => {
+    const W = Workflow.define("W").state("A", schema, ["B"]).exit("B").start("A")
+    const reads = (json: unknown) => Effect.runSync(Effect.isSuccess(W.decodeInput(json)))
+    expect([dates.filter(reads), noDates.filter(reads)]).toEqual([dates, []])
+  }
+)
 
 const inObject = (values: ReadonlyArray<unknown>) => values.map((a) => ({ a }))
 
 it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, refused: ReadonlyArray<unknown>]>([
-  ["the recommended date", z.object({ a: date }), inObject(dates), inObject(noDates)],
+  ["the recommended date codec", z.object({ a: date }), inObject(dates), inObject(noDates)],
   [
     "a coerced date",
     z.object({ a: z.coerce.date() }),
@@ -51,7 +57,7 @@ it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, 
     inObject([...noDates, "2099-02-30T00:00:00Z", "2099-03-04T00:00:00"])
   ],
   [
-    "a coerced date with one meaning",
+    "a coerced date, given ambiguous and unambiguous formats",
     z.coerce.date(),
     [
       "2099-03-04",
@@ -64,26 +70,41 @@ it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, 
     ["2099-02-30", "2099-03-04 01:00", "03/04/2099", "2", Date.UTC(2099, 2, 4) / 1000]
   ],
   [
-    "a coerced number in a text",
+    "a coerced number, given strings",
     z.coerce.number().int().optional(),
     ["2", "-2", " 02 ", "1e3"],
     [" ", "0x10", "1.5", "1,5"]
   ],
-  ["a coerced text from a number", z.coerce.string(), [1, true], [[1]]],
-  ["a coerced bigint from a number", z.coerce.bigint(), [12], [2 ** 60]],
-  ["a coerced boolean from a form", z.coerce.boolean(), ["true", "on", 1, 0], ["0", "no"]],
-  ["a coerced date beside a plain text", z.union([z.coerce.date(), z.string()]), ["soon"], [0]],
-  ["a date as the whole value", z.coerce.date(), dates, noDates],
-  ["a date or null", z.array(z.coerce.date().nullable()), [[null, dates[0]]], [[0], ["04.03.2099"]]],
-  ["a number", z.object({ a: z.coerce.number() }), [{ a: 1.5, more: 1 }], inObject([null, "", true, []])],
-  ["a boolean", z.record(z.string(), z.coerce.boolean()), [{ a: false }], inObject(["false", null])],
-  ["a text", z.coerce.string(), ["a"], [null, {}]],
-  ["a bigint", z.tuple([z.coerce.bigint()]), [["-12"]], [[""], [true], ["0x10"]]],
-  ["a fallback", z.object({ a: z.int().min(1).catch(1) }), [{}, ...inObject([2, 0, 1.5, "2"])], [1]],
-  ["a fallback of Valibot", v.object({ a: v.fallback(v.picklist(["x"]), "x") }), inObject(["x", "y", 1]), [1]],
-  ["a trimmed text", z.string().trim().length(2), [" DE "], ["DEU"]],
-  ["a trimmed text of Valibot", v.pipe(v.string(), v.trim(), v.length(2)), [" DE "], ["DEU"]],
-  ["a preprocessed text", z.preprocess((a) => String(a).toUpperCase(), z.enum(["EUR"])), ["eur"], ["usd"]],
+  ["a coerced string, given numbers or booleans", z.coerce.string(), [1, true], [[1]]],
+  ["a coerced bigint, given numbers", z.coerce.bigint(), [12], [2 ** 60]],
+  ["a coerced boolean, given form values", z.coerce.boolean(), ["true", "on", 1, 0], ["0", "no"]],
+  ["a union of a coerced date and a string", z.union([z.coerce.date(), z.string()]), ["soon"], [0]],
+  ["a coerced date at the top level", z.coerce.date(), dates, noDates],
+  [
+    "an array of nullable coerced dates",
+    z.array(z.coerce.date().nullable()),
+    [[null, dates[0]]],
+    [[0], ["04.03.2099"]]
+  ],
+  [
+    "an object with a coerced number",
+    z.object({ a: z.coerce.number() }),
+    [{ a: 1.5, more: 1 }],
+    inObject([null, "", true, []])
+  ],
+  ["a record of coerced booleans", z.record(z.string(), z.coerce.boolean()), [{ a: false }], inObject(["false", null])],
+  ["a coerced string", z.coerce.string(), ["a"], [null, {}]],
+  ["a tuple with a coerced bigint", z.tuple([z.coerce.bigint()]), [["-12"]], [[""], [true], ["0x10"]]],
+  ["an object with a Zod fallback", z.object({ a: z.int().min(1).catch(1) }), [{}, ...inObject([2, 0, 1.5, "2"])], [1]],
+  [
+    "an object with a Valibot fallback",
+    v.object({ a: v.fallback(v.picklist(["x"]), "x") }),
+    inObject(["x", "y", 1]),
+    [1]
+  ],
+  ["a trimmed Zod string", z.string().trim().length(2), [" DE "], ["DEU"]],
+  ["a trimmed Valibot string", v.pipe(v.string(), v.trim(), v.length(2)), [" DE "], ["DEU"]],
+  ["a preprocessed string", z.preprocess((a) => String(a).toUpperCase(), z.enum(["EUR"])), ["eur"], ["usd"]],
   [
     "a preprocessed list beside a coerced number",
     z.object({
@@ -98,29 +119,32 @@ it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, 
     [{ a: "x", b: "" }, { a: 1, b: 1 }, { a: "x" }]
   ],
   [
-    "defaults",
+    "an object with defaults",
     z.object({ a: z.coerce.number().default(1), b: z.enum(["x"]).optional() }),
     [{}, { b: "x" }],
     [{ a: null }]
   ],
-  ["a pattern with flags", z.string().regex(/^a$/i), ["a", "A"], ["b"]],
-  ["no value", z.string().optional(), [null, "a"], [1]]
-])("a start and a signal take what the document says: %s", ([, schema, allowed, refused]) => {
-  const W = Workflow.define("W").signal("S", schema).state("A", schema, ["B"]).exit("B").start("A")
-  const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w", endpoints: ["start", "signalS"] }))
-  const runs = Layer.provide(
-    Durable.layer(W.implement({ A: W.wait("A", { S: ({ to }) => to.B() }) })),
-    MemoryJournal.layer
-  )
-  const routes = HttpApiBuilder.layer(Api).pipe(Layer.provide(Http.layer(Api, W)), Layer.provide(runs))
-  return Effect.gen(function* () {
-    for (const [id, input] of [...allowed, ...refused].entries()) {
-      const answers = [
-        yield* send("POST", "/w", { input, id: `${id}` }),
-        yield* send("POST", `/w/${id}/signals/S`, input)
-      ]
-      const status = allowed.includes(input) ? 202 : 400
-      expect(answers, JSON.stringify(input)).toMatchObject([{ status }, { status }])
-    }
-  }).pipe(Effect.provide(served(routes)))
-})
+  ["a regular expression with flags", z.string().regex(/^a$/i), ["a", "A"], ["b"]],
+  ["an optional string", z.string().optional(), [null, "a"], [1]]
+])(
+  "the start and signal endpoints accept valid values and reject the others with 400 if the schema is %s",
+  ([, schema, allowed, refused]) => {
+    const W = Workflow.define("W").signal("S", schema).state("A", schema, ["B"]).exit("B").start("A")
+    const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w", endpoints: ["start", "signalS"] }))
+    const runs = Layer.provide(
+      Durable.layer(W.implement({ A: W.wait("A", { S: ({ to }) => to.B() }) })),
+      MemoryJournal.layer
+    )
+    const routes = HttpApiBuilder.layer(Api).pipe(Layer.provide(Http.layer(Api, W)), Layer.provide(runs))
+    return Effect.gen(function* () {
+      for (const [id, input] of [...allowed, ...refused].entries()) {
+        const answers = [
+          yield* send("POST", "/w", { input, id: `${id}` }),
+          yield* send("POST", `/w/${id}/signals/S`, input)
+        ]
+        const status = allowed.includes(input) ? 202 : 400
+        expect(answers, JSON.stringify(input)).toMatchObject([{ status }, { status }])
+      }
+    }).pipe(Effect.provide(served(routes)))
+  }
+)

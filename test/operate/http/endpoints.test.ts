@@ -1,4 +1,4 @@
-/** Every endpoint, asked by the typed client and by requests as anybody can send them. */
+/** Calls every HTTP endpoint, both through the typed client and with raw requests. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Redacted, Stream } from "effect"
 import { HttpRouter, HttpServer } from "effect/http"
@@ -8,7 +8,7 @@ const input = { item: "lamp", card: Redacted.make(card) }
 const params = { id: "o/1" }
 
 describe("the typed client", () => {
-  it.live("starts a run, sends it a signal, and sees what became of it", () =>
+  it.live("the client can start a run, signal it, and read its outcome, history and events", () =>
     Effect.gen(function* () {
       const orders = yield* client
       const started = yield* orders.start({ payload: { id: "o/1", input } })
@@ -43,7 +43,7 @@ describe("the typed client", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("retries a run at an exit", () =>
+  it.live("retrying a cancelled run at an exit ends the run with the given outcome", () =>
     Effect.gen(function* () {
       const orders = yield* client
       yield* orders.start({ payload: { id: "o/1", input } })
@@ -55,50 +55,52 @@ describe("the typed client", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("lists, cancels and retries, and fails as the functions do that it stands for", () =>
-    Effect.gen(function* () {
-      const orders = yield* client
-      soldOut.add("lamp")
-      const failed = yield* orders.start({ payload: { id: "lamp", input, wait: "60s" } })
-      assert.deepStrictEqual([failed.status, failed.reason], ["failed", "no lamp"])
-      soldOut.delete("lamp")
-      yield* orders.retry({ params: { id: "lamp" }, payload: undefined })
-      yield* orders.cancel({ params: { id: "lamp" } })
-      yield* orders.start({ payload: { id: "lamp", input, wait: "60s" } })
-      yield* orders.retry({ params: { id: "lamp" }, payload: { state: "Approve", payload: { receipt: "by hand" } } })
-      const visits = yield* orders.history({ params: { id: "lamp" }, query: {} })
-      assert.deepInclude(visits.at(-1), { state: "Approve", payload: { receipt: "by hand" } })
-      for (const item of ["desk", "door"]) yield* orders.start({ payload: { id: item, input: { ...input, item } } })
+  it.live(
+    "the client can list, cancel and retry runs, and fails with the same typed errors as the `Durable` functions",
+    () =>
+      Effect.gen(function* () {
+        const orders = yield* client
+        soldOut.add("lamp")
+        const failed = yield* orders.start({ payload: { id: "lamp", input, wait: "60s" } })
+        assert.deepStrictEqual([failed.status, failed.reason], ["failed", "no lamp"])
+        soldOut.delete("lamp")
+        yield* orders.retry({ params: { id: "lamp" }, payload: undefined })
+        yield* orders.cancel({ params: { id: "lamp" } })
+        yield* orders.start({ payload: { id: "lamp", input, wait: "60s" } })
+        yield* orders.retry({ params: { id: "lamp" }, payload: { state: "Approve", payload: { receipt: "by hand" } } })
+        const visits = yield* orders.history({ params: { id: "lamp" }, query: {} })
+        assert.deepInclude(visits.at(-1), { state: "Approve", payload: { receipt: "by hand" } })
+        for (const item of ["desk", "door"]) yield* orders.start({ payload: { id: item, input: { ...input, item } } })
 
-      const first = yield* orders.list({ query: { "tag.customer": "d", limit: 1 } })
-      const rest = yield* orders.list({ query: { "tag.customer": "d", limit: 1, after: first.next! } })
-      assert.deepStrictEqual(
-        [...first.runs, ...rest.runs].map(({ id }) => id),
-        ["door", "desk"]
-      )
-      assert.isUndefined(rest.next)
-      yield* orders.cancel({ params: { id: "desk" } })
-      yield* orders.start({ payload: { id: "desk", input: { ...input, item: "desk" }, wait: "60s" } })
-      const cancelled = yield* orders.list({ query: { status: ["cancelled", "failed"], idPrefix: "d" } })
-      assert.deepStrictEqual(
-        cancelled.runs.map(({ id, state }) => [id, state]),
-        [["desk", "Approve"]]
-      )
+        const first = yield* orders.list({ query: { "tag.customer": "d", limit: 1 } })
+        const rest = yield* orders.list({ query: { "tag.customer": "d", limit: 1, after: first.next! } })
+        assert.deepStrictEqual(
+          [...first.runs, ...rest.runs].map(({ id }) => id),
+          ["door", "desk"]
+        )
+        assert.isUndefined(rest.next)
+        yield* orders.cancel({ params: { id: "desk" } })
+        yield* orders.start({ payload: { id: "desk", input: { ...input, item: "desk" }, wait: "60s" } })
+        const cancelled = yield* orders.list({ query: { status: ["cancelled", "failed"], idPrefix: "d" } })
+        assert.deepStrictEqual(
+          cancelled.runs.map(({ id, state }) => [id, state]),
+          [["desk", "Approve"]]
+        )
 
-      const late = yield* Effect.flip(orders.cancel({ params: { id: "desk" } }))
-      assert.deepInclude(late, { _tag: "RunNotReady", runId: "desk", status: "cancelled" })
-      const none = yield* Effect.flip(orders.get({ params: { id: "none" } }))
-      assert.deepInclude(none, { _tag: "RunNotFound", workflow: "Order", runId: "none" })
-      const other = yield* Effect.flip(orders.start({ payload: { id: "door", input } }))
-      assert.deepInclude(other, { _tag: "RunIdInUse", runId: "door" })
-    }).pipe(Effect.provide(served(routes)))
+        const late = yield* Effect.flip(orders.cancel({ params: { id: "desk" } }))
+        assert.deepInclude(late, { _tag: "RunNotReady", runId: "desk", status: "cancelled" })
+        const none = yield* Effect.flip(orders.get({ params: { id: "none" } }))
+        assert.deepInclude(none, { _tag: "RunNotFound", workflow: "Order", runId: "none" })
+        const other = yield* Effect.flip(orders.start({ payload: { id: "door", input } }))
+        assert.deepInclude(other, { _tag: "RunIdInUse", runId: "door" })
+      }).pipe(Effect.provide(served(routes)))
   )
 })
 
-describe("a request", () => {
+describe("raw HTTP requests", () => {
   const body = { input: { item: "lamp", card } }
 
-  it.live("starts a run once, by a key in its header, and is told where to look", () =>
+  it.live("repeating a start with the same `Idempotency-Key` header creates one run, whose URL is in `Location`", () =>
     Effect.gen(function* () {
       const key = { "idempotency-key": '"k-1"' }
       const first = yield* send("POST", "/orders", body, key)
@@ -117,7 +119,7 @@ describe("a request", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("sends a signal without a payload, whatever its name", () =>
+  it.live("a signal that has no payload and a space in its name can be sent without a body", () =>
     Effect.gen(function* () {
       yield* send("POST", "/orders", { ...body, id: "o-1" })
       assert.strictEqual((yield* send("POST", "/orders/o-1/signals/call-off")).status, 202)
@@ -126,7 +128,7 @@ describe("a request", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("is told no secret, and long payloads by themselves only", () =>
+  it.live("responses never contain secrets, and large payloads are left out of run lists and histories", () =>
     Effect.gen(function* () {
       const item = "x".repeat(3000)
       const answers = [
@@ -156,7 +158,7 @@ describe("a request", () => {
   )
 })
 
-it.live("a web handler serves the same", () =>
+it.live("the API can start and return runs when it is served as a Fetch-style web handler", () =>
   Effect.acquireUseRelease(
     Effect.sync(() =>
       HttpRouter.toWebHandler(Layer.provide(routes, HttpServer.layerServices), { disableLogger: true })

@@ -1,4 +1,4 @@
-/** Answers to invalid requests: each says what is wrong with the request, and nothing else. */
+/** Tests the responses to invalid requests. Each says what is wrong with the request, and leaks nothing else. */
 import { assert, describe, it, layer } from "@effect/vitest"
 import { ByteSize, Effect, Layer, Schema } from "effect"
 import { HttpClient, HttpClientRequest, HttpIncomingMessage, HttpRouter } from "effect/http"
@@ -14,8 +14,10 @@ const order = { id: "o-1", input: { item: "lamp", card } }
 
 type Answer = Effect.Success<ReturnType<typeof send>>
 
-/** The status of a problem with its kind or, where a request does not fit, with the places where it does not. */
-const told = ({ body, headers, status, text }: Answer): string => {
+/**
+ * Summarizes an error response as its status, followed by the paths of the invalid fields or else by the error's name.
+ */
+const summarizeError = ({ body, headers, status, text }: Answer): string => {
   assert.strictEqual(headers["content-type"], "application/problem+json")
   assert.strictEqual(body.status, status)
   assert.isNotEmpty(body.detail)
@@ -24,7 +26,7 @@ const told = ({ body, headers, status, text }: Answer): string => {
   return `${status} ${places?.join(", ") ?? body.error?._tag ?? body.title}`
 }
 
-/** Requests that are refused when there is a run 'o-1' that waits, and one 'o-2' that has ended. */
+/** Requests that are rejected while run 'o-1' is waiting and run 'o-2' has ended. */
 const refused: ReadonlyArray<readonly [expected: string, ...request: Parameters<typeof send>]> = [
   [
     "400 payload.id, payload.input.card, payload.input.item, payload.more",
@@ -64,7 +66,7 @@ const refused: ReadonlyArray<readonly [expected: string, ...request: Parameters<
 
 const away = Effect.fail(new Durable.JournalUnavailable({ reason: "'/var/orders.db' is locked" }))
 
-describe("a request that cannot be met", () => {
+describe("error responses", () => {
   const shop = Layer.effectDiscard(
     Effect.gen(function* () {
       yield* send("POST", "/orders", order)
@@ -75,23 +77,25 @@ describe("a request that cannot be met", () => {
   ).pipe(Layer.provideMerge(served(routes)))
 
   layer(shop, { excludeTestServices: true })((it) => {
-    it.effect.each(refused)("%s: %s %s", ([expected, ...request]) =>
-      Effect.gen(function* () {
-        const before = yield* send("GET", "/orders")
-        assert.strictEqual(told(yield* send(...request)), expected)
-        assert.deepStrictEqual((yield* send("GET", "/orders")).body, before.body)
-      })
+    it.effect.each(refused)(
+      "an invalid request changes no run and gets the error '%s': %s %s",
+      ([expected, ...request]) =>
+        Effect.gen(function* () {
+          const before = yield* send("GET", "/orders")
+          assert.strictEqual(summarizeError(yield* send(...request)), expected)
+          assert.deepStrictEqual((yield* send("GET", "/orders")).body, before.body)
+        })
     )
   })
 
-  it.live("has a longer id than the router allows", () =>
+  it.live("the error for a run id that is too long for the router suggests raising `maxParamLength`", () =>
     Effect.gen(function* () {
       const { body } = yield* send("GET", `/orders/${"x".repeat(101)}`)
       assert.include(JSON.stringify(body), "raise `maxParamLength` in its `routerConfig`")
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("is no JSON", () =>
+  it.live("a malformed JSON body gets 400, and a body with another content type gets 415", () =>
     Effect.gen(function* () {
       for (const [type, status] of [
         ["application/json", 400],
@@ -104,7 +108,7 @@ describe("a request that cannot be met", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("is larger than the runs take, though the program reads it", () =>
+  it.live("a payload above the journal's size limit gets 413 even if the server accepts larger bodies", () =>
     Effect.gen(function* () {
       const large = { by: "x".repeat(2 ** 20) }
       yield* send("POST", "/orders", order)
@@ -112,7 +116,7 @@ describe("a request that cannot be met", () => {
         yield* send("POST", "/orders", { ...order, id: "o-2", input: { item: large.by, card } }),
         yield* send("POST", "/orders/o-1/signals/Approval", large)
       ])
-        assert.strictEqual(told(answer), "413 Content Too Large")
+        assert.strictEqual(summarizeError(answer), "413 Content Too Large")
     }).pipe(
       Effect.provide(
         served(
@@ -127,12 +131,12 @@ describe("a request that cannot be met", () => {
     )
   )
 
-  it.live("sends a run more signals than that takes", () => {
+  it.live("a signal to a run whose inbox is full gets 429, which the typed client decodes as `InboxFull`", () => {
     const journal = Layer.sync(Durable.Journal, () => ({ ...make(), send: () => Effect.succeed({ _tag: "Full" }) }))
     return Effect.gen(function* () {
       yield* send("POST", "/orders", order)
       const answer = yield* send("POST", "/orders/o-1/signals/Approval", { by: "Ada" })
-      assert.strictEqual(told(answer), "429 JournalUnavailable")
+      assert.strictEqual(summarizeError(answer), "429 JournalUnavailable")
       assert.strictEqual(answer.body.type, "urn:sluice:InboxFull")
       assert.include(answer.body.detail, "Run 'o-1' of workflow 'Order' has 1000 unread signals 'Approval'")
       const { signalApproval } = yield* client
@@ -141,7 +145,7 @@ describe("a request that cannot be met", () => {
     }).pipe(Effect.provide(served(routesOver(journal))))
   })
 
-  it.live("finds no journal, and is not told why", () => {
+  it.live("requests get 503 while the journal is unavailable, and the response does not reveal the cause", () => {
     const journal = Layer.sync(Durable.Journal, () => ({
       ...make(),
       create: () => away,
@@ -154,14 +158,14 @@ describe("a request that cannot be met", () => {
         yield* send("GET", "/orders"),
         yield* send("GET", "/orders/o-1")
       ]) {
-        assert.strictEqual(told(answer), "503 JournalUnavailable")
+        assert.strictEqual(summarizeError(answer), "503 JournalUnavailable")
         assert.notInclude(answer.text, "/var")
       }
     }).pipe(Effect.provide(served(routesOver(journal))))
   })
 })
 
-it.live("the message of an error that nobody has declared is told to no client", () => {
+it.live("clients see the message of a declared failure, but never the message of an unexpected error", () => {
   class Pay extends Workflow.define("Pay")
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .state("Reserve", Schema.String, ["Charge"])
@@ -202,7 +206,7 @@ it.live("the message of an error that nobody has declared is told to no client",
   }).pipe(Effect.provide(served(routes)))
 })
 
-describe("a page of another origin", () => {
+describe("cross-origin requests", () => {
   const app = "https://app.shop.test"
   const forged = [
     { "sec-fetch-site": "cross-site" },
@@ -210,14 +214,20 @@ describe("a page of another origin", () => {
     { origin: "https://evil.test" }
   ]
 
-  it.live("can start, cancel and signal nothing", () =>
+  it.live("a request from another site gets 403 when it tries to start, cancel or signal a run", () =>
     Effect.gen(function* () {
       yield* send("POST", "/orders", order)
       for (const headers of forged) {
-        assert.strictEqual(told(yield* send("POST", "/orders", { ...order, id: "o-2" }, headers)), "403 Forbidden")
-        assert.strictEqual(told(yield* send("POST", "/orders/o-1/cancel", undefined, headers)), "403 Forbidden")
         assert.strictEqual(
-          told(yield* send("POST", "/orders/o-1/signals/call-off", undefined, headers)),
+          summarizeError(yield* send("POST", "/orders", { ...order, id: "o-2" }, headers)),
+          "403 Forbidden"
+        )
+        assert.strictEqual(
+          summarizeError(yield* send("POST", "/orders/o-1/cancel", undefined, headers)),
+          "403 Forbidden"
+        )
+        assert.strictEqual(
+          summarizeError(yield* send("POST", "/orders/o-1/signals/call-off", undefined, headers)),
           "403 Forbidden"
         )
       }
@@ -233,14 +243,14 @@ describe("a page of another origin", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("is no page of this origin, whose host a proxy has changed", () =>
+  it.live("a request is accepted as same-origin if its origin matches the `X-Forwarded-Host` set by a proxy", () =>
     Effect.gen(function* () {
       const headers = { origin: "http://shop.test:8080", "x-forwarded-host": "shop.test:8080" }
       assert.strictEqual((yield* send("POST", "/orders", order, headers)).status, 202)
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("can where it is allowed to", () =>
+  it.live("a cross-site request is accepted if its origin is listed in `allowedOrigins`", () =>
     Effect.gen(function* () {
       const headers = { "sec-fetch-site": "cross-site", origin: app }
       assert.strictEqual((yield* send("POST", "/orders", order, headers)).status, 202)

@@ -1,4 +1,4 @@
-/** Event stream of a run: a client that was cut off gets the rest, and nothing twice. */
+/** Tests a run's event stream: a client that reconnects receives the events that it missed, and no duplicates. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Option, Schema, Stream } from "effect"
 import { HttpClient } from "effect/http"
@@ -9,7 +9,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
 import { send, served } from "./shop.ts"
 
-/** So often the connection is cut. Meanwhile a run makes eleven visits. */
+/** How many times the connection is cut. The run takes eleven steps for each cut. */
 const cuts = 40
 
 class Count extends Workflow.define("Count")
@@ -30,7 +30,10 @@ const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Layer.provide(Durable.layer(count), MemoryJournal.layer))
 )
 
-/** The ids of the events that arrive whole before the connection is cut, so many characters later. */
+/**
+ * Reads the stream, cuts the connection after `characters` characters, and returns the ids of the events that arrived
+ * complete.
+ */
 const listen = (last: string | undefined, characters: number) =>
   Effect.gen(function* () {
     const headers = last === undefined ? {} : { "last-event-id": last }
@@ -49,26 +52,30 @@ const listen = (last: string | undefined, characters: number) =>
     return [...whole.matchAll(/^id: (.*)$/gm)].map(([, id]) => id!)
   })
 
-it.live("40 times", () =>
-  Effect.gen(function* () {
-    yield* send("POST", "/Count", { id: "c", input: 0 })
-    const ids: Array<string> = []
-    for (let cut = 0; cut < cuts; cut++) {
-      // The visits that come meanwhile are longer than that.
-      const listening = listen(ids.at(-1), 1 + ((cut * 397) % 800))
-      const [heard] = yield* Effect.all([listening, send("POST", "/Count/c/signals/Go")], { concurrency: "unbounded" })
-      ids.push(...heard)
-    }
-    assert.isBelow(ids.length, 11 * cuts)
-    yield* send("POST", "/Count/c/signals/Go")
-    ids.push(...(yield* listen(ids.at(-1), Number.POSITIVE_INFINITY)))
-    const end = ids.pop()!
-    assert.match(end, new RegExp(`^${11 * cuts + 1}\\.\\d+$`))
-    assert.deepStrictEqual(
-      ids,
-      Array.from({ length: 11 * cuts + 2 }, (_, seq) => String(seq))
-    )
-    // A browser would ask for ever.
-    assert.strictEqual((yield* send("GET", "/Count/c/events", undefined, { "last-event-id": end })).status, 204)
-  }).pipe(Effect.provide(served(routes)))
+it.live(
+  "a client that is disconnected 40 times and resumes with `Last-Event-ID` receives every event exactly once",
+  () =>
+    Effect.gen(function* () {
+      yield* send("POST", "/Count", { id: "c", input: 0 })
+      const ids: Array<string> = []
+      for (let cut = 0; cut < cuts; cut++) {
+        // The events of eleven steps are longer than this limit, so the stream is always cut short.
+        const listening = listen(ids.at(-1), 1 + ((cut * 397) % 800))
+        const [heard] = yield* Effect.all([listening, send("POST", "/Count/c/signals/Go")], {
+          concurrency: "unbounded"
+        })
+        ids.push(...heard)
+      }
+      assert.isBelow(ids.length, 11 * cuts)
+      yield* send("POST", "/Count/c/signals/Go")
+      ids.push(...(yield* listen(ids.at(-1), Number.POSITIVE_INFINITY)))
+      const end = ids.pop()!
+      assert.match(end, new RegExp(`^${11 * cuts + 1}\\.\\d+$`))
+      assert.deepStrictEqual(
+        ids,
+        Array.from({ length: 11 * cuts + 2 }, (_, seq) => String(seq))
+      )
+      // Without a 204, a browser would keep reconnecting forever.
+      assert.strictEqual((yield* send("GET", "/Count/c/events", undefined, { "last-event-id": end })).status, 204)
+    }).pipe(Effect.provide(served(routes)))
 )

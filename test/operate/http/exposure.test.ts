@@ -1,4 +1,4 @@
-/** A group has only the endpoints and the data that the program has chosen. */
+/** An HTTP group exposes only the endpoints and the data that the application has chosen. */
 import { assert, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema, Stream } from "effect"
 import { HttpClient, HttpRouter } from "effect/http"
@@ -80,12 +80,12 @@ it("the OpenAPI document has only the chosen endpoints", () => {
   ])
 })
 
-it("an unknown name of an endpoint is refused", () => {
+it("`Http.group` throws if `endpoints` contains an unknown name", () => {
   // @ts-expect-error A program without types may misspell a name.
   expect(() => Http.group(Payout, { endpoints: ["signalAproval"] })).toThrow("the unknown name 'signalAproval'")
 })
 
-it.live("an endpoint that is left out has no route, and a wrong method is 405", () =>
+it.live("an endpoint that is not listed in `endpoints` returns 404, and a wrong method returns 405", () =>
   Effect.gen(function* () {
     yield* send("POST", "/v1/payouts", start)
     const answer = (method: "GET" | "POST", path: string) =>
@@ -100,7 +100,7 @@ it.live("an endpoint that is left out has no route, and a wrong method is 405", 
   }).pipe(Effect.provide(market))
 )
 
-it.live("without `showData`, no answer and no event has data of the run", () =>
+it.live("with `showData: false`, no response or event contains the run's payloads or store values", () =>
   Effect.gen(function* () {
     const text = (path: string) => Effect.flatMap(HttpClient.get(`/v1${path}`), (response) => response.text)
     const answers = [
@@ -128,21 +128,23 @@ it.effect.each([
   { endpoints: undefined, warnings: 1 },
   { endpoints: ["retry"] as const, warnings: 0 },
   { endpoints: [] as const, warnings: 0 }
-])("a group with the endpoints $endpoints logs $warnings warnings at the start", ({ endpoints, warnings }) =>
-  Effect.gen(function* () {
-    const api = HttpApi.make("Market").add(Http.group(Payout, { endpoints }))
-    const lines: Array<string> = []
-    const logger = Logger.make(({ logLevel, message }) => lines.push(`${logLevel}: ${message}`))
-    const layer = Layer.provide(Http.layer(api, Payout), [payouts, HttpRouter.layer])
-    yield* Effect.provide(Layer.build(layer), Logger.layer([logger]))
-    assert.lengthOf(
-      lines.filter((line) => /^Warn: .*'Payout'.*any state with any payload.*`endpoints`/.test(line)),
-      warnings
-    )
-  })
+])(
+  "at startup, a group whose `endpoints` option is $endpoints logs $warnings warnings about unprotected access",
+  ({ endpoints, warnings }) =>
+    Effect.gen(function* () {
+      const api = HttpApi.make("Market").add(Http.group(Payout, { endpoints }))
+      const lines: Array<string> = []
+      const logger = Logger.make(({ logLevel, message }) => lines.push(`${logLevel}: ${message}`))
+      const layer = Layer.provide(Http.layer(api, Payout), [payouts, HttpRouter.layer])
+      yield* Effect.provide(Layer.build(layer), Logger.layer([logger]))
+      assert.lengthOf(
+        lines.filter((line) => /^Warn: .*'Payout'.*any state with any payload.*`endpoints`/.test(line)),
+        warnings
+      )
+    })
 )
 
-/** Logger that collects the warnings about open groups. */
+/** Returns a logger that collects the warnings about unprotected groups. */
 const collecting = () => {
   const warnings: Array<string> = []
   const logger = Logger.make(({ message }) => String(message).includes("Any client") && warnings.push(String(message)))
@@ -164,7 +166,7 @@ const middleware = Layer.mergeAll(
   Layer.succeed(Limit, (endpoint) => endpoint)
 )
 
-it.effect("only a group without a login has the warning", () =>
+it.effect("the warning about unprotected endpoints is logged only for a group without authentication middleware", () =>
   Effect.gen(function* () {
     const group = <const Name extends string>(name: Name) => Http.group(Payout, { name })
     const api = HttpApi.make("Market")
@@ -181,7 +183,7 @@ it.effect("only a group without a login has the warning", () =>
   })
 )
 
-it("a handler that is made for each request, as in a Worker, warns once", async () => {
+it("the warning about unprotected endpoints is logged only once, even if a new handler is created for each request", async () => {
   class Tip extends Workflow.define("Tip").state("Pay", Schema.Void, ["Paid"]).exit("Paid").start("Pay") {}
   const { logging, warnings } = collecting()
   for (const shop of ["north", "south", "north"]) {

@@ -1,4 +1,4 @@
-/** Signals that a run is sent over HTTP while it works. */
+/** Tests signals that are sent to a run while one of its steps is still executing. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { HttpClient } from "effect/http"
@@ -17,7 +17,7 @@ const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Layer.provide(Durable.layer(parcel), MemoryJournal.layer))
 )
 
-it.live("a run that works says which signals it hears, answers them, and tells those who listen of its end", () =>
+it.live("while a step is executing, the run lists the signals it accepts and replies to them over HTTP", () =>
   Effect.gen(function* () {
     const started = yield* send("POST", "/parcels", { id: "p", input: "book", wait: "0s" })
     assert.deepInclude(started, { status: 202 })
@@ -32,7 +32,7 @@ it.live("a run that works says which signals it hears, answers them, and tells t
     const [waited, events, cancelled] = yield* Effect.all(
       [
         send("GET", "/parcels/p?wait=45s"),
-        // They end with the run.
+        // The event stream ends when the run does.
         Effect.flatMap(HttpClient.get("/parcels/p/events"), ({ text }) => text),
         send("POST", "/parcels/p/signals/Cancel", { why: "late" })
       ],
@@ -59,7 +59,7 @@ const release = Release.implement({
   )
 })
 
-it.live("a run says which signals its branches wait for while others work", () =>
+it.live("`waitsFor` lists the signal that one branch waits for while another branch is still executing", () =>
   Effect.gen(function* () {
     yield* Durable.start(Release, undefined, { id: "r" })
     const { status, waitsFor } = yield* Effect.repeat(Durable.get(Release, "r"), {

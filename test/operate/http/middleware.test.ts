@@ -1,4 +1,4 @@
-/** The program says who may do what: a middleware of its own stands before the endpoints. */
+/** The application controls access by putting its own middleware in front of the endpoints. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Redacted } from "effect"
 import { HttpApi, HttpApiBuilder, HttpApiError, HttpApiMiddleware, HttpApiSecurity } from "effect/http-api"
@@ -21,7 +21,7 @@ const signedIn = Layer.succeed(SignedIn, {
       : Effect.fail(new HttpApiError.Unauthorized())
 })
 const orders = ordersIn(MemoryJournal.layer)
-/** The endpoints, and the runs for those who look at them. */
+/** Serves the endpoints, and also provides the runs so that tests can inspect them directly. */
 const shop = (options?: Http.HttpOptions) => {
   const routes = HttpApiBuilder.layer(Api).pipe(
     Layer.provide(Http.layer(Api, Order, options)),
@@ -32,7 +32,7 @@ const shop = (options?: Http.HttpOptions) => {
 
 const headers = { authorization: "Bearer ada" }
 
-it.live("a run is started by who is signed in", () =>
+it.live("authentication middleware rejects requests without a valid token, and lets a signed-in user start a run", () =>
   Effect.gen(function* () {
     const order = { id: "o-1", input: { item: "lamp", card } }
     assert.strictEqual((yield* send("POST", "/orders", order)).status, 401)
@@ -45,18 +45,20 @@ it.live("a run is started by who is signed in", () =>
 it.live.each([
   { options: undefined, by: "Ada" },
   { options: { operator: () => "a proxy" }, by: "a proxy" }
-])("the history of a run names $by, who has started, signalled and cancelled it", ({ by, options }) =>
-  Effect.gen(function* () {
-    const actions = (id: string, path: string, body?: unknown) =>
-      Effect.gen(function* () {
-        yield* send("POST", "/orders", { id, input: { item: "lamp", card } }, headers)
-        assert.strictEqual((yield* send("POST", `/orders/${id}/${path}`, body, headers)).status, 202)
-        yield* Effect.exit(Durable.wait(Order, id))
-        return (yield* Durable.actions(Order, id)).map(({ action, by, signal = "" }) => [action, signal, by])
-      })
-    const started = ["start", "", by]
-    assert.deepStrictEqual(yield* actions("o-1", "cancel"), [started, ["cancel", "", by]])
-    const approval = ["signal", "Approval", by]
-    assert.deepStrictEqual(yield* actions("o-2", "signals/Approval", { by: "Eve" }), [started, approval])
-  }).pipe(Effect.provide(shop(options)))
+])(
+  "`Durable.actions` records $by as the operator who started, signalled or cancelled a run over HTTP",
+  ({ by, options }) =>
+    Effect.gen(function* () {
+      const actions = (id: string, path: string, body?: unknown) =>
+        Effect.gen(function* () {
+          yield* send("POST", "/orders", { id, input: { item: "lamp", card } }, headers)
+          assert.strictEqual((yield* send("POST", `/orders/${id}/${path}`, body, headers)).status, 202)
+          yield* Effect.exit(Durable.wait(Order, id))
+          return (yield* Durable.actions(Order, id)).map(({ action, by, signal = "" }) => [action, signal, by])
+        })
+      const started = ["start", "", by]
+      assert.deepStrictEqual(yield* actions("o-1", "cancel"), [started, ["cancel", "", by]])
+      const approval = ["signal", "Approval", by]
+      assert.deepStrictEqual(yield* actions("o-2", "signals/Approval", { by: "Eve" }), [started, approval])
+    }).pipe(Effect.provide(shop(options)))
 )

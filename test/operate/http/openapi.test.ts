@@ -1,4 +1,4 @@
-/** The OpenAPI document names what is sent and answered, and refers to nothing that it does not have. */
+/** The OpenAPI document describes every request and response, and has no dangling references. */
 import { assert, it } from "@effect/vitest"
 import { Validator } from "@seriousme/openapi-schema-validator"
 import { OpenApi } from "effect/http-api"
@@ -6,7 +6,7 @@ import { Api } from "./shop.ts"
 
 const { components, openapi, paths } = OpenApi.fromApi(Api)
 
-/** What a part of the document refers to. */
+/** Returns every `$ref` within a fragment of the document. */
 const refsIn = (part: unknown): ReadonlyArray<string> => {
   if (typeof part !== "object" || part === null) return []
   return Object.entries(part).flatMap(([key, value]) => (key === "$ref" ? [String(value)] : refsIn(value)))
@@ -16,14 +16,14 @@ const operations = Object.entries(paths).flatMap(([path, item]) =>
   [item.get, item.post].filter((operation) => operation !== undefined).map((operation) => ({ ...operation, path }))
 )
 
-it("is a valid document", async () => {
+it("the generated document passes OpenAPI validation", async () => {
   const written = JSON.parse(JSON.stringify(OpenApi.fromApi(Api)))
   assert.deepStrictEqual(await new Validator().validate(written), { valid: true })
   const { openapi, paths } = written
   assert.isFalse((await new Validator().validate({ openapi, paths })).valid)
 })
 
-it("has every endpoint, with its parameters and its errors", () => {
+it("the OpenAPI document lists every endpoint with its path parameters and error responses", () => {
   assert.strictEqual(openapi, "3.1.0")
   assert.deepStrictEqual(operations.map(({ operationId }) => operationId).sort(), [
     "Order.cancel",
@@ -45,7 +45,7 @@ it("has every endpoint, with its parameters and its errors", () => {
   }
 })
 
-it("has the schemas of all payloads by name, as they are sent and as they are shown", () => {
+it("the OpenAPI document has named schemas for payloads, including the redacted variants used in responses", () => {
   const { schemas } = components
   for (const ref of refsIn({ components, paths })) assert.property(schemas, ref.replace("#/components/schemas/", ""))
   const names = ["OrderCharge", "OrderChargeShown", "OrderApprove", "OrderShipped", "OrderApproval"]

@@ -1,4 +1,7 @@
-/** Workflows that are not like others: one without an input, one whose runs began in another version, and one in two versions. */
+/**
+ * Tests the HTTP API with unusual workflows: one without an input, one with runs from an older version, and one served
+ * in two versions.
+ */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { HttpApi, HttpApiBuilder, HttpApiClient, OpenApi } from "effect/http-api"
@@ -14,7 +17,7 @@ class Nightly extends Workflow.define("Nightly")
   .exit("Sent", Schema.String)
   .start("Report") {}
 
-it.live("a run without an input needs no body", () => {
+it.live("a workflow without an input can be started by a request that has no body", () => {
   class Api extends HttpApi.make("Reports").add(Http.group(Nightly)) {}
   const nightly = Durable.layer(Nightly.implement({ Report: ({ to }) => to.Sent("42 pages") }))
   const routes = HttpApiBuilder.layer(Api).pipe(
@@ -30,44 +33,54 @@ it.live("a run without an input needs no body", () => {
   }).pipe(Effect.provide(served(routes)))
 })
 
-it.live("nothing is shown of a payload that the definition cannot read", () => {
-  const table = Workflow.define("Login", { version: 2 }).exit("Done", Schema.Void)
-  class Old extends Workflow.define("Login")
-    .state("Ask", Schema.RedactedFromValue(Schema.String), ["Done"])
-    .exit("Done", Schema.Void)
-    .start("Ask") {}
-  class Login extends table.state("Enter", Schema.String, ["Done"]).start("Enter") {}
-  class Api extends HttpApi.make("Logins").add(Http.group(Login, { path: "/logins" })) {}
+it.live(
+  "a payload from an older version that the current definition cannot decode is never included in a response",
+  () => {
+    const table = Workflow.define("Login", { version: 2 }).exit("Done", Schema.Void)
+    class Old extends Workflow.define("Login")
+      .state("Ask", Schema.RedactedFromValue(Schema.String), ["Done"])
+      .exit("Done", Schema.Void)
+      .start("Ask") {}
+    class Login extends table.state("Enter", Schema.String, ["Done"]).start("Enter") {}
+    class Api extends HttpApi.make("Logins").add(Http.group(Login, { path: "/logins" })) {}
 
-  const memory = new MemoryDatabase()
-  const journal = Layer.sync(Durable.Journal, () => make(memory))
-  const old = Layer.provide(Durable.client(Old), journal)
-  const routes = HttpApiBuilder.layer(Api).pipe(
-    Layer.provide(Http.layer(Api, Login)),
-    Layer.provide(Layer.provide(Durable.client(Login), journal))
-  )
-  return Effect.gen(function* () {
-    const secret = yield* Schema.decodeEffect(Schema.RedactedFromValue(Schema.String))("hunter2")
-    yield* Effect.provide(Durable.start(Old, secret, { id: "l-1" }), old)
-    const run = yield* send("GET", "/logins/l-1")
-    assert.deepInclude(run.body, { version: 1, state: null, stored: { state: "Ask" } })
-    for (const path of ["", "/l-1", "/l-1/history", "/l-1/history/0"]) {
-      const { status, text } = yield* send("GET", `/logins${path}`)
-      assert.strictEqual(status, 200)
-      assert.notInclude(text, "hunter2")
-    }
-    const client = yield* HttpApiClient.make(Api)
-    assert.strictEqual((yield* client.Login.get({ params: { id: "l-1" } })).state, undefined)
+    const memory = new MemoryDatabase()
+    const journal = Layer.sync(Durable.Journal, () => make(memory))
+    const old = Layer.provide(Durable.client(Old), journal)
+    const routes = HttpApiBuilder.layer(Api).pipe(
+      Layer.provide(Http.layer(Api, Login)),
+      Layer.provide(Layer.provide(Durable.client(Login), journal))
+    )
+    return Effect.gen(function* () {
+      const secret = yield* Schema.decodeEffect(Schema.RedactedFromValue(Schema.String))("hunter2")
+      yield* Effect.provide(Durable.start(Old, secret, { id: "l-1" }), old)
+      const run = yield* send("GET", "/logins/l-1")
+      assert.deepInclude(run.body, { version: 1, state: null, stored: { state: "Ask" } })
+      for (const path of ["", "/l-1", "/l-1/history", "/l-1/history/0"]) {
+        const { status, text } = yield* send("GET", `/logins${path}`)
+        assert.strictEqual(status, 200)
+        assert.notInclude(text, "hunter2")
+      }
+      const client = yield* HttpApiClient.make(Api)
+      assert.strictEqual((yield* client.Login.get({ params: { id: "l-1" } })).state, undefined)
 
-    const { key, since } = (yield* make(memory).find("Login", "l-1"))!
-    const blocked = { status: "blocked", since, wakeAt: undefined, waitsFor: [], notes: undefined, reason: "" } as const
-    yield* make(memory).revise({ run: key, seq: 0, standing: blocked }, ["running"])
-    // Nothing says what it has in the present version.
-    assert.strictEqual((yield* send("POST", "/logins/l-1/retry", { state: "Enter", payload: "ada" })).status, 409)
-  }).pipe(Effect.provide(served(routes)))
-})
+      const { key, since } = (yield* make(memory).find("Login", "l-1"))!
+      const blocked = {
+        status: "blocked",
+        since,
+        wakeAt: undefined,
+        waitsFor: [],
+        notes: undefined,
+        reason: ""
+      } as const
+      yield* make(memory).revise({ run: key, seq: 0, standing: blocked }, ["running"])
+      // Without a migration, the run's data cannot be converted to the current version.
+      assert.strictEqual((yield* send("POST", "/logins/l-1/retry", { state: "Enter", payload: "ada" })).status, 409)
+    }).pipe(Effect.provide(served(routes)))
+  }
+)
 
-it.live("two versions of a workflow are in one API, each under a name", () => {
+it.live("one API can serve two versions of a workflow under different group names", () => {
   const Sum = Schema.Struct({ cents: Schema.Int })
   class Old extends Workflow.define("Pay").state("Ask", Schema.Int, ["Paid"]).exit("Paid", Schema.Int).start("Ask") {}
   class Pay extends Workflow.define("Pay", { version: 2 }).state("Ask", Sum, ["Paid"]).exit("Paid", Sum).start("Ask") {}
@@ -94,8 +107,8 @@ it.live("two versions of a workflow are in one API, each under a name", () => {
     const client = yield* HttpApiClient.make(Api)
     const old = yield* client.OldPay.start({ payload: { input: 7, wait: "60s" } })
     assert.deepStrictEqual([old.version, old.outcome?.payload], [1, 7])
-    const present = yield* client.Pay.start({ payload: { input: { cents: 700 }, wait: "60s" } })
-    assert.deepStrictEqual([present.version, present.outcome?.payload], [2, { cents: 700 }])
+    const currentRun = yield* client.Pay.start({ payload: { input: { cents: 700 }, wait: "60s" } })
+    assert.deepStrictEqual([currentRun.version, currentRun.outcome?.payload], [2, { cents: 700 }])
     assert.includeMembers(Object.keys(OpenApi.fromApi(Api).components.schemas), ["OldPayRun", "PayRun"])
   }).pipe(Effect.provide(served(routes)))
 })

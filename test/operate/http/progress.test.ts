@@ -1,4 +1,4 @@
-/** Clients over HTTP see how far a run is, and what it has stored. */
+/** HTTP clients can see a run's progress events and its store. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Redacted, Schema } from "effect"
 import { HttpApi, HttpApiBuilder, HttpApiClient } from "effect/http-api"
@@ -17,7 +17,7 @@ const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(MemoryJournal.layer)
 )
 
-it.live("a run is told with its events and its store, without secrets", () =>
+it.live("the response for a single run includes its latest events and store values, with secrets redacted", () =>
   Effect.gen(function* () {
     yield* send("POST", "/imports", { id: "i-1", input: 2 })
     const { body, status } = yield* send("GET", "/imports/i-1?until=Check&wait=60s")
@@ -32,7 +32,7 @@ it.live("a run is told with its events and its store, without secrets", () =>
     assert.deepStrictEqual([events.Progress, store.rows], [2, 2])
     assert.throws(() => Redacted.value(events.Session!))
 
-    // A server of an older release tells none of them.
+    // A server from an older release sends neither field.
     const { events: _, store: __, ...older } = body
     const read = yield* Schema.decodeUnknownEffect(
       Schema.toCodecJson(runSchema(Import.graph) as Schema.Codec<unknown, unknown>)

@@ -1,4 +1,4 @@
-/** Whatever is sent that cannot be meant is refused with a reason, and starts nothing. */
+/** Any invalid request is rejected with a reason, and starts no run. */
 import { request } from "node:http"
 import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
@@ -27,7 +27,7 @@ const headers = fc.dictionary(
   { maxKeys: 3 }
 )
 
-/** A run as it could be started, with a value in one place that cannot be there. */
+/** A start request that is valid except for one field. */
 const wrongStart = fc
   .record({
     place: fc.constantFrom("id", "wait", "input", "item", "card", "other"),
@@ -47,7 +47,7 @@ const wrong: fc.Arbitrary<Sent> = fc.oneof(
   fc.record({ method: fc.constant("POST"), path: fc.constant("/orders"), headers, body }),
   fc.record({
     method: fc.constantFrom("GET", "POST", "PUT", "DELETE", "PATCH"),
-    // There is no run, so that whatever is asked of one is wrong.
+    // No run exists, so every request about a run is invalid.
     path: fc.array(segment, { minLength: 1, maxLength: 4 }).map((segments) => `/orders/${segments.join("/")}`),
     headers,
     body
@@ -60,7 +60,7 @@ const wrong: fc.Arbitrary<Sent> = fc.oneof(
   })
 )
 
-/** Sends a request as it is, which no client does that knows what a URL is. */
+/** Sends a request verbatim, because a normal client would normalize or reject the URL. */
 const sendTo = (port: number, { body, headers, method, path }: Sent) =>
   new Promise<{ readonly status: number; readonly text: string }>((resolve, reject) => {
     const sent = request(
@@ -75,7 +75,7 @@ const sendTo = (port: number, { body, headers, method, path }: Sent) =>
     sent.end(method === "GET" ? undefined : body)
   })
 
-it.live("300 requests that cannot be meant", () =>
+it.live("300 random invalid requests each get a 4xx response with an explanation, and start no run", () =>
   Effect.gen(function* () {
     const { address } = yield* HttpServer.HttpServer
     const port = "port" in address ? address.port : 0

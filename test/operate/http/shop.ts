@@ -1,4 +1,4 @@
-/** A shop whose orders are served on loopback: what the tests of its endpoints share. */
+/** Shared fixture of the HTTP tests: an order workflow whose API is served on the loopback interface. */
 import { createServer } from "node:http"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import { Effect, Layer, Schema } from "effect"
@@ -20,9 +20,9 @@ export class Order extends Workflow.define("Order")
   .exit("CalledOff", Schema.Void, { rollback: true })
   .start("Charge") {}
 
-/** What cannot be charged. */
+/** Items for which `Charge` fails. */
 export const soldOut = new Set<string>()
-/** The runs that have been charged for, each time that they were. */
+/** The id of the run for each charge that was made. */
 export const charged: Array<string> = []
 
 const order = Order.implement({
@@ -54,20 +54,23 @@ export const routesOver = (journal: Layer.Layer<Durable.Journal>, options?: Http
 export const routes = routesOver(MemoryJournal.layer)
 
 /**
- * A server on a port of its own, with a client that sends there. Connections are kept until the client closes them: on a busy machine,
- * it would send on one that the server has just closed.
+ * A server on a free port, with a client for it. Connections stay open until the client closes them. Otherwise, on a
+ * busy machine, the client could send on a connection that the server has just closed.
  */
 const server = HttpServer.layerTestClient.pipe(
   Layer.provide(FetchHttpClient.layer),
   Layer.provideMerge(NodeHttpServer.layer(() => createServer({ keepAliveTimeout: 0 }), { port: 0 }))
 )
 
-/** Routes on a port of their own, with a client that sends there. */
+/** Serves routes on a free port, and provides a client for them. */
 export const served = <E, R>(routes: Layer.Layer<never, E, R>) =>
   HttpRouter.serve(routes, { disableLogger: true, disableListenLog: true }).pipe(Layer.provideMerge(server))
 
-/** The API without a network, and a client that asks it: a machine may be too busy for hundreds of connections at once. */
-export const asked = Layer.effect(
+/**
+ * A client that calls the API without a network, because a busy machine may not cope with hundreds of concurrent
+ * connections.
+ */
+export const inProcessClient = Layer.effect(
   HttpClient.HttpClient,
   Effect.gen(function* () {
     const { handler } = yield* Effect.acquireRelease(
@@ -85,7 +88,7 @@ export const asked = Layer.effect(
 /** The typed client. */
 export const client = Effect.map(HttpApiClient.make(Api), ({ Order }) => Order)
 
-/** Sends a request as it is; gives the status, the headers and the body. */
+/** Sends a raw request, and returns the response's status, headers and body. */
 export const send = (method: "GET" | "POST", path: string, body?: unknown, headers: Record<string, string> = {}) =>
   Effect.gen(function* () {
     const request = HttpClientRequest.make(method)(path, { headers })

@@ -3,7 +3,7 @@ import { open } from "sluice/promise"
 import { expect, it } from "vitest"
 import { talk } from "../../durable/client/talk.ts"
 
-it("starts a run for a signal only with a valid `start`, and where runs may be started", async () => {
+it("a signal with `?start=` creates the run only if the parameter is valid and `startBySignal` is enabled", async () => {
   await using talks = await open(talk, { journal: MemoryJournal.layer })
   const all = talks.handler({ api: "/talks", endpoints: ["startBySignal", "signals"] })
   const post = async (start: string, { handler = all, id = "t", signal = "Say" } = {}) => {
@@ -32,15 +32,18 @@ it.each([
   [undefined, 400],
   [["startBySignal", "signalKnock"], 404],
   [["startBySignal", "signalSay"], 202]
-] as const)("`?start=` of a signal, with the endpoints %j, gets %i", async (endpoints, status) => {
-  await using talks = await open(talk, { journal: MemoryJournal.layer })
-  const handler = talks.handler({ api: "/talks", endpoints })
-  const url = `http://localhost/talks/t/signals/Say?${new URLSearchParams({ start: '{"input":""}' })}`
-  const headers = { "content-type": "application/json" }
-  const response = await handler(new Request(url, { method: "POST", headers, body: "7" }))
-  expect(response.status).toBe(status)
-  expect((await response.text()).includes("startBySignal")).toBe(status === 400)
-  expect(await talks.list()).toHaveLength(status === 202 ? 1 : 0)
-  const document = await (await handler(new Request("http://localhost/talks/openapi.json"))).text()
-  expect(document.includes("query parameter `start`")).toBe(status === 202)
-})
+] as const)(
+  "with the endpoints %j enabled, a signal request with `?start=` gets status %i",
+  async (endpoints, status) => {
+    await using talks = await open(talk, { journal: MemoryJournal.layer })
+    const handler = talks.handler({ api: "/talks", endpoints })
+    const url = `http://localhost/talks/t/signals/Say?${new URLSearchParams({ start: '{"input":""}' })}`
+    const headers = { "content-type": "application/json" }
+    const response = await handler(new Request(url, { method: "POST", headers, body: "7" }))
+    expect(response.status).toBe(status)
+    expect((await response.text()).includes("startBySignal")).toBe(status === 400)
+    expect(await talks.list()).toHaveLength(status === 202 ? 1 : 0)
+    const document = await (await handler(new Request("http://localhost/talks/openapi.json"))).text()
+    expect(document.includes("query parameter `start`")).toBe(status === 202)
+  }
+)

@@ -40,7 +40,7 @@ const bye = (id: string) => chats.signal(id, { signal: "Bye", payload: undefined
 await bye(await chats.start("<a>\n", { id: "ended" }))
 await chats.wait("ended")
 
-it("sends the entries until the run has ended, without their secrets", async () => {
+it("the stream endpoint sends a run's entries until the run ends, with secrets redacted", async () => {
   await chats.start("a\nb", { id: "live" })
   const response = await get("/chats/live/stream")
   expect(response.headers.get("content-type")).toBe("text/event-stream")
@@ -60,7 +60,7 @@ it.each([
   ["?from=1", {}, "id: 3"],
   ["?after=1", {}, "id: 2"],
   ["?from=1&after=0", { "last-event-id": "3" }, "id: 4"]
-])("begins where %s and %o say", async (query, headers, first) => {
+])("the stream starts at the position given by the query %s and the headers %o", async (query, headers, first) => {
   expect((await linesOf(await get(`/chats/ended/stream${query}`, headers)))[0]).toBe(first)
 })
 
@@ -70,11 +70,11 @@ it.each([
   ["ended/stream", { "last-event-id": "x" }, 400],
   ["ended/stream?from=-1", {}, 400],
   ["unknown/stream", {}, 404]
-])("answers %s with %o by %i", async (path, headers, status) => {
+])("a request for %s with the headers %o gets status %i", async (path, headers, status) => {
   expect((await get(`/chats/${path}`, headers)).status).toBe(status)
 })
 
-it("is not served without `showData`, unless `endpoints` names it", () => {
+it("`showData: false` disables the stream endpoint unless `endpoints` lists it explicitly", () => {
   expect(Object.keys(Http.group(Chat, { path: "/chats" }).endpoints)).toContain("stream")
   expect(Object.keys(Http.group(Chat, { path: "/chats", showData: false }).endpoints)).not.toContain("stream")
   expect(Object.keys(Http.group(Chat, { path: "/chats", showData: false, endpoints: ["stream"] }).endpoints)).toEqual([
@@ -82,7 +82,7 @@ it("is not served without `showData`, unless `endpoints` names it", () => {
   ])
 })
 
-it("gives the typed client decoded entries, and is in the OpenAPI document", async () => {
+it("the typed client receives decoded stream entries, and the OpenAPI document describes them", async () => {
   const api = HttpApi.make("Api").add(Http.group(Chat, { path: "/chats", endpoints: ["stream"] }))
   const read = (after: number) =>
     HttpApiClient.make(api, { baseUrl: "http://localhost" }).pipe(
@@ -98,20 +98,20 @@ it("gives the typed client decoded entries, and is in the OpenAPI document", asy
   expect(await (await get("/chats/openapi.json")).text()).toContain("Discarded")
 })
 
-it("gives the program the secrets", async () => {
+it("reading the stream directly in application code gives access to the secrets", async () => {
   const keys: Array<string> = []
   for await (const entry of chats.stream("ended"))
     if (entry._tag === "Emitted" && entry.event === "Login") keys.push(Redacted.value(entry.payload.key))
   expect(keys).toEqual(["hunter2"])
 })
 
-it("is on the dashboard, without markup and secrets", async () => {
+it("the dashboard shows a run's stream with HTML escaped and secrets redacted", async () => {
   const [card] = /<section class="card" id="stream".*?<\/section>/s.exec(await (await get("/ops/Chat/ended")).text())!
   expect(card).toMatch(/group 3, kept.*>bye<.*Token, Login.*group 0, kept.*&#60;a&#62;\nLogin .*redacted/s)
   expect(card).not.toContain("hunter2")
 })
 
-it("with `unlessBlocked` ends after the entries of a blocked run, and tells a browser without giving the reason", async () => {
+it("with `unlessBlocked`, a blocked run's stream ends with a `blocked` event that omits the reason", async () => {
   await using orders = await open(makeShop().order, { journal: MemoryJournal.layer, logger: false })
   const serve = orders.handler({ api: "/orders", endpoints: ["stream"] })
   await orders.start(40, { id: "o" })

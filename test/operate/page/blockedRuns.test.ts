@@ -38,7 +38,7 @@ const get = async (path: string) =>
 const wordsOf = (markup: string) => markup.replace(/(<[^>]*>|\s)+/g, " ")
 const sectionOf = (page: string, id: string) => new RegExp(`id="${id}".*?</section>`, "s").exec(page)![0]
 
-it("a blocked run has its declared error under the heading, followed by its steps and then its pictures", async () => {
+it("a blocked run's page shows the error first, followed by the actions, steps, diagram and timeline", async () => {
   await reaches("a", "blocked")
   const page = await get("/Trip/a")
   expect(wordsOf(page)).toContain(
@@ -53,19 +53,22 @@ it.each([
   ["a", "blocked", "Book"],
   ["behind", "queued", "Book"],
   ["good", "paused", "Approve"]
-] as const)("the pictures of run '%s' say that it is %s, and draw that time as a wait", async (id, status, state) => {
-  if (status === "paused") await trips.wait(id, { until: state }).then(() => trips.pause(id))
-  await reaches(id, status)
-  const page = await get(`/Trip/${id}`)
-  const [diagram, timeline] = [sectionOf(page, "diagram"), sectionOf(page, "timeline")]
-  expect(diagram).toContain(`, ${status}</text>`)
-  expect(diagram).not.toContain("running")
-  expect(diagram.includes('class="node current blocked"')).toBe(status === "blocked")
-  expect(wordsOf(timeline)).toContain(`${status} in ${state}`)
-  expect(timeline).toContain('class="waited"')
-})
+] as const)(
+  "the diagram and timeline of run '%s' label it as %s, and the timeline draws that period as waiting",
+  async (id, status, state) => {
+    if (status === "paused") await trips.wait(id, { until: state }).then(() => trips.pause(id))
+    await reaches(id, status)
+    const page = await get(`/Trip/${id}`)
+    const [diagram, timeline] = [sectionOf(page, "diagram"), sectionOf(page, "timeline")]
+    expect(diagram).toContain(`, ${status}</text>`)
+    expect(diagram).not.toContain("running")
+    expect(diagram.includes('class="node current blocked"')).toBe(status === "blocked")
+    expect(wordsOf(timeline)).toContain(`${status} in ${state}`)
+    expect(timeline).toContain('class="waited"')
+  }
+)
 
-it("the list shows the whole error, and only the columns that have content", async () => {
+it("the list of blocked runs shows each full error message and hides empty columns", async () => {
   await reaches("b", "blocked")
   const list = wordsOf(sectionOf(await get("?status=blocked"), "runs"))
   expect(list).toContain("Run Workflow Status Tags Started ")
@@ -73,7 +76,7 @@ it("the list shows the whole error, and only the columns that have content", asy
   expect(list).toContain(`Blocked in Book SupplierDown: ${message}`)
 })
 
-it("the page of the workflow counts the blocked runs of each state, and links to them", async () => {
+it("a workflow's page counts the blocked runs in each state and links to them", async () => {
   for (const id of ["a", "b", "c"]) await reaches(id, "blocked")
   const page = await get("/Trip")
   expect(sectionOf(page, "diagram")).toMatch(/class="node current blocked">\s*<title>Book<.*?>4 runs, 3 blocked</s)

@@ -1,4 +1,4 @@
-/** The branches of a run as an operator meets them: in a real browser, in the CLI, and not at all over HTTP. */
+/** Tests how operators see a run's branches: in a real browser and in the CLI, but never through the HTTP API. */
 import { once } from "node:events"
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import type { AddressInfo } from "node:net"
@@ -79,8 +79,8 @@ const problems = async (page: Page) => {
 const inBrowser = (act: (page: Page) => Promise<void>) =>
   Effect.flatMap(openPage(url), (page) => Effect.promise(() => act(page)))
 
-layer(Chrome.layer, { excludeTestServices: true })("in a browser", (it) => {
-  it.effect("a blocked run lists its branches, and the list follows a retry", () =>
+layer(Chrome.layer, { excludeTestServices: true })("branches in the dashboard", (it) => {
+  it.effect("a blocked run's page lists the outcome of each branch, and updates live after a retry", () =>
     inBrowser(async (page) => {
       await startBlocked("t-1")
       await page.goto("/runs/Trip/t-1")
@@ -114,30 +114,32 @@ layer(Chrome.layer, { excludeTestServices: true })("in a browser", (it) => {
     })
   )
 
-  it.effect("the list shows a whole error at any width, and the workflow's page leads to the blocked runs", () =>
-    inBrowser(async (page) => {
-      await startBlocked("t-2")
-      await page.goto("/runs/Trip")
-      expect(await problems(page)).toEqual([])
-      await page.getByRole("link", { name: /^\d+ blocked$/ }).click()
-      await page.getByRole("link", { name: "t-2" }).waitFor()
-      expect(await page.getByRole("columnheader").allTextContents()).toEqual(["Run", "Workflow", "Status", "Started"])
-      const error = page.locator(".runs .error").first()
-      expect(await error.evaluate(({ clientHeight, scrollHeight }) => scrollHeight - clientHeight)).toBe(0)
-      expect(await problems(page)).toEqual([])
-      await page.setViewportSize({ width: 375, height: 700 })
-      for (const path of ["/runs", "/runs/Trip/t-2"]) {
-        await page.goto(path)
-        expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(375)
-      }
-    })
+  it.effect(
+    "a workflow's page links to its blocked runs, whose errors are shown in full without horizontal overflow",
+    () =>
+      inBrowser(async (page) => {
+        await startBlocked("t-2")
+        await page.goto("/runs/Trip")
+        expect(await problems(page)).toEqual([])
+        await page.getByRole("link", { name: /^\d+ blocked$/ }).click()
+        await page.getByRole("link", { name: "t-2" }).waitFor()
+        expect(await page.getByRole("columnheader").allTextContents()).toEqual(["Run", "Workflow", "Status", "Started"])
+        const error = page.locator(".runs .error").first()
+        expect(await error.evaluate(({ clientHeight, scrollHeight }) => scrollHeight - clientHeight)).toBe(0)
+        expect(await problems(page)).toEqual([])
+        await page.setViewportSize({ width: 375, height: 700 })
+        for (const path of ["/runs", "/runs/Trip/t-2"]) {
+          await page.goto(path)
+          expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(375)
+        }
+      })
   )
 })
 
 const show = async (file: string, ...args: ReadonlyArray<string>) =>
   (await runHere(folder, ["runs", "show", ...args, "--db", file])).stdout
 
-it("`runs show` lists the branches under their step, and does not list the entry as a store key", async () => {
+it("`runs show` lists branches under their step, and does not show the stored branch summary as a store key", async () => {
   await startBlocked("t-3")
   const text = await show(filename, "t-3")
   expect(text).toMatch(/Notify.*\n {5}192 succeeded, 8 failed \(showing 10\)\n/)
@@ -148,7 +150,7 @@ it("`runs show` lists the branches under their step, and does not list the entry
   expect(path[1].join.branches[1]).toMatchObject({ name: "hotel", outcome: "failed", attempts: 3, error: shown })
 })
 
-it("the HTTP API has no summaries, even with `showData`", async () => {
+it("the HTTP API never exposes branch summaries, even with `showData`", async () => {
   await startBlocked("t-4")
   for (const path of ["", "/t-4", "/t-4/history"]) {
     const text = await (await handler(new Request(`${url}/trips${path}`))).text()
@@ -157,7 +159,7 @@ it("the HTTP API has no summaries, even with `showData`", async () => {
   }
 })
 
-it("a run without summaries, as earlier releases have stored it, is still shown", async () => {
+it("the dashboard and CLI can show a run that an earlier release stored without branch summaries", async () => {
   await startBlocked("t-5")
   using database = new DatabaseSync(filename, { timeout: 60_000 })
   database.exec("delete from sluice_cell where run = (select n from sluice_run where id = 't-5')")
@@ -167,7 +169,7 @@ it("a run without summaries, as earlier releases have stored it, is still shown"
   expect(await show(filename, "t-5")).toMatch(/Notify.*\n {2}1 .*Book/)
 })
 
-it("a summary goes through the codec, and a reader without the codec does without it", async () => {
+it("branch summaries are stored through the journal's codec, and a CLI without the codec omits them", async () => {
   const encoded = join(folder, "encoded.db")
   const codec = {
     encode: (text: string) => Buffer.from(text).toString("hex"),

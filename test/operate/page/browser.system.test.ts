@@ -1,4 +1,7 @@
-/** The page in a real browser: it follows what happens, its forms work with and without a script, and axe finds nothing wrong. */
+/**
+ * Tests the dashboard in a real browser: it updates live, its forms work with and without JavaScript, and axe finds no
+ * accessibility violations.
+ */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -24,21 +27,24 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 const start = (id: string) => Durable.start(Order, { item: "lamp", card: Redacted.make("4111") }, { id })
 
-/** The page of a shop that keeps its runs in a file, and a browser. That ends first: a server waits for those who listen to it. */
+/**
+ * The dashboard over a SQLite journal, and a browser. The browser closes first, because the server waits for open
+ * connections.
+ */
 const browsed = Chrome.layer.pipe(Layer.provideMerge(shop({}, Layer.orDie(SqliteJournal.layer({ filename })))))
 
-/** The shop in a page of its own. */
+/** Opens the dashboard in a new browser page. */
 const openShop = (javaScriptEnabled = true) =>
   HttpServer.addressFormattedWith((url) => open(url, { javaScriptEnabled }))
 
-/** A page of its own, for runs that hear signals while they work. */
+/** A separate dashboard, for runs that handle signals while a step is executing. */
 const parcelRuns = Layer.provide(Durable.layer(parcel), MemoryJournal.layer)
 const parcels = Layer.provideMerge(served(Layer.provide(Pages.layer({ workflows: [parcel] }), parcelRuns)), parcelRuns)
 
-/** Waits until the page says how its run stands. */
-const stands = (page: Page, words: string) => page.locator("#standing", { hasText: words }).waitFor()
+/** Waits until the run's status line contains `words`. */
+const waitForStatus = (page: Page, words: string) => page.locator("#standing", { hasText: words }).waitFor()
 
-/** What axe finds wrong in the light, or in the dark. */
+/** Returns the accessibility violations that axe finds in the given colour scheme. */
 const violations = async (page: Page, colorScheme: "light" | "dark") => {
   await page.waitForLoadState()
   await page.emulateMedia({ colorScheme })
@@ -48,17 +54,17 @@ const violations = async (page: Page, colorScheme: "light" | "dark") => {
 
 const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click()
 
-/** What would run, or break out, if it became markup. */
+/** A string that would run a script or break the page if it were not escaped. */
 const evil = `"><img src=x onerror="window.isBroken=true"><script>window.isBroken=true</script>\u0000\u202e</textarea>`
 
-layer(browsed, { excludeTestServices: true })("people", (it) => {
-  it.effect("follow runs and steer them", () =>
+layer(browsed, { excludeTestServices: true })("the dashboard in a browser", (it) => {
+  it.effect("pages update live while an operator cancels and retries a run, without losing typed input", () =>
     Effect.gen(function* () {
       const page = yield* openShop()
       yield* Effect.promise(() => page.goto("/runs"))
       yield* start("o-1")
       yield* Effect.promise(async () => {
-        // It was not there when the page was loaded.
+        // The run did not exist when the page was loaded.
         await page.getByRole("link", { name: "o-1" }).waitFor()
         assert.deepStrictEqual(await violations(page, "dark"), [])
         await page.goto("/runs?search=o-1")
@@ -67,27 +73,27 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
         assert.deepStrictEqual(await violations(page, "light"), [])
         await page.getByRole("link", { name: "Back to the list" }).click()
         await page.getByRole("link", { name: "o-1" }).click()
-        await stands(page, "Waiting for Approval or Refusal in Approve")
+        await waitForStatus(page, "Waiting for Approval or Refusal in Approve")
         assert.deepStrictEqual(await violations(page, "light"), [])
 
         await press(page, "Cancel the run…")
         await press(page, "Cancel the run")
-        await stands(page, "Cancelled at Approve")
+        await waitForStatus(page, "Cancelled at Approve")
         await press(page, "Retry…")
         await press(page, "Retry")
-        await stands(page, "Waiting for Approval or Refusal in Approve")
+        await waitForStatus(page, "Waiting for Approval or Refusal in Approve")
         await page.getByLabel("by").fill("Ada")
       })
-      // Somebody else is quicker; what is typed is not lost for that.
+      // Someone else approves first. The live update must not clear what the operator has typed.
       yield* Durable.signal(Order, "o-1", { signal: "Approval", payload: { by: "Bob", cents: 1 } })
       yield* Effect.promise(async () => {
-        await stands(page, "Done at Shipped")
+        await waitForStatus(page, "Done at Shipped")
         assert.strictEqual(await page.getByLabel("by").inputValue(), "Ada")
       })
     })
   )
 
-  longOf(it).effect("send signals to a run while it works", () =>
+  longOf(it).effect("an operator can send signals to a run while its step is executing, and sees the reply", () =>
     Effect.gen(function* () {
       const page = yield* openShop()
       yield* Durable.start(Parcel, "book", { id: "p-1" })
@@ -96,53 +102,55 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
       )
       yield* Effect.promise(async () => {
         await page.goto("/runs/Parcel/p-1")
-        await stands(page, "Running in Pack")
+        await waitForStatus(page, "Running in Pack")
         assert.notInclude(await page.locator("#standing").textContent(), "Move")
         assert.deepStrictEqual(await page.locator("#next summary").allTextContents(), ["Send Cancel", "Send Move"])
         assert.deepStrictEqual(await violations(page, "light"), [])
         await page.locator("summary", { hasText: "Send Move" }).click()
         await page.getByLabel("to", { exact: true }).fill("Rome")
         await press(page, "Send Move")
-        await stands(page, "Running in Pack")
+        await waitForStatus(page, "Running in Pack")
         await page.getByLabel("why").fill("late")
         await press(page, "Send Cancel")
         await page.getByRole("status").filter({ hasText: 'Reply: "not sent to Rome"' }).waitFor()
-        await stands(page, "Done at Cancelled")
+        await waitForStatus(page, "Done at Cancelled")
       })
     }).pipe(Effect.scoped, Effect.provide(parcels, { local: true }))
   )
 
-  longOf(it).effect("find one run among 20,000 by its tag, and send it a signal, without a script", () =>
-    Effect.gen(function* () {
-      const page = yield* openShop(false)
-      yield* start("o-2")
-      yield* Effect.repeat(Durable.get(Order, "o-2"), { until: ({ status }) => status === "waiting" }).pipe(
-        Effect.timeout("1 minute")
-      )
-      copyRun(filename, "o-2", 20_000)
-      yield* Effect.promise(async () => {
-        await page.goto("/runs")
-        await page.getByRole("searchbox", { name: "Id" }).fill("customer:lamp-17777")
-        await press(page, "Find")
-        await page.waitForURL(/search=customer/)
-        assert.deepStrictEqual(await page.locator(".runs .id").allTextContents(), ["o-2-17777"])
-        await page.getByRole("link", { name: "o-2-17777" }).click()
-        await page.getByLabel("by").fill("Ada")
-        await page.getByLabel("cents").fill("15")
-        await press(page, "Send Approval")
+  longOf(it).effect(
+    "without JavaScript, an operator can find one run among 20,000 by its tag and send it a signal",
+    () =>
+      Effect.gen(function* () {
+        const page = yield* openShop(false)
+        yield* start("o-2")
+        yield* Effect.repeat(Durable.get(Order, "o-2"), { until: ({ status }) => status === "waiting" }).pipe(
+          Effect.timeout("1 minute")
+        )
+        copyRun(filename, "o-2", 20_000)
+        yield* Effect.promise(async () => {
+          await page.goto("/runs")
+          await page.getByRole("searchbox", { name: "Id" }).fill("customer:lamp-17777")
+          await press(page, "Find")
+          await page.waitForURL(/search=customer/)
+          assert.deepStrictEqual(await page.locator(".runs .id").allTextContents(), ["o-2-17777"])
+          await page.getByRole("link", { name: "o-2-17777" }).click()
+          await page.getByLabel("by").fill("Ada")
+          await page.getByLabel("cents").fill("15")
+          await press(page, "Send Approval")
+        })
+        assert.deepStrictEqual(yield* Durable.wait(Order, "o-2-17777"), { _tag: "Shipped", payload: "Ada" })
+        yield* Effect.promise(async () => {
+          await page.goto("/runs?search=o-2-1777&status=waiting")
+          await page.getByRole("link", { name: "Cancel all…" }).click()
+          await press(page, "Cancel 10 runs")
+          await page.getByRole("status").filter({ hasText: "10 runs changed." }).waitFor()
+        })
+        assert.strictEqual((yield* Effect.exit(Durable.wait(Order, "o-2-17770")))._tag, "Failure")
       })
-      assert.deepStrictEqual(yield* Durable.wait(Order, "o-2-17777"), { _tag: "Shipped", payload: "Ada" })
-      yield* Effect.promise(async () => {
-        await page.goto("/runs?search=o-2-1777&status=waiting")
-        await page.getByRole("link", { name: "Cancel all…" }).click()
-        await press(page, "Cancel 10 runs")
-        await page.getByRole("status").filter({ hasText: "10 runs changed." }).waitFor()
-      })
-      assert.strictEqual((yield* Effect.exit(Durable.wait(Order, "o-2-17770")))._tag, "Failure")
-    })
   )
 
-  longOf(it).effect("unfold the filters on a phone, and see the whole timeline", () =>
+  longOf(it).effect("on a phone, the filters can be expanded and the timeline fits the screen", () =>
     Effect.gen(function* () {
       const page = yield* openShop()
       yield* start("phone")
@@ -155,7 +163,7 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
         await press(page, "Find")
         await page.waitForURL(/search=phone/)
         await page.getByRole("link", { name: "phone" }).click()
-        await stands(page, "Waiting for Approval or Refusal in Approve")
+        await waitForStatus(page, "Waiting for Approval or Refusal in Approve")
         const cutOff = (selector: string) => page.locator(selector).evaluate((box) => box.scrollWidth - box.clientWidth)
         assert.deepStrictEqual([await cutOff("html"), await cutOff("#timeline")], [0, 0])
         assert.isTrue(await page.locator("#timeline .narrow").isVisible())
@@ -164,14 +172,14 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
     })
   )
 
-  it.effect("see markup in ids and payloads as it is", () =>
+  it.effect("HTML in run ids and payloads is displayed as text and never executed", () =>
     Effect.gen(function* () {
       const page = yield* openShop()
       yield* Durable.start(Order, { item: evil, card: Redacted.make(evil) }, { id: evil })
       yield* Effect.promise(async () => {
         await page.goto("/runs")
         await page.locator(".runs .id").first().click()
-        await stands(page, "Waiting for Approval or Refusal in Approve")
+        await waitForStatus(page, "Waiting for Approval or Refusal in Approve")
         await page.locator("#visits summary").first().click()
         assert.include(await page.locator("#visits pre").first().textContent(), "onerror=")
         assert.deepStrictEqual(await violations(page, "light"), [])

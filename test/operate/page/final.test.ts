@@ -1,4 +1,4 @@
-/** Final places on the page. */
+/** Tests how the dashboard shows final states. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Function, Layer } from "effect"
 import { HttpClient } from "effect/http"
@@ -15,7 +15,7 @@ const site = Layer.provideMerge(served(Layer.provide(Page.layer({ workflows: [wo
 
 const textOf = (path: string) => Effect.flatMap(HttpClient.get(path), ({ text }) => text)
 
-it.live("marks a final state, and shows no step before it as undone", () =>
+it.live("the dashboard marks a final state, and does not show earlier steps as undone after a cancellation", () =>
   Effect.gen(function* () {
     yield* Durable.start(Billing, 1, { id: "b" })
     yield* Billing.signal("b", "Settle")

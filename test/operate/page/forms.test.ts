@@ -1,4 +1,4 @@
-/** Forms as a browser sends them: with the values that the page has drawn, and sometimes twice. */
+/** Submits the dashboard's forms as a browser does: with their prefilled values, and sometimes twice. */
 import { Rejected, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
@@ -7,7 +7,7 @@ import { z } from "zod"
 
 const journal = MemoryJournal.layer
 
-/** Loads the form with a button, and returns a function that sends it with some changes. */
+/** Loads the form that has the button `action`, and returns a function that submits it with some fields changed. */
 const loadForm = async (handler: (request: Request) => Promise<Response>, path: string, action: string) => {
   const url = `http://localhost/runs/${path}`
   const page = await (await handler(new Request(url))).text()
@@ -39,7 +39,7 @@ class Sale extends Workflow.define("Sale")
   .failure(Rejected)
   .start("Book") {}
 
-it("a retry changes only the fields that were edited, and literals keep their types", async () => {
+it("the retry form changes only the edited fields, and literal values keep their types", async () => {
   const sale = Sale.implement({
     Book: async ({ payload, to }) => (payload.vat === 7 ? Promise.reject(new Error("wrong rate")) : to.Booked(payload))
   })
@@ -63,7 +63,7 @@ const account = Account.implement({
   })
 })
 
-it("a form that is sent twice acts once, and a new form or another payload acts again", async () => {
+it("submitting the same form twice acts once, but a new form or a different payload acts again", async () => {
   await using accounts = await open(account, { journal })
   await accounts.start([], { id: "a-1" })
   await expect.poll(async () => (await accounts.get("a-1")).waitsFor, { timeout: 600_000 }).toEqual(["Refund"])

@@ -1,4 +1,7 @@
-/** Payouts in two versions, of which the second renames a state and has a new secret, and batches that call them. */
+/**
+ * Two versions of a payout workflow, and a batch workflow that calls it. Version 2 renames a state and makes a field
+ * secret.
+ */
 import { Effect, Redacted, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -24,7 +27,7 @@ export class Payout extends Workflow.define("Payout", { version: 2 })
   .exit("Failed")
   .start("Check") {}
 
-/** Sums whose booking was undone. */
+/** The amounts whose bookings were undone. */
 export const unbooked: Array<number> = []
 
 export const old = Old.implement({

@@ -1,4 +1,4 @@
-/** The page and the events of runs in a browser that finds them behind nginx, over plain http. */
+/** Tests the dashboard and the event stream in a browser, behind nginx and over plain HTTP. */
 import { readFileSync } from "node:fs"
 import { createServer } from "node:http"
 import { join } from "node:path"
@@ -18,17 +18,17 @@ import { Order, order, ordersIn } from "./shop.ts"
 
 class Api extends HttpApi.make("Shop").add(Http.group(Order, { path: "/orders" })) {}
 
-/** The program that the page of the documentation has for browsers. */
+/** The browser example from the HTTP reference in the manual. */
 const [, follow = ""] = /```js\n(let from.*?)```/s.exec(
   readFileSync(join(import.meta.dirname, "../../../docs/reference/http.md"), "utf8")
 )!
 
-/** What the program has been told. */
+/** The states that the example has received. */
 interface Seen {
   readonly seen: Array<string>
 }
 
-it.live("forms are sent, events come at once, and both go on when the server has been restarted", () =>
+it.live("behind nginx, dashboard forms and live events work, and keep working after the server restarts", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const port = yield* Effect.promise(freePort)

@@ -1,4 +1,6 @@
-/** A shop with every kind of run, and what the tests of its page share. */
+/**
+ * Shared fixture of the dashboard tests: an order workflow whose runs can wait, fail, roll back and fail to roll back.
+ */
 import { Effect, Layer, Schema } from "effect"
 import type { HttpRouter } from "effect/http"
 import { CompensationFailed, Workflow } from "sluice"
@@ -27,7 +29,10 @@ export class Order extends Workflow.define("Order")
   .exit("Refused", Schema.String, { rollback: true })
   .start("Reserve") {}
 
-/** What there is no more, what no courier takes, and what is lost on its shelf. */
+/**
+ * Values that cause failures: `soldOut` items fail `Reserve`, `stuck` approvers fail `Ship`, and `lost` shelves fail
+ * the compensation.
+ */
 export const soldOut = new Set<string>()
 export const stuck = new Set<string>()
 export const lost = new Set<string>()

@@ -33,7 +33,7 @@ const listed = async (path: string) =>
   [...(await request(path)).matchAll(/href="\/runs\/Order\/(o-\d+)"/g)].map(([, id]) => id)
 const search = (text: string) => `/runs?${new URLSearchParams({ search: text })}`
 
-it("each link in the backlog lists only the runs with its value, and survives the search field", async () => {
+it("each tag link in the backlog lists only the runs with exactly that value, and contains no line break", async () => {
   const links = [...(await request("/runs/Order")).matchAll(/href="([^"]*search=[^"]*)"/g)].map(([, a]) =>
     unescaped(a!)
   )
@@ -42,7 +42,7 @@ it("each link in the backlog lists only the runs with its value, and survives th
   for (const link of links) expect(new URL(link, "http://localhost").searchParams.get("search")).not.toMatch(/[\r\n]/)
 })
 
-it("the backlog quotes a value whose spaces would be invisible", async () => {
+it("the backlog puts a tag value in quotes if its spaces would otherwise be invisible", async () => {
   expect(unescaped(await request("/runs/Order"))).toContain('>"acme "</a>')
 })
 
@@ -52,7 +52,7 @@ it("a typed search ignores spaces before the name of a tag, after a number, and 
   expect(await listed(search(" o-4 "))).toEqual(["o-4"])
 })
 
-it("'Cancel all' for a value with a trailing space spares the runs of the value without it", async () => {
+it("'Cancel all' for a tag value with a trailing space does not cancel runs whose value lacks the space", async () => {
   const address = search("crm:customer:acme ")
   const fields = (await request(`${address}&do=cancel`)).matchAll(/ name="([^"]+)" value="([^"]*)"/g)
   const body = new URLSearchParams([...fields].map(([, name, value]) => [name!, unescaped(value!)]))

@@ -1,4 +1,7 @@
-/** The dashboard and the CLI for a document service: limited tenants, and a child workflow for each page. */
+/**
+ * Tests the dashboard and the CLI with a document service that limits concurrency per tenant and calls a child workflow
+ * for each page.
+ */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -90,7 +93,7 @@ const service = async () => {
   }
 }
 
-it("'Cancel all' reaches confirmed runs that have left the filter, spares new ones, and names one that has ended", async () => {
+it("'Cancel all' cancels confirmed runs that no longer match the filter, spares new runs, and reports one that already ended", async () => {
   const { ask, documents, start, until } = await service()
   const odd = 'c "<&>\n ü'
   for (const id of ["a", "b", odd, "d"]) await start(id, "big")
@@ -105,7 +108,7 @@ it("'Cancel all' reaches confirmed runs that have left the filter, spares new on
   await until("new", "waiting")
 })
 
-it("'Cancel all' skips a deleted run, and a new run with the id of a confirmed one", async () => {
+it("'Cancel all' skips a confirmed run that has since been deleted or replaced by a new run with the same id", async () => {
   const { ask, documents, start, until } = await service()
   for (const id of ["d-1", "d-2"]) await start(id, id)
   const confirm = await ask("search=d-", "cancel")
@@ -120,14 +123,14 @@ it("'Cancel all' skips a deleted run, and a new run with the id of a confirmed o
   await until("d-1", "done")
 })
 
-it("'Cancel all' offers only as many runs as one request can name, and says so", async () => {
+it("'Cancel all' offers only as many runs as fit in one request, and says that there may be more", async () => {
   const { ask, show, start } = await service()
   for (const id of numbered(3)) await start(id.padEnd(400_000, "x"), "big")
   expect(await show("?search=p&do=cancel")).toMatch(/Cancel 2 runs\?.*There may be more/)
   expect(await (await ask("search=p", "cancel"))()).toContain("2 runs changed.")
 })
 
-it("'Retry all' does not repeat a retry when its form is sent again", async () => {
+it("'Retry all' does not retry a run a second time if the same form is submitted again", async () => {
   const { ask, documents, start, until } = await service()
   const cancel = async () => {
     await until("a", "waiting")
@@ -155,7 +158,7 @@ it("'Delete all' and `runs retry` name each run that they skip, with the reason"
   })
 })
 
-it("the page of a workflow shows its limits, and the backlog of each tenant, the longest first", async () => {
+it("a workflow's page shows its concurrency limits and each tenant's backlog, longest first", async () => {
   const { show, start, until } = await service()
   await Promise.all(numbered(260).map((id) => start(id, "big")))
   await start("small", "small")
@@ -166,7 +169,7 @@ it("the page of a workflow shows its limits, and the backlog of each tenant, the
   expect(await show("/Page")).not.toContain("Limits")
 })
 
-it("the page of a workflow says which work has a guard", async () => {
+it("a workflow's page lists the shared rate limit and the guard that apply to each item of a `forEach`", async () => {
   const Ask = Page.forEach(
     "Ask",
     ({ payload }) => [payload],
@@ -185,7 +188,7 @@ it("the page of a workflow says which work has a guard", async () => {
   )
 })
 
-it("the list shows a parent of an older page by its id, and its children by workflow and item", async () => {
+it("the run list groups child runs under their parent even if the parent belongs on a later page", async () => {
   const { documents, show, start } = await service()
   await start("first", "big")
   await start("old", "big", ["cover.png", "back"])
@@ -199,7 +202,7 @@ it("the list shows a parent of an older page by its id, and its children by work
   expect(await show("/Document/old")).toContain("Has called Page back Done Page cover.png Done")
 })
 
-it("a blocked child comes first, in the list and on the page of its parent, however many are newer", async () => {
+it("a blocked child run is listed before its newer siblings, both in the run list and on its parent's page", async () => {
   const { pages, show, start } = await service()
   await start("a", "big", ["torn", ...numbered(21)])
   await expect.poll(() => pages.list({ status: ["done", "blocked"] }), patience).toHaveLength(22)
