@@ -14,9 +14,7 @@ import { annotateLogs } from "../telemetry/logAnnotations.ts"
 /** Makes an Effect interruptible if the run's caller is interruptible. */
 export type Restore = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
 
-/**
- * Returned by a state that has been running in the caller's fiber, when the rest of its work needs the run's own fiber.
- */
+/** A state may start in the caller's fiber. The state returns this to continue with `effect` in the run's own fiber. */
 export class WorkNeedingFiber {
   readonly effect: AnyEffect
 
@@ -39,22 +37,22 @@ const deriveRunContext = (caller: AnyFiber, run: Run): Context.Context<never> =>
   withCallerDispatcher(caller, annotateLogs(caller.context, run))
 
 /**
- * The run's fiber returns control to its caller between states, so that the caller can check for an interruption. After
- * this many returns the fiber yields, which suspends the caller and ends the need for checks.
+ * How many times `interruptionCheck` hands control back to the calling fiber. After that, the run's fiber yields
+ * instead. The calling fiber then suspends, so no more checks are needed.
  */
 const maxHandovers = 256
 
 export class RunFiber {
   private fiber: AnyFiber | undefined
   /**
-   * Whether the run's fiber is executing synchronously on the caller's stack. Effect delays interrupting the caller
-   * during that time.
+   * Whether the run's fiber is executing synchronously on the calling fiber's stack. Effect cannot interrupt the
+   * calling fiber meanwhile.
    */
   private isOnCallerStack = false
   /** Resumes the run's fiber after it has handed control back to the caller. */
   private resumeFiber: (() => void) | undefined
   private handoverCount = 0
-  /** Cleared once the work starts, so that a waiting run does not keep it in memory. */
+  /** What the run's fiber will execute. Cleared when the fiber starts, to free memory. */
   private effect: AnyEffect | undefined
 
   constructor(effect: AnyEffect) {
@@ -62,8 +60,8 @@ export class RunFiber {
   }
 
   /**
-   * Executes the work in the run's fiber, and then calls `end` in the caller's fiber. Call this in an uninterruptible
-   * region. An interruption of the caller is forwarded to the work, and the caller waits for the work to stop.
+   * Executes `this.effect` in the run's fiber, then calls `end` in the calling fiber. If the calling fiber is
+   * interrupted, it interrupts the run's fiber and waits for it to stop. Call this in an uninterruptible region.
    */
   execute<R extends Run>(
     run: R,
@@ -91,8 +89,8 @@ export class RunFiber {
   }
 
   /**
-   * An Effect that lets the caller notice an interruption before the next state starts. `undefined` if the caller is
-   * suspended, because a suspended caller forwards interruptions immediately.
+   * Hands control back to the calling fiber between states, so that it can notice if it was interrupted. `undefined` if
+   * the calling fiber is suspended, because it then notices immediately.
    */
   get interruptionCheck(): Effect.Effect<void> | undefined {
     if (!this.isOnCallerStack) return undefined
@@ -104,7 +102,8 @@ export class RunFiber {
   }
 
   /**
-   * Runs the fiber until it ends, waits or reaches an `interruptionCheck`. Returns what the caller still has to await.
+   * Runs the run's fiber synchronously until it ends, waits or pauses between states. Returns an Effect for the rest of
+   * the run.
    */
   private runOnCallerStack(execute: () => void): AnyEffect {
     this.resumeFiber = undefined
@@ -165,10 +164,7 @@ const withCallerDispatcher = (caller: AnyFiber, context: Context.Context<never>)
   return Context.add(context, Scheduler.Scheduler, forwardingScheduler)
 }
 
-/**
- * How many synchronous calls into or out of a run's fiber are on the stack. We count them because runs can be nested to
- * any depth.
- */
+/** How many synchronous calls into or out of a run's fiber are on the stack. Each nested run adds to this count. */
 let depth = 0
 
 /** Beyond this nesting depth we yield before going deeper, so that nested runs cannot overflow the stack. */

@@ -62,8 +62,8 @@ export class BranchFallbacks {
         unfinished,
         kind.callsChild ? this.markUnstoredResult : undefined
       )
-    // Remember the values that catches returned, to tell whether the final result is one of them. An outer policy may
-    // discard such a value and run the work again.
+    // Track the values that `.catch` handlers return, to tell if the final result is one of them. It may not be,
+    // because an outer policy can rerun the branch.
     const caughtValues = new Set<unknown>()
     const trackedWork: EffectfulWork = (visit) => tapEffect(work(visit), (value) => void caughtValues.delete(value))
     const result = runWithBranchPolicies(branch, visit, trackedWork, unfinished, (value) => caughtValues.add(value))
