@@ -168,7 +168,7 @@ describe.each(clients)("calling bidding partners with %s", (_, client) => {
   )
 
   it.effect(
-    "each partner is sent at most four win or loss notices at a time and 1,000 are queued, without delaying other partners",
+    "each partner is sent at most four win or loss notices at a time, and at most 1,000 are queued, without delaying other partners",
     () =>
       Effect.gen(function* () {
         const open: Array<ServerResponse> = []

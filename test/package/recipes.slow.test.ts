@@ -58,10 +58,7 @@ function* ends(
   testing.assertReport(yield* testing.run(workflow, input), { outcome: { _tag: exit, payload }, duration })
 }
 
-/**
- * Runs `body` in a simulated process with the given Layer, and then stops the process. The journal outlives the
- * process.
- */
+/** Runs `body` in a simulated process with the given Layer, and then stops the process. The journal is kept. */
 const inProcess = (live: Layer.Layer<Untyped>, body: () => Generator<Untyped, void, Untyped>) =>
   Effect.provide(Effect.gen(body), live)
 
