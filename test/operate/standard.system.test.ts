@@ -94,9 +94,9 @@ describe("the HTTP API", () => {
 describe("dashboard forms", () => {
   const formOf = (schema: StandardSchema, value: unknown) => {
     const given = { name: "A", payload: definitionOf(schema).payload("A") }
-    const present = toCurrentPayload(given, value)
-    const { form } = prefillForm(given, present)
-    return { form, read: () => parsePayloadForm(given, form, present) }
+    const currentPayload = toCurrentPayload(given, value)
+    const { form } = prefillForm(given, currentPayload)
+    return { form, read: () => parsePayloadForm(given, form, currentPayload) }
   }
 
   it.each(carts)(

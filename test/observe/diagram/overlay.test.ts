@@ -307,14 +307,14 @@ describe("runs drawn over an SVG diagram", () => {
         .to("Issue")
         .at(50)
         .exit("Booked")
-      const picture = readSvg(
+      const diagram = readSvg(
         yield* Diagram.svg(trip, { run: [...run.events, ...flight.events], callees: [Flight, Hotel] })
       )
-      const linesOf = (id: string) => picture.nodes.find((node) => node.id === id)!.lines
+      const linesOf = (id: string) => diagram.nodes.find((node) => node.id === id)!.lines
       expect(linesOf("BookFlight/Issue")).toEqual(["Issue", "took 30 ms"])
       expect(linesOf("BookHotel")).toEqual(["BookHotel", "call: Hotel", "> 0 ms", "now"])
-      expect(picture.groups).toEqual(["Flight, 50 ms", "Hotel, no run"])
-      expect(picture.overlaps).toEqual([])
+      expect(diagram.groups).toEqual(["Flight, 50 ms", "Hotel, no run"])
+      expect(diagram.overlaps).toEqual([])
     })
   )
 
@@ -347,10 +347,10 @@ describe("runs drawn over an SVG diagram", () => {
         expect(nodes.map(({ id, lines }) => [id, lines[0]])).toEqual(plain.nodes.map(({ id, lines }) => [id, lines[0]]))
         expect(edges).toEqual(plain.edges)
         expect(unread).toBe(0)
-        const picture = readSvg(await Effect.runPromise(Diagram.svg(workflow("Trip"), { run })))
-        const drawn = picture.nodes.map(({ id }) => decodeId(id)).filter((id) => !id.startsWith("~"))
+        const diagram = readSvg(await Effect.runPromise(Diagram.svg(workflow("Trip"), { run })))
+        const drawn = diagram.nodes.map(({ id }) => decodeId(id)).filter((id) => !id.startsWith("~"))
         expect(drawn.toSorted()).toEqual(places.toSorted())
-        expect(picture.overlaps).toEqual([])
+        expect(diagram.overlaps).toEqual([])
       }),
       { numRuns: 20 }
     )

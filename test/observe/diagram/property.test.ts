@@ -38,14 +38,14 @@ it("the Mermaid flowchart of a random graph contains every state, exit and edge 
 it("the SVG of a random graph contains every state, exit and edge exactly once, with no overlapping nodes", async () => {
   await fc.assert(
     fc.asyncProperty(drawable, async (drawable) => {
-      const picture = readSvg(await Effect.runPromise(Diagram.svg(drawable)))
+      const diagram = readSvg(await Effect.runPromise(Diagram.svg(drawable)))
       const { edges, places } = contentsOf(drawable)
-      const drawn = picture.nodes.filter(({ id }) => !/^~(to|any)/.test(id))
+      const drawn = diagram.nodes.filter(({ id }) => !/^~(to|any)/.test(id))
       expect(drawn.map(({ id }) => decodeId(id)).toSorted()).toEqual(places.toSorted())
       expect(drawn.map(({ lines }) => collapsed(lines.join(" "))).toSorted()).toEqual(places.map(collapsed).toSorted())
-      const transitions = picture.edges.filter(({ title }) => !/^~(to|any)/.test(title))
+      const transitions = diagram.edges.filter(({ title }) => !/^~(to|any)/.test(title))
       expect(transitions.map(({ title }) => decodeId(title)).toSorted()).toEqual(edges.map(withoutPort).toSorted())
-      expect(picture.overlaps).toEqual([])
+      expect(diagram.overlaps).toEqual([])
     })
   )
 })

@@ -49,24 +49,24 @@ const overlap = (a: Box, b: Box): boolean =>
 /** What an SVG shows. */
 export const readSvg = (source: string) => {
   const elements = elementsOf(parseXml(source))
-  const ofClass = (name: string) =>
+  const withClass = (name: string) =>
     elements.filter(({ attributes }) => attributes.get("class")?.split(" ").includes(name))
-  const boxes = ofClass("node").map(boxOf)
+  const boxes = withClass("node").map(boxOf)
   return {
-    nodes: ofClass("node").map(
+    nodes: withClass("node").map(
       (element): Node => ({
         id: titleOf(element),
         lines: element.children.filter(({ name }) => name === "text").map(({ text }) => text.replaceAll("\u00a0", " "))
       })
     ),
-    edges: ofClass("edge").map((element) => ({
+    edges: withClass("edge").map((element) => ({
       title: withoutPort(titleOf(element)),
       dashed: elementsOf(element).some(({ attributes }) => attributes.has("stroke-dasharray")),
       taken: element.children.some(({ attributes }) => attributes.get("stroke-width") === "2"),
       arrives: element.children.some(({ name }) => name === "polygon"),
       drawn: element.children.some(({ attributes, name }) => name === "path" && attributes.get("d") !== "")
     })),
-    groups: ofClass("cluster").map((element) => element.children.find(({ name }) => name === "text")!.text),
+    groups: withClass("cluster").map((element) => element.children.find(({ name }) => name === "text")!.text),
     overlaps: boxes.flatMap((a, index) =>
       boxes
         .slice(index + 1)

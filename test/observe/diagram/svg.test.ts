@@ -25,29 +25,29 @@ describe.each(["down", "right"] as const)("SVG diagrams with direction '%s'", (d
     "every state and edge is drawn once without overlapping nodes: %s",
     ([, drawable]) =>
       Effect.gen(function* () {
-        const picture = yield* draw(drawable, { direction })
+        const diagram = yield* draw(drawable, { direction })
         const { edges, places } = contentsOf(drawable)
-        expect(placesIn(picture).toSorted()).toEqual(places.toSorted())
-        expect(transitionsIn(picture).toSorted()).toEqual(edges.toSorted())
-        expect(picture.edges.filter(({ drawn }) => !drawn)).toEqual([])
-        expect(picture.overlaps).toEqual([])
+        expect(placesIn(diagram).toSorted()).toEqual(places.toSorted())
+        expect(transitionsIn(diagram).toSorted()).toEqual(edges.toSorted())
+        expect(diagram.edges.filter(({ drawn }) => !drawn)).toEqual([])
+        expect(diagram.overlaps).toEqual([])
       })
   )
 
   it.effect("a workflow's two child workflows are drawn as groups, with all their states and edges", () =>
     Effect.gen(function* () {
-      const picture = yield* draw(trip, { direction, callees: [Hotel, Flight] })
+      const diagram = yield* draw(trip, { direction, callees: [Hotel, Flight] })
       const contents = [contentsOf(trip), contentsOf(Flight, "BookFlight/"), contentsOf(Hotel, "BookHotel/")]
-      expect(placesIn(picture).toSorted()).toEqual(contents.flatMap(({ places }) => places).toSorted())
-      expect(transitionsIn(picture).toSorted()).toEqual(
+      expect(placesIn(diagram).toSorted()).toEqual(contents.flatMap(({ places }) => places).toSorted())
+      expect(transitionsIn(diagram).toSorted()).toEqual(
         [
           ...contents.flatMap(({ edges }) => edges),
           "BookFlight->BookFlight/Hold",
           "BookHotel->BookHotel/Room"
         ].toSorted()
       )
-      expect(picture.groups).toEqual(["Flight", "Hotel"])
-      expect(picture.overlaps).toEqual([])
+      expect(diagram.groups).toEqual(["Flight", "Hotel"])
+      expect(diagram.overlaps).toEqual([])
     })
   )
 })
@@ -86,23 +86,23 @@ describe("SVG diagrams", () => {
 
   it.effect("nested child workflows are drawn once for each state that calls them", () =>
     Effect.gen(function* () {
-      const picture = yield* draw(outer, { callees: [middle, Inner] })
+      const diagram = yield* draw(outer, { callees: [middle, Inner] })
       const called = (path: string) => ["Call", "Done", "Call/Work", "Call/Done", "Call/Failed"].map((id) => path + id)
-      expect(placesIn(picture).toSorted()).toEqual(
+      expect(placesIn(diagram).toSorted()).toEqual(
         ["Call", "Again", "Done", ...called("Call/"), ...called("Again/")].toSorted()
       )
-      expect(picture.groups.toSorted()).toEqual(["Inner", "Inner", "Middle", "Middle"])
-      expect(picture.edges.filter(({ dashed }) => dashed).map(({ title }) => title)).toEqual(
+      expect(diagram.groups.toSorted()).toEqual(["Inner", "Inner", "Middle", "Middle"])
+      expect(diagram.edges.filter(({ dashed }) => dashed).map(({ title }) => title)).toEqual(
         expect.arrayContaining(["Call/Call/~any->Call/Call/Failed", "Again/Call/~any->Again/Call/Failed"])
       )
-      expect(picture.overlaps).toEqual([])
+      expect(diagram.overlaps).toEqual([])
     })
   )
 
   it.effect("a workflow that calls itself is drawn only once", () =>
     Effect.gen(function* () {
-      const picture = yield* draw(countdown, { callees: [countdown] })
-      expect(placesIn(picture)).toEqual(["Check", "Again", "Done"])
+      const diagram = yield* draw(countdown, { callees: [countdown] })
+      expect(placesIn(diagram)).toEqual(["Check", "Again", "Done"])
     })
   )
 
@@ -111,9 +111,9 @@ describe("SVG diagrams", () => {
       const nested = {
         graph: { ...trip.graph, places: [...trip.graph.places, place("BookFlight/Hold"), place("~any")] }
       }
-      const picture = yield* draw(nested, { callees: [Flight] })
-      expect(picture.nodes.map(({ id }) => id).filter((id) => decodeId(id) === "BookFlight/Hold")).toHaveLength(2)
-      expect(picture.overlaps).toEqual([])
+      const diagram = yield* draw(nested, { callees: [Flight] })
+      expect(diagram.nodes.map(({ id }) => id).filter((id) => decodeId(id) === "BookFlight/Hold")).toHaveLength(2)
+      expect(diagram.overlaps).toEqual([])
     })
   )
 })

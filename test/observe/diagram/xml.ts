@@ -4,7 +4,7 @@ export interface Element {
   readonly name: string
   readonly attributes: ReadonlyMap<string, string>
   readonly children: ReadonlyArray<Element>
-  /** The element's own text, excluding that of its children. */
+  /** The element's own text, excluding its children's text. */
   readonly text: string
 }
 

@@ -18,13 +18,13 @@ const define = (schema: object, version = 1) => {
 }
 
 const Item = z.object({ id: z.string() })
-const Noted = Item.extend({ note: z.string().optional() })
+const ItemWithNote = Item.extend({ note: z.string().optional() })
 const id = Schema.String
 
 it.each([
-  ["Zod", Item, Noted, "note"],
+  ["Zod", Item, ItemWithNote, "note"],
   ["Effect Schema", Schema.Struct({ id }), Schema.Struct({ id, note: Schema.optionalKey(id) }), "note"],
-  ["a list", z.object({ items: z.array(Item) }), z.object({ items: z.array(Noted) }), "items.note"]
+  ["a list", z.object({ items: z.array(Item) }), z.object({ items: z.array(ItemWithNote) }), "items.note"]
 ])("the deploy check passes but warns that old code would drop a new optional field in %s", (_, before, now, path) => {
   const { problems, warnings } = compareDefinition(toPublished(define(before)), {
     graph: define(now),
@@ -37,11 +37,11 @@ it.each([
 })
 
 it.each([
-  ["the old schema already had the field", Noted, 1],
+  ["the old schema already had the field", ItemWithNote, 1],
   ["the old schema keeps unknown fields", Item.loose(), 1],
   ["the workflow's version is increased", Item, 2]
 ])("the deploy check gives no warning about a new field if %s", (_, before, version) => {
-  const [from, graph] = [define(before), define(Noted, version)]
+  const [from, graph] = [define(before), define(ItemWithNote, version)]
   const migrations = version === 1 ? [] : [untyped<never>({ from, to: graph, cases: {} })]
   const { warnings } = compareDefinition(toPublished(from), { graph, migrations, specs: undefined })
   expect(warnings.filter(({ problem }) => problem.includes("new field"))).toEqual([])
