@@ -1,8 +1,8 @@
-/** A part of what `npm run explore` does, the same each time. */
+/** Runs a small, deterministic sample of `npm run explore`. */
 import { expect, it } from "vitest"
 import { search } from "./search.ts"
 
-it("whatever happens to a run, in whatever order, partners have done what it says", () => {
-  // With this seed, so few workflows have every kind of work with every policy that may stand around it.
+it("in random workflows, the effects on external services match the run's outcome for every explored order of events", () => {
+  // With this seed, just 14 workflows cover every kind of work with every policy that can wrap it.
   expect([...search(4393, { shapes: 14, processes: 40, surprises: 3 })]).toEqual([])
 })

@@ -1,4 +1,7 @@
-/** `npm run explore -- --minutes 10`: explores random workflows for so long, and prints in which of them something is wrong. */
+/**
+ * `npm run explore -- --minutes 10` explores random workflows for the given time, and prints the ones that violate an
+ * invariant.
+ */
 import { parseArgs } from "node:util"
 import { search } from "./search.ts"
 

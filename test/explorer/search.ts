@@ -1,17 +1,19 @@
-/** Explores random workflows, and tells those in which something is wrong. */
+/** Generates random workflows, explores the possible orders of events in each, and reports any violations. */
 import * as fc from "fast-check"
 import { type Bounds, searchSync } from "../../src/testing/search/Search.ts"
-import { dealing, type Shape, type StateShape, shapes } from "./workflows.ts"
+import { type Shape, type StateShape, shapes, systemUnderTest } from "./workflows.ts"
 
 export interface Options extends Bounds {
-  /** Number of workflows. */
+  /** The number of workflows to generate. */
   readonly shapes: number
 }
 
-/** Stories of the workflows of a seed in which something is wrong, as texts. */
+/**
+ * Yields a report for each workflow that violates an invariant, with the sequence of events that led to the violation.
+ */
 export const search = function* (seed: number, { shapes: count, ...bounds }: Options): Generator<string> {
   for (const shape of fc.sample(shapes, { seed, numRuns: count })) {
-    const { found } = searchSync(dealing(shape, 1), bounds)
+    const { found } = searchSync(systemUnderTest(shape, 1), bounds)
     if (found !== undefined) yield [found.problem, describe(shape), ...found.story, `seed ${seed}`].join("\n  ")
   }
 }

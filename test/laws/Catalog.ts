@@ -1,5 +1,8 @@
-/** The definitions of a play. Plays share them unless they share a journal, so that their codecs and fingerprints are made once. */
-import { type Callee, defineCallee, defineOrder, type Order } from "./definitions.ts"
+/**
+ * Caches the workflow definitions, so that their codecs and fingerprints are computed only once. Test executions that
+ * share a journal each need their own definitions.
+ */
+import { type Callee, defineChild, defineOrder, type Order } from "./definitions.ts"
 import type { Journal } from "./journals.ts"
 
 export class Catalog {
@@ -9,7 +12,7 @@ export class Catalog {
 
   constructor(suffix: string) {
     this.suffix = suffix
-    this.callee = defineCallee(suffix)
+    this.callee = defineChild(suffix)
   }
 
   order(version: number, isLimited: boolean): Order {
@@ -24,7 +27,7 @@ export const firstCatalog = new Catalog("")
 
 const plays = new WeakMap<Journal, number>()
 
-/** Returns definitions with names that no earlier play has used in a journal. */
+/** Returns definitions whose names no earlier test has used in this journal. */
 export const catalogFor = (journal: Journal): Catalog => {
   const earlier = plays.get(journal) ?? 0
   plays.set(journal, earlier + 1)

@@ -1,4 +1,7 @@
-/** The service with a journal: one worker after another, and a process without handlers for senders and operators. */
+/**
+ * The durable implementation of `Service`. It runs one worker at a time, plus a client process that sends signals and
+ * operator commands.
+ */
 import { type Context, Effect, Exit, Fiber, Layer, Scope } from "effect"
 import * as Durable from "sluice/durable"
 import type { ServiceOf } from "sluice/types"
@@ -19,7 +22,7 @@ interface Process {
   readonly Order: Order
   readonly scope: Scope.Closeable
   readonly death: AbortController
-  /** Present as soon as the process has started. */
+  /** Set once the process has started. */
   services?: Context.Context<ServiceOf<Order>>
 }
 
@@ -51,7 +54,7 @@ export class DurableService implements Service {
     this.Order = this.catalog.order(1, this.circumstance.isQueued === true)
   }
 
-  /** Starts the run. The first worker comes a second later, as in a deploy. */
+  /** Starts the run. The first worker starts a second later, as it might during a deploy. */
   readonly start: Effect.Effect<Service, never, Scope.Scope> = Effect.gen({ self: this }, function* () {
     const { Order, circumstance, journal, world } = this
     const client = Layer.provide(
@@ -68,12 +71,15 @@ export class DurableService implements Service {
     return this
   })
 
-  /** Sends a plain signal through the worker, if there is one. A request comes from the other process, which outlives the worker. */
+  /**
+   * Sends a plain signal through the worker, if one is running. A request goes through the client, which survives the
+   * worker and so can receive the reply.
+   */
   send(sending: Sending) {
     const { process } = this
     const isOwn = process?.services !== undefined && isAlive(process) && !isRequest(sending)
     const [Order, services] = isOwn ? [process.Order, process.services!] : [this.Order, this.client]
-    // All signals have the same payload.
+    // All signals have the same payload type.
     return Effect.provide(Order.signal(this.id, sending.signal as "Tip", sending.id), services)
   }
 
@@ -88,7 +94,7 @@ export class DurableService implements Service {
 
   readonly read = Effect.gen({ self: this }, function* () {
     const { version } = yield* this.operate(Durable.get(this.Order, this.id))
-    // Without a worker, nothing migrates a run that has ended before a deploy.
+    // `Durable.work` does not migrate a run that ended before the deploy, so read such a run with the old definition.
     const { Order, services = this.client } = this.isInCalls && version === 1 ? { Order: this.Order } : this.process!
     const { outcome, reason, status, store } = yield* Effect.provide(Durable.get(Order, this.id), services)
     return { result: outcome?._tag ?? status, reason, booked: store.booked ?? [] }
@@ -100,7 +106,7 @@ export class DurableService implements Service {
 
   pause(seconds: number) {
     const { Order, id, world } = this
-    // A run is paused only when its state has ended or waits. Until then, `resume` fails.
+    // A pause only takes effect once the current state ends or waits, and `resume` fails until then, so keep retrying.
     const resume = Effect.retry(Effect.delay(Durable.resume(Order, id), "1 second"), { times: 300 })
     world.facts.gap = { from: world.time.now, to: world.time.now + seconds }
     world.time.fork(this.operate(Effect.ignore(Effect.delay(resume, (seconds - 1) * 1000))))
@@ -120,13 +126,17 @@ export class DurableService implements Service {
     return Effect.void
   }
 
-  /** Retries the failed run. In a queue, it has to wait again, and a newer input arrives meanwhile. */
+  /**
+   * Retries the failed run. With a queue, the run has to wait again, and a start with newer input arrives in the
+   * meantime.
+   */
   private readonly retry = Effect.gen({ self: this }, function* () {
     const { Order, circumstance, id, world } = this
     const { seq, state } = yield* this.operate(Durable.get(Order, id))
     world.facts.retried = { at: world.time.now, isRewound: state !== "Pay" }
     if (circumstance.isQueued) yield* this.begin("ahead again", { Hold: world.time.now + 3 })
-    // If work and signals have changed the same key, the operator has to choose a store.
+    // If the state's work and a signal handler changed the same store key, a plain retry is rejected, and the operator
+    // must name the step to return to.
     const byVisit = () => {
       world.facts.retried!.namesVisit = true
       return Durable.retry(Order, id, { visit: seq - 1 })
@@ -138,7 +148,10 @@ export class DurableService implements Service {
     else yield* this.operate(Durable.cancel(Order, newer))
   })
 
-  /** Waits until the run ends or is blocked. In the second case it skips the failed signal, or retries the run if there is none. */
+  /**
+   * Waits until the run ends or is blocked. If it is blocked, skips the failed signal, or retries the run if no signal
+   * failed.
+   */
   private readonly unblock = Effect.gen({ self: this }, function* () {
     const { Order, id, world } = this
     yield* this.operate(Effect.exit(Durable.wait(Order, id, { unlessBlocked: true })))
@@ -154,7 +167,7 @@ export class DurableService implements Service {
   private readonly end = Effect.suspend(() => {
     this.process?.death.abort()
     this.world.executing.clear()
-    // The queries of the process end first.
+    // The delay lets the process's pending queries finish first.
     return Effect.delay(this.journal.release, 1)
   })
 
@@ -193,7 +206,7 @@ export class DurableService implements Service {
     })
   }
 
-  /** Starts a run at an entry. */
+  /** Starts a run in the given entry state. */
   private begin(id: string, from: { readonly Open: undefined } | { readonly Hold: number }) {
     this.world.time.fork(this.operate(Effect.exit(this.Order.run(1, { id, from }))))
     return Effect.sleep(1)

@@ -1,17 +1,17 @@
 /**
- * Replica of a journal in memory. It lacks the worker's writes of the last seconds. It has all that senders and operators have written, as
- * no law says what becomes of a start or a signal that is forgotten.
+ * Simulates a lagging replica of the in-memory journal, which lacks the worker's most recent writes. It has every write
+ * by senders and operators, because no law defines what happens to a lost start or signal.
  */
 import type { MemoryDatabase } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Simulation } from "./Simulation.ts"
 
-/** Seconds by which it is behind. A request to the partner and the writes around it fit into them. */
-const lag = 2.5
+/** How far the replica lags. This is long enough to cover one external request and the journal writes around it. */
+const lagSeconds = 2.5
 
 export class Replica {
   private readonly memory: MemoryDatabase
   private readonly time: Simulation
-  /** Content of the journal before each write that the replica may lack. */
+  /** A snapshot of the journal from before each write that the replica may lack. */
   private missing: ReadonlyArray<{ readonly at: number; readonly text: string }> = []
 
   constructor(memory: MemoryDatabase, time: Simulation) {
@@ -20,14 +20,17 @@ export class Replica {
   }
 
   private get recent() {
-    return this.missing.filter(({ at }) => at >= this.time.now - lag)
+    return this.missing.filter(({ at }) => at >= this.time.now - lagSeconds)
   }
 
   beforeWrite(isByWorker: boolean): void {
     this.missing = isByWorker ? [...this.recent, { at: this.time.now, text: this.memory.json }] : []
   }
 
-  /** Lets the journal go back, and returns the time of the first write that it has lost. No number is used again. */
+  /**
+   * Reverts the journal to the replica's state, and returns the time of the first lost write. Sequence numbers are not
+   * reused.
+   */
   promote(): number | undefined {
     const [first] = this.recent
     if (first === undefined) return undefined

@@ -1,24 +1,30 @@
-/** Virtual time for fibers that also use a real database. Time passes only when no fiber can continue, and no query is under way. */
+/**
+ * Virtual time for fibers that also use a real database. Time only advances when no fiber can continue and no query is
+ * in flight.
+ */
 import { AsyncLocalStorage } from "node:async_hooks"
 import { setImmediate } from "node:timers/promises"
 import { Clock, Context, Duration, Effect, type Exit, Fiber, Logger, Scheduler } from "effect"
 
-/** Number of turns without time passing after which the fibers count as spinning. */
-const usualTurns = 200_000
+/** After this many scheduler turns without time advancing, the fibers are assumed to be in a busy loop. */
+const defaultMaxTurns = 200_000
 
-/** Real time after which a query counts as hanging, in milliseconds. */
-const longestQuery = 300_000
+/** A query that takes longer than this in real time is assumed to hang, and is interrupted. */
+const maxQueryMillis = 300_000
 
 export class Simulation {
-  /** Present time, in seconds. */
+  /** The current virtual time, in seconds. */
   get now(): number {
     return this.millis / 1000
   }
 
-  /** Whether functions return Promises. Time then stands until all that can settle have settled. */
+  /** Whether any handlers return Promises. If so, time does not advance until pending Promise callbacks have run. */
   hasPromises = false
 
-  /** A disturbance starts the next process from within a run, whose async context that process must not have. */
+  /**
+   * A simulated crash starts the next process from inside a run. This snapshot keeps the new process from inheriting
+   * that run's async context.
+   */
   private readonly outside = AsyncLocalStorage.snapshot()
   private millis = 0
   private readonly tasks: Array<() => void> = []
@@ -44,7 +50,7 @@ export class Simulation {
     return BigInt(this.millis) * 1_000_000n
   }
 
-  /** Starts a fiber. As soon as `isAlive` is false, it and its children do nothing more: not even a finalizer runs. */
+  /** Starts a fiber. Once `isAlive` returns false, the fiber and its children run no more code, not even finalizers. */
   fork<A, E>(effect: Effect.Effect<A, E>, isAlive = () => true): Fiber.Fiber<A, E> {
     const scheduler: Scheduler.Scheduler = {
       executionMode: "async",
@@ -61,13 +67,16 @@ export class Simulation {
     return this.outside(() => Effect.runForkWith(context)(effect))
   }
 
-  /** Executes a query in no virtual time. It ends even if its caller dies, as a query does that a server has received. */
+  /**
+   * Executes a query without advancing virtual time. Like a query that a server has received, it completes even if its
+   * caller dies.
+   */
   query<A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
     return Effect.suspend(() => {
       const fiber = Effect.runFork(Effect.provideService(effect, Clock.Clock, this.clock))
       const exit = fiber.pollUnsafe()
       if (exit !== undefined) return Effect.andThen(Effect.yieldNow, exit)
-      const limit = setTimeout(() => fiber.interruptUnsafe(), longestQuery)
+      const limit = setTimeout(() => fiber.interruptUnsafe(), maxQueryMillis)
       const ended: Promise<unknown> = new Promise((resolve) => fiber.addObserver(resolve)).then(() => {
         clearTimeout(limit)
         this.queries.delete(ended)
@@ -86,10 +95,13 @@ export class Simulation {
     return this.tasks.length > 0 || this.queries.size > 0 || fiber.pollUnsafe() !== undefined
   }
 
-  /** Lets time pass until an Effect has ended. Returns `undefined` if the fibers spin, or if all of them wait without a timer. */
-  async run<A, E>(effect: Effect.Effect<A, E>, mostTurns = usualTurns): Promise<Exit.Exit<A, E> | undefined> {
+  /**
+   * Advances time until the Effect ends. Returns `undefined` if the fibers are in a busy loop, or are all waiting with
+   * no timer pending.
+   */
+  async run<A, E>(effect: Effect.Effect<A, E>, maxTurns = defaultMaxTurns): Promise<Exit.Exit<A, E> | undefined> {
     const fiber = this.fork(effect)
-    for (let turns = 0; fiber.pollUnsafe() === undefined && turns < mostTurns; turns++) {
+    for (let turns = 0; fiber.pollUnsafe() === undefined && turns < maxTurns; turns++) {
       if (this.tasks.length > 0) for (const task of this.tasks.splice(0)) task()
       else if (this.queries.size > 0) await Promise.race(this.queries)
       else if (this.hasPromises && (await this.continuesAfterPromises(fiber))) continue

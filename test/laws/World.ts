@@ -1,37 +1,40 @@
-/** Everything outside the run: a partner with a ledger, and a record of what happened. The laws are judged from this record alone. */
+/**
+ * Everything outside the run under test: an external service with a ledger, and a record of what happened. The laws are
+ * checked against this record alone.
+ */
 import { Effect, Exit, Schema } from "effect"
 import type { Sending } from "./circumstances.ts"
 import { Simulation } from "./Simulation.ts"
 
 export class Down extends Schema.TaggedError<Down>()("Down", {}) {}
 
-/** Request that the partner has obeyed. */
+/** A request that the external service has carried out. */
 export interface Entry {
   readonly kind: "charge" | "notice" | "refund"
-  /** Piece of work that has sent the request. For a refund, the key to cancel. */
+  /** The unit of work that sent the request. For a refund, the idempotency key of the charge to cancel. */
   readonly piece: string
   readonly key: string
   readonly at: number
   isAnswered: boolean
 }
 
-/** Call of the function for a signal or for the deadline. */
+/** One call of a signal handler or of the deadline's timer handler. */
 export interface Call {
-  /** Id of the signal, or `deadline`. */
+  /** The signal's id, or `deadline`. */
   readonly id: string
   readonly began: number
-  /** Calls that had begun in the same process, and had not ended. */
+  /** The handler calls that were still running in the same process when this call began. */
   readonly beside: ReadonlyArray<string>
   ended?: number
   hasReturned?: boolean
 }
 
-/** A sent signal, and what its sender was told. */
+/** A signal that was sent, and the response that its sender received. */
 export interface Sent extends Sending {
   told?: { readonly at: number; readonly what: "accepted" | "NotWaiting" | "RunNotFound" | `reply ${string}` }
 }
 
-/** Period in which a disturbance has kept the run from working. */
+/** A period in which a disturbance kept the run from executing. */
 export interface Gap {
   readonly from: number
   to: number
@@ -42,38 +45,43 @@ export class World {
   readonly ledger: Array<Entry> = []
   readonly calls: Array<Call> = []
   readonly sent: Array<Sent> = []
-  /** Times at which work of the state under test has begun. */
+  /** The times at which the state under test started its work. */
   readonly work: Array<number> = []
-  /** Times at which a shared rate has let an item start. */
+  /** The times at which the shared rate limit let an item start. */
   readonly turns: Array<number> = []
-  /** Calls of a join function after `within`, with the number of votes that it was given. */
+  /** Each call of a join with a `within` limit, and how many vote signals it received. */
   readonly counts: Array<{ readonly at: number; readonly votes: number }> = []
-  /** Functions that have seen a change of the store by work that had not ended. */
+  /** The handlers that saw a store change made by work that was still running. */
   readonly peeks: Array<string> = []
-  /** Moments at which a disturbance could have come. */
+  /** The names of all points reached so far at which a disturbance could be injected. */
   readonly moments = new Set<string>()
   readonly facts: {
-    /** Time at which the state before has ended, or the run ahead in the queue. */
+    /** When the previous state ended, or the run ahead in the queue. */
     opened?: number
-    /** Time of the disturbance. */
+    /** When the disturbance was injected. */
     struck?: number
     gap?: Gap
-    /** Period whose writes a failover has lost. */
+    /** The period whose journal writes were lost in a failover. */
     forgotten?: Gap
-    /** Time of `Durable.retry`, whether the run went back to an earlier visit, and whether the operator had to name it. */
+    /**
+     * When `Durable.retry` was called, whether the run went back to an earlier step, and whether the operator had to
+     * name that step.
+     */
     retried?: { readonly at: number; readonly isRewound: boolean; namesVisit?: boolean }
-    /** Id of the signal that an operator has skipped, and the time. */
+    /** Which signal an operator skipped, and when. */
     skipped?: { readonly id: string; readonly at: number }
     /** Whether a later start has replaced the input of the run. */
     isReplaced?: boolean
   } = {}
-  /** Functions and work that are executing in the present process. */
+  /** The handlers and work that are executing in the current process. */
   readonly executing = new Set<string>()
-  /** Called at each moment, with its name. */
+  /** Called with the name of each point at which a disturbance could be injected. */
   disturb: (moment: string) => Effect.Effect<void, Down> = () => Effect.void
   private last = { request: "the start", writes: 0 }
 
-  /** Sends the partner a request. It acts at once, and its answer takes some seconds. */
+  /**
+   * Sends a request to the external service. The request takes effect immediately, but the response takes `seconds`.
+   */
   ask(kind: Entry["kind"], piece: string, key: string, seconds: number): Effect.Effect<void, Down> {
     return Effect.gen({ self: this }, function* () {
       const request = kind === "refund" ? "refund" : `${kind} '${piece}'`
@@ -87,7 +95,7 @@ export class World {
     })
   }
 
-  /** Names the next write to the journal. */
+  /** Returns a name for the next journal write, relative to the last external request. */
   nextWrite(): string {
     return `write ${++this.last.writes} since ${this.last.request}`
   }
@@ -102,8 +110,8 @@ export class World {
   }
 
   /**
-   * Records that the function for a signal or for the deadline is called. Returns the function that records its end. Once `leftBehind` is
-   * aborted, later calls do not count as beside this one.
+   * Records the start of a signal or timer handler, and returns a function that records its end. Once `leftBehind` is
+   * aborted, later calls no longer count as concurrent with this one.
    */
   beginCall(id: string, leftBehind?: AbortSignal): (hasReturned: boolean) => void {
     const beside = [...this.executing].filter((other) => !isWork(other))
@@ -133,11 +141,11 @@ export class World {
     return Effect.suspend(() => Effect.ensuring(effect, Effect.sync(this.begin(id))))
   }
 
-  /** Records whether the store that a function has read has a change by work that has not ended. */
+  /** Records a handler that has read a store change made by work that is still running. */
   peek(id: string, booked: ReadonlyArray<string>): void {
     if (booked.some((entry) => isWork(entry) && this.executing.has(entry))) this.peeks.push(id)
   }
 }
 
-/** Whether an entry of the store is from plain work. The other entries are ids of signals. */
+/** Whether a store entry was written by the state's own work. All other entries are signal ids. */
 export const isWork = (entry: string): boolean => entry.startsWith("work ")

@@ -1,21 +1,24 @@
-/** The parts for places whose functions return Promises. They use `store` and the partner without Effects. */
+/**
+ * The Promise-based counterpart of parts.ts: building blocks for handlers that use the store and the external service
+ * without Effects.
+ */
 import { Cause, Effect, Exit } from "effect"
 import type { Workflow } from "sluice"
 import type { Order } from "./definitions.ts"
 import type { Down, World } from "./World.ts"
 
 type Context = Pick<Workflow.Context<Order, "Pay">, "abortSignal" | "run" | "store">
-type Hearing<S extends "Card" | "Deposit" | "Tip"> = Workflow.SignalContext<Order, "Pay", S>
-type Undoing = Pick<Context, "abortSignal"> & { readonly run: Record<"idempotencyKey" | "workKey", string> }
+type SignalContext<S extends "Card" | "Deposit" | "Tip"> = Workflow.SignalContext<Order, "Pay", S>
+type UndoContext = Pick<Context, "abortSignal"> & { readonly run: Record<"idempotencyKey" | "workKey", string> }
 
-/** What the partner's client does when `abortSignal` is aborted: it rejects at once, or it goes on. */
+/** Whether the external service's client rejects immediately when `abortSignal` is aborted, or carries on. */
 export type Abort = "obeyed" | "ignored"
 
 interface Setting {
   readonly abort: Abort | undefined
   /** Aborted when the process dies. */
   readonly death: AbortSignal
-  /** Whether the process can lose its run, and live on. */
+  /** Whether the process can lose its run while staying alive. */
   readonly losesRun: boolean
   readonly works: boolean | undefined
   readonly chargesAt: number
@@ -26,8 +29,8 @@ export const makeAsyncParts = (world: World, { abort, chargesAt, death, losesRun
   const { time } = world
 
   /**
-   * Executes an Effect outside the run. The functions of a dead process go on as if all had succeeded, so that the journal has something
-   * to keep out. They no longer reach the partner or the record.
+   * Runs an Effect outside the workflow run. In a dead process it resolves without doing anything, so the handler
+   * carries on and the test can verify that its result never reaches the journal.
    */
   const outside = (effect: Effect.Effect<void, Down>, signal: AbortSignal | undefined) =>
     new Promise<void>((resolve, reject) => {
@@ -60,11 +63,11 @@ export const makeAsyncParts = (world: World, { abort, chargesAt, death, losesRun
 
   const charge = (context: Context, piece = "order", how = abort) =>
     outside(world.ask("charge", piece, context.run.idempotencyKey, 2), signalOf(context, how))
-  const refund = async (context: Undoing) => {
+  const refund = async (context: UndoContext) => {
     await outside(world.ask("refund", context.run.workKey, context.run.idempotencyKey, 1), signalOf(context))
   }
 
-  /** Plain work. Its body says when it changes the store, by calling `book`. */
+  /** Runs a state's own work. `body` calls `book` at the point where it wants to change the store. */
   const work = <A>({ store }: Context, body: (book: () => void) => Promise<A>) => {
     const entry = `work ${world.work.push(time.now)}`
     return recorded(world.begin(entry), () =>
@@ -72,8 +75,9 @@ export const makeAsyncParts = (world: World, { abort, chargesAt, death, losesRun
     )
   }
 
-  // A Promise cannot be interrupted, and whoever takes over a lost run does not wait for it. So after a failover, a function whose
-  // `abortSignal` is aborted may overlap the next one. The other laws still hold it to its key, and keep its changes out of the store.
+  // A Promise cannot be interrupted, and the new owner of a lost run does not wait for it. So after a failover, an
+  // aborted handler may overlap the next one. The other laws still check its idempotency key, and that its changes stay
+  // out of the store.
   const take = <A>({ abortSignal, store }: Context, id: string, request: () => Promise<void>, result: () => A) =>
     recorded(world.beginCall(id, losesRun ? abortSignal : undefined), async () => {
       const booked = await (id === "first" ? store.get("booked") : store.update("booked", (all) => [...all, id]))
@@ -87,14 +91,14 @@ export const makeAsyncParts = (world: World, { abort, chargesAt, death, losesRun
     const request = world.ask("notice", id, run.idempotencyKey, secondsFor(id))
     return take(context, id, () => outside(request, signalOf(context)), result)
   }
-  const plain = async (context: Hearing<"Deposit">) => notice(context, () => context.stay())
-  const request = async (context: Hearing<"Tip">) => notice(context, () => context.stay(context.signal))
+  const plain = async (context: SignalContext<"Deposit">) => notice(context, () => context.stay())
+  const request = async (context: SignalContext<"Tip">) => notice(context, () => context.stay(context.signal))
 
   return {
     ...{ charge, refund, work },
     own: { Deposit: plain, Tip: request },
     others: { Note: plain, Question: request },
-    card: async (context: Hearing<"Card">) =>
+    card: async (context: SignalContext<"Card">) =>
       context.signal === "expired card"
         ? notice(context, () => context.stay())
         : take(
@@ -112,7 +116,7 @@ export const makeAsyncParts = (world: World, { abort, chargesAt, death, losesRun
       ),
     due: (context: Context, later = 0, how = abort) =>
       outside(Effect.andThen(time.sleepUntil(chargesAt), Effect.sleep(later * 1000)), signalOf(context, how)),
-    /** Work without an end has to obey, or the run would wait for it for ever. */
+    /** Endless work must honour `abortSignal`, or the run would wait for it forever. */
     untilAborted: ({ abortSignal }: Context) => outside(Effect.never, abortSignal)
   }
 }

@@ -1,10 +1,10 @@
-/** A worker that consists of calls of `Durable.work`, as in a Durable Object. */
+/** Simulates a worker that only executes runs through repeated calls to `Durable.work`, as in a Durable Object. */
 import { Clock, Effect, type Latch, type Layer } from "effect"
 import * as Durable from "sluice/durable"
 
 const journals = new WeakSet<object>()
 
-/** Lets only calls execute the runs of a journal. */
+/** Marks a journal so that its runs are executed only by `Durable.work`. */
 export const inCalls = <Journal extends object>(journal: Journal): Journal => {
   journals.add(journal)
   return journal
@@ -12,7 +12,10 @@ export const inCalls = <Journal extends object>(journal: Journal): Journal => {
 
 export const isInCalls = (journal: object): boolean => journals.has(journal)
 
-/** Calls `work` at each time that it returns, and whenever another process has written something. */
+/**
+ * Calls `Durable.work` in a loop: at the time that the previous call returned, and whenever another process writes to
+ * the journal.
+ */
 export const workInCalls = <A, E>(layer: Layer.Layer<A, E>, news: Latch.Latch) =>
   Effect.forever(
     Effect.gen(function* () {

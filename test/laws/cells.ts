@@ -1,4 +1,7 @@
-/** The table: all cells, those that cannot exist, and samples. */
+/**
+ * The test matrix. Each `Cell` is one test case: a combination of journal, place, circumstance, disturbance and ending.
+ * This file lists the combinations, rules out impossible ones, and samples the rest.
+ */
 import { hash } from "node:crypto"
 import { Record } from "effect"
 import { type Circumstance, circumstances } from "./circumstances.ts"
@@ -30,7 +33,7 @@ export const cellsIn = (journal: Cell["journal"]): ReadonlyArray<Cell> =>
 
 export const nameOf = (cell: Cell): string => Object.values(cell).join(" / ")
 
-/** Returns the reason why a cell cannot exist, if there is one. */
+/** Returns why a combination is impossible, or `undefined` if it is possible. */
 export const whyImpossible = (cell: Cell): string | undefined => {
   const { isWait }: Place = places[cell.place]
   const { isQueued }: Circumstance = circumstances[cell.circumstance]
@@ -57,14 +60,17 @@ export const shuffled = <A>(items: ReadonlyArray<A>, seed: string): ReadonlyArra
     .sort((one, other) => (one.rank < other.rank ? -1 : 1))
     .map(({ item }) => item)
 
-/** Returns the place of a cell, and its pairs of values. In those, all places with Promises are one value, which keeps a sample small. */
+/**
+ * Returns what a test case covers: its place, and each pair of its values. To keep samples small, all Promise-based
+ * places count as one value in the pairs.
+ */
 export const pairsOf = (cell: Cell): ReadonlyArray<string> => {
   const { abort }: Place = places[cell.place]
   const values = Object.entries(abort === undefined ? cell : { ...cell, place: "Promise" })
   return [cell.place, ...values.flatMap((one, n) => values.slice(n + 1).map((other) => `${one} ${other}`))]
 }
 
-/** Returns few of the cells, in which each pair of values still meets. */
+/** Returns a small subset of the test cases that still covers every pair of values. */
 export const pairwise = (cells: ReadonlyArray<Cell>, seed: string): ReadonlyArray<Cell> => {
   const all = shuffled(cells, seed).map((cell) => ({ cell, pairs: pairsOf(cell) }))
   const met = new Set<string>()

@@ -1,4 +1,7 @@
-/** Checks cells: plays each one with its disturbance at the moments of an undisturbed play, and judges each play. */
+/**
+ * Checks test cases against the laws. Each case first runs undisturbed, to find the points ("moments") at which its
+ * disturbance can be injected. It then runs once for each chosen point.
+ */
 import { Effect } from "effect"
 import { type Cell, nameOf, shuffled } from "./cells.ts"
 import { isDistinct } from "./circumstances.ts"
@@ -13,9 +16,9 @@ export interface Fault extends Breach {
 }
 
 export interface Options {
-  /** Largest number of moments for each cell. */
+  /** The maximum number of injection points to try per test case. */
   readonly moments: number
-  /** Decides which moments these are. */
+  /** Determines which injection points are chosen. */
   readonly seed: string
   readonly onPlay?: (play: Play, moment: string | undefined) => void
   readonly onCell?: (result: Result) => void
@@ -23,7 +26,7 @@ export interface Options {
 
 export interface Result {
   plays: number
-  /** Number of plays that never came to their moment. */
+  /** The number of executions that never reached their injection point. */
   missed: number
   readonly faults: Array<Fault>
 }
@@ -39,18 +42,24 @@ export const addTo = (sum: Result, { faults, missed, plays }: Result): void => {
 const playIn = (next: NextJournal, cell: Cell, moment?: string) =>
   Effect.flatMap(next, (journal) => Effect.promise(() => play(cell, journal, moment)))
 
-const known = new Map<string, ReadonlyArray<string>>()
+const momentsCache = new Map<string, ReadonlyArray<string>>()
 
-/** Returns the moments of a cell. All journals have the same ones, so the fastest journal finds them. */
+/**
+ * Returns the points at which a test case's disturbance can be injected. They are the same for all journals, so the
+ * in-memory journal is used to find them.
+ */
 const momentsOf = Effect.fnUntraced(function* (cell: Cell) {
   const journal = cell.journal === "none" ? "none" : "memory"
   const undisturbed: Cell = { ...cell, journal, disturbance: "none" }
   const name = nameOf(undisturbed)
-  if (!known.has(name)) known.set(name, [...(yield* playIn(yield* journals[journal], undisturbed)).world.moments])
-  return known.get(name)!.filter((moment) => disturbances[cell.disturbance].at.test(moment) && isDistinct(moment))
+  if (!momentsCache.has(name))
+    momentsCache.set(name, [...(yield* playIn(yield* journals[journal], undisturbed)).world.moments])
+  return momentsCache
+    .get(name)!
+    .filter((moment) => disturbances[cell.disturbance].at.test(moment) && isDistinct(moment))
 })
 
-/** Checks cells of one journal. */
+/** Checks test cases that all use the given journal. */
 export const check = (journal: Cell["journal"], cells: Iterable<Cell>, { moments, onCell, onPlay, seed }: Options) =>
   Effect.gen(function* () {
     const next = yield* journals[journal]

@@ -1,13 +1,22 @@
-/** Second axis: what else the state does. All times are in seconds. */
+/**
+ * The second axis of the test matrix: what else happens during the state under test, such as signals or queueing. All
+ * times are in seconds.
+ */
 
-/** Time from the beginning of the state to its deadline. */
+/** The time from the start of the state under test to its deadline. */
 export const deadline = 100
 
-/** A signal to send. A wait has its own functions for `Card`, `Deposit` and `Tip`. `Note` and `Question` always go to `.on`. */
+/**
+ * A signal to send. A wait handles `Card`, `Deposit` and `Tip` itself. `Note` and `Question` are always handled by
+ * `.on`.
+ */
 export interface Sending {
   readonly signal: "Card" | "Deposit" | "Tip" | "Note" | "Question"
   readonly id: string
-  /** In a circumstance or a place, this counts from the beginning of the state in an undisturbed run. */
+  /**
+   * When to send the signal. In a circumstance or place, this is relative to the start of the state in an undisturbed
+   * run.
+   */
   readonly at: number
 }
 
@@ -17,12 +26,15 @@ export interface Circumstance {
   readonly signals: ReadonlyArray<Sending>
   /** Whether the work changes the store. */
   readonly works?: boolean
-  /** Whether the signals of the place are sent before the state begins, too. */
+  /** Whether the place's own signals are also sent before the state starts. */
   readonly isEarly?: boolean
   readonly isQueued?: boolean
 }
 
-/** Work charges from second 20 to 22, so it ends while the function for the second signal runs. The last two come around the deadline. */
+/**
+ * Signals spread over the whole state. The charge takes from second 20 to 22, so it ends while the second signal is
+ * being handled. The last two arrive just before and after the deadline.
+ */
 const throughout = (plain: Sending["signal"], request: Sending["signal"]): ReadonlyArray<Sending> => [
   { signal: plain, id: "first", at: 5 },
   { signal: request, id: "request", at: 21.5 },
@@ -35,7 +47,10 @@ const backlog = (signalOf: (n: number) => Sending["signal"]): ReadonlyArray<Send
   { signal: signalOf(150), id: "late", at: deadline + 20 }
 ]
 
-/** Whether a moment is worth a play. Within a backlog, these are its ends, and the end of the first 100 signals. */
+/**
+ * Whether an injection point is worth testing. In a backlog of 150 signals, only numbers 1, 100, 101 and 150 are: the
+ * two ends, and the boundary after the first 100.
+ */
 export const isDistinct = (moment: string): boolean => !/backlog (?!(1|100|101|150)')/.test(moment)
 
 export const circumstances = {
@@ -65,5 +80,8 @@ export const circumstances = {
   }
 } satisfies Record<string, Circumstance>
 
-/** Time at which the state begins in an undisturbed run. A queue takes longer than the deadline. */
+/**
+ * When the state under test starts in an undisturbed run. A queued run deliberately waits longer than the state's
+ * deadline.
+ */
 export const beginningOf = ({ isQueued }: Circumstance): number => (isQueued ? 200 : 10)

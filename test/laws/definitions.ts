@@ -1,14 +1,15 @@
-/** Definitions of the workflows under test. Each play has its own names, so that many plays can share a database. */
+/** The definitions of the workflows under test. Their names take a suffix, so that many tests can share a database. */
 import { Schema } from "effect"
 import { CompensationFailed, Rejected, Workflow } from "sluice"
 import { Down } from "./World.ts"
 
 /**
- * `Pay` is the state under test. A run comes to it from `Open`, or begins there after a queue. A run in `Hold` keeps the others in that
- * queue. The payload of `Pay` is the version, so that a deploy has to migrate it.
+ * `Pay` is the state under test. A run enters it from `Open`, or starts there after waiting in a queue. A run in `Hold`
+ * keeps other runs waiting in that queue. The payload of `Pay` is the version number, so that a deploy has to migrate
+ * it.
  */
 export const defineOrder = (suffix: string, version: number, isLimited: boolean) =>
-  // The types need literals. No code depends on their values.
+  // The types require literals, but no code depends on their values.
   Workflow.define(`Order${suffix}` as "Order", { version: version as 1 })
     .failure(Schema.Union([Down, Rejected, CompensationFailed]))
     .tag("account", Schema.String, isLimited ? { concurrency: 1, latest: true } : {})
@@ -27,8 +28,8 @@ export const defineOrder = (suffix: string, version: number, isLimited: boolean)
     .exit("Expired", Schema.Void, { rollback: true })
     .start("Pay", "Open", "Hold")
 
-export const defineCallee = (suffix: string) =>
-  // The types need a literal. No code depends on its value.
+export const defineChild = (suffix: string) =>
+  // The type requires a literal, but no code depends on its value.
   Workflow.define(`Callee${suffix}` as "Callee")
     .failure(Schema.Union([Down, CompensationFailed]))
     .state("Announce", Schema.Void, ["Charge"])
@@ -36,14 +37,14 @@ export const defineCallee = (suffix: string) =>
     .exit("Charged", Schema.Void)
     .start("Announce")
 
-/** A callee that stays in memory, whatever the journal of its caller. */
+/** A child workflow that always runs in memory, even if its parent is durable. */
 export class Mail extends Workflow.define("Mail")
   .failure(Down)
   .state("Send", Schema.Literals([1, 2]), ["Send", "Sent"])
   .exit("Sent", Schema.Void)
   .start("Send") {}
 
-/** Another one. It charges a sum to check a card, and always gives it back. */
+/** An in-memory child workflow that verifies a card by charging it, and always refunds the charge. */
 export class CardCheck extends Workflow.define("CardCheck")
   .failure(Schema.Union([Down, CompensationFailed]))
   .state("Reserve", Schema.Void, ["Verify"])
@@ -52,4 +53,4 @@ export class CardCheck extends Workflow.define("CardCheck")
   .start("Reserve") {}
 
 export type Order = ReturnType<typeof defineOrder>
-export type Callee = ReturnType<typeof defineCallee>
+export type Callee = ReturnType<typeof defineChild>

@@ -1,25 +1,31 @@
-/** Third axis: what goes wrong, once in a play. */
+/**
+ * The third axis of the test matrix: the one thing that goes wrong during a test, such as a failure, a crash or a
+ * deploy.
+ */
 import { Effect } from "effect"
 import type { Service } from "./services.ts"
 import { Down } from "./World.ts"
 
 export interface Disturbance {
-  /** Moments at which it can come. */
+  /** Matches the names of the points at which the disturbance can be injected. */
   readonly at: RegExp
-  /** Executed in the fiber that has reached the moment. */
+  /** Injects the disturbance. Runs in the fiber that reached the injection point. */
   readonly strike: (service: Service) => Effect.Effect<void, Down>
   readonly needsJournal?: boolean
   readonly needsReplica?: true
   readonly policy?: "retry" | "timeout" | "catch"
-  /** Whether branches and compensations retry, too, after a pause for which a run may be parked. */
+  /** Whether branches and compensations also retry, with a delay long enough for the run to be parked. */
   readonly isPatient?: true
   /** Whether an operator retries the run when it has failed. */
   readonly isRetried?: boolean
   /** Whether a failure blocks the run. An operator then skips the signal whose handler has failed, or else retries the run. */
   readonly blocks?: true
-  /** Whether a failure means that the partner has done nothing. The states then have no `unfinished`. */
+  /**
+   * Whether a failure guarantees that the external service did nothing. If so, the states have no `unfinished`
+   * compensation.
+   */
   readonly isCertain?: true
-  /** Whether a call of the partner fails or hangs. */
+  /** Whether a call to the external service fails or hangs. */
   readonly fails?: boolean
   readonly cancels?: boolean
 }
@@ -28,8 +34,8 @@ const requests = /^(before|after) (?!write)/
 const everywhere = { at: /./, needsJournal: true }
 const failure = { at: requests, fails: true, strike: () => Effect.fail(new Down()) }
 
-/** Length of a pause or an outage, in seconds. It is longer than the deadline. */
-const long = 150
+/** The length of a pause or outage, which deliberately exceeds the state's deadline. */
+const outageSeconds = 150
 
 export const disturbances = {
   none: { at: /^$/, strike: () => Effect.void },
@@ -43,10 +49,10 @@ export const disturbances = {
     at: /^before (?!write)/
   },
   "failure, block and skipSignal": { ...failure, needsJournal: true, blocks: true },
-  pause: { ...everywhere, strike: (service) => service.pause(long) },
+  pause: { ...everywhere, strike: (service) => service.pause(outageSeconds) },
   cancel: { at: /./, cancels: true, strike: (service) => service.cancel },
   death: { ...everywhere, strike: (service) => service.kill(1) },
-  "death and outage": { ...everywhere, strike: (service) => service.kill(long) },
+  "death and outage": { ...everywhere, strike: (service) => service.kill(outageSeconds) },
   "death and cancel": { ...everywhere, cancels: true, strike: (service) => service.kill(1, service.cancel) },
   shutdown: { ...everywhere, strike: (service) => service.replace(1) },
   deploy: { ...everywhere, strike: (service) => service.replace(2) },

@@ -1,4 +1,7 @@
-/** Makes the workflows of a scenario: the handler of its place, within the policies that the other axes need. */
+/**
+ * Builds the workflows for a test case: takes the handler of its place, and wraps it in the policies that the other
+ * axes need.
+ */
 import { Effect, Layer, Schedule } from "effect"
 import { Workflow } from "sluice"
 import type { Scenario } from "./cells.ts"
@@ -9,7 +12,7 @@ import { makeParts } from "./parts.ts"
 import { type Place, places, type Step } from "./places.ts"
 import type { World } from "./World.ts"
 
-/** A durable run parks for a pause of this length. */
+/** The delay is long enough for a durable run to be parked between attempts. */
 const retry = { times: 3, schedule: Schedule.spaced("6 seconds") }
 
 /** `death` is aborted when the process dies. */
@@ -17,7 +20,8 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
   const place: Place = places[scenario.place]
   const { blocks, policy }: Disturbance = disturbances[scenario.disturbance]
   const isWork = place.endedBy === "work"
-  // A backlog lasts beyond the deadline, unless the state has work to finish before then.
+  // Handling a backlog of signals takes until after the deadline, unless the state has work that must finish before
+  // then.
   const parts = makeParts(world, scenario, Order, Callee, { abort: place.abort, death, perSignal: isWork ? 0.05 : 1 })
   const { charge, due, isSent } = parts
   const { expire, others, own, refund, undo } = place.abort === undefined ? parts : parts.promised
@@ -33,7 +37,7 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
     return Object.keys(functions).length === 0 ? step : step.on(functions)
   }
 
-  // Every handler has these methods.
+  // Every handler has the methods of `Step`.
   let step = guarded(place.handler(parts) as Step, isWork ? 40 : 400)
   if (!place.refundsItself) step = step.compensate({ Ship: refund }, undo)
   step = listening(step)
@@ -56,7 +60,7 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
       Open: ({ to }) => Effect.as(openAt(10), to.Pay(Order.graph.version)),
       Hold: ({ payload, to }) =>
         Effect.as(world.facts.retried ? world.time.sleepUntil(payload) : openAt(payload), to.Shipped()),
-      // The policies keep the state of a handler, and no timeout outlasts its retries.
+      // The casts are safe because policies do not change a handler's state, and a retry absorbs every timeout.
       Pay: step as never,
       Ship: guarded(Ship as unknown as Step, 40) as unknown as typeof Ship
     },

@@ -1,4 +1,7 @@
-/** Last axis: where the runs are kept. `calls` is a journal in memory whose runs only `Durable.work` executes. */
+/**
+ * The last axis of the test matrix: where runs are stored. `calls` is an in-memory journal whose runs are executed only
+ * by `Durable.work`.
+ */
 import { existsSync, mkdtempSync, rmSync, statfsSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -13,19 +16,19 @@ import { inCalls } from "./calls.ts"
 
 export type Journal = Context.Service.Shape<typeof Durable.Journal>
 
-/** Returns the journal for the next play, if it has one. */
+/** Returns the journal for the next test execution, or `undefined` for runs without a journal. */
 export type NextJournal = Effect.Effect<Journal | undefined>
 
 const open = <E>(layer: Layer.Layer<Journal, E>) =>
   Effect.orDie(Effect.map(Layer.build(layer), Context.get(Durable.Journal)))
 
-/** Whether a folder has a GiB left. That for shared memory is small in many containers. */
+/** Whether a folder has 1 GiB free. In many containers, /dev/shm is smaller than that. */
 const hasRoom = (folder: string) => {
   const { bavail, bsize } = statfsSync(folder)
   return bavail * bsize > 2 ** 30
 }
 
-/** No play cuts off the machine, so a file in memory spares the wait for the disk at each commit. */
+/** No test simulates a power loss, so keep database files in shared memory and avoid a disk sync on every commit. */
 const fastFolder = existsSync("/dev/shm") && hasRoom("/dev/shm") ? "/dev/shm" : tmpdir()
 
 export const folder = Effect.acquireRelease(
@@ -38,7 +41,7 @@ export const server = Effect.acquireRelease(
   ({ end }) => Effect.promise(end)
 )
 
-/** Memories of the journals that have one. */
+/** The `MemoryDatabase` behind each in-memory journal. */
 export const memories = new WeakMap<Journal, MemoryDatabase>()
 
 const inMemory = Effect.sync((): Journal => {

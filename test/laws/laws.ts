@@ -1,4 +1,7 @@
-/** The seven laws. Each one returns what a play has done against it. */
+/**
+ * The seven invariants ("laws") that every run must satisfy. Each is a generator that yields the violations found in
+ * the record of one test execution.
+ */
 import { Array } from "effect"
 import { type Circumstance, circumstances, deadline, isRequest } from "./circumstances.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
@@ -6,13 +9,13 @@ import { type Place, places, rateWindow } from "./places.ts"
 import type { Play } from "./play.ts"
 import { type Call, type Entry, isWork, type Sent } from "./World.ts"
 
-/** Seconds that a process may need to notice something. */
+/** How many seconds a process may take to notice a change. */
 const slack = 3
 
 const never = Number.POSITIVE_INFINITY
 
-/** Adds to a play what follows from its record. */
-const study = (play: Play) => {
+/** Derives the facts that the laws need from the record of a test execution. */
+const deriveFacts = (play: Play) => {
   const { scenario, world } = play
   const { gap, opened = never, retried, skipped, struck = never } = world.facts
   const place: Place = places[scenario.place]
@@ -20,12 +23,14 @@ const study = (play: Play) => {
   const disturbance: Disturbance = disturbances[struck === never ? "none" : scenario.disturbance]
   const isPause = scenario.disturbance === "pause"
 
-  // The deadline lies between `earliest` and `latest`. They differ if the record cannot say when the work has begun.
+  // The deadline lies between `earliest` and `latest`. They differ if the record does not show exactly when the work
+  // began.
   const isHeldUp = gap !== undefined && gap.from <= opened + 0.1 && gap.to > opened
   const earliest = (isHeldUp && isPause && gap.from < opened ? gap.to : opened) + deadline
   const isBegunAgain = retried !== undefined || (disturbance.policy !== undefined && hasOwnDeadline(play))
   let begun = isHeldUp ? gap.to : opened
-  // A join or a wait is work. It begins after `.on` has taken the signals that have already arrived.
+  // A join or a wait counts as the state's work, which only starts after `.on` has handled the signals that had already
+  // arrived.
   const isForOn = ({ id }: Call) =>
     scenario.place === "within of a join" ||
     (place.isWait === true && world.sent.some((sent) => sent.id === id && sent.signal === "Note"))
@@ -39,21 +44,24 @@ const study = (play: Play) => {
   const calledAt = (id: string) => world.calls.find((call) => call.id === id)?.began ?? never
   const expiredAt = Math.min(calledAt("deadline"), world.counts[0]?.at ?? never)
   const isVote = ({ id }: Sent) => id.startsWith("vote")
-  /** Signals for a function that the run has to take, unless the state ends before their turn. */
+  /** The accepted signals that the run must handle, unless the state ends before their turn. */
   const owed = world.sent.filter(
     (sent) => !isVote(sent) && sent.id !== skipped?.id && /^(accepted|reply)/.test(sent.told?.what ?? "")
   )
-  /** Whether the store should have a signal. A run that goes back keeps what has stayed, unless an operator names the visit. */
+  /**
+   * Whether the store should contain a signal's change. A retry that rewinds the run keeps the changes of handlers that
+   * called `stay`, unless the operator names the step.
+   */
   const isBookable = ({ id }: Sent) =>
     !retried?.isRewound || calledAt(id) > retried.at || (id !== "card" && !retried.namesVisit)
   const hasPaid = play.end.result === "Shipped" || play.end.result === "SoldOut"
   const vote = world.sent.findLast(isVote)
-  // Without `unfinished`, a charge that was interrupted is work without a compensation.
+  // Without `unfinished`, an interrupted charge has no compensation, so leave it out.
   const ledger = world.ledger.filter(
     ({ isAnswered, kind }) => isAnswered || kind !== "charge" || !disturbance.isCertain
   )
   const { forgotten } = world.facts
-  /** Whether the journal has forgotten what happened at a time. */
+  /** Whether a failover has lost the journal writes made at this time. */
   const isForgotten = (time: number) => forgotten !== undefined && forgotten.from <= time && time <= forgotten.to
   return {
     isForgotten,
@@ -62,13 +70,13 @@ const study = (play: Play) => {
   }
 }
 
-/** Whether the deadline is within the retry policy, so that each attempt may have its own. */
+/** Whether the deadline is inside the retry policy, so that each attempt may get a new deadline. */
 const hasOwnDeadline = ({ scenario }: Play) => {
   const { endedBy, isWait }: Place = places[scenario.place]
   return isWait === true || endedBy === "deadline"
 }
 
-type Law = (play: ReturnType<typeof study>) => Iterable<string>
+type Law = (play: ReturnType<typeof deriveFacts>) => Iterable<string>
 
 const isRefunded = (ledger: ReadonlyArray<Entry>, key: string) =>
   ledger.some(({ kind, piece }) => kind === "refund" && piece === key)
@@ -78,7 +86,7 @@ const once: Law = function* ({ isForgotten, ledger, world: { facts } }) {
     const before = ledger.slice(0, n)
     const other = before.find((entry) => entry.key === key && entry.piece !== piece)
     if (other !== undefined) yield `two pieces of work share a key: '${other.piece}' and '${piece}'`
-    // Nothing tells a journal of a refund that it has forgotten.
+    // If a failover lost the record of a refund, the engine cannot know that the key was undone.
     const known = before.filter(({ at }) => !isForgotten(at))
     if (kind === "charge" && isRefunded(known, key)) yield `a charge has a key that was undone: '${piece}'`
     const last = before.findLast((entry) => entry.piece === piece)
@@ -110,7 +118,7 @@ const order: Law = function* ({ calledAt, earliest, expiredAt, latest, owed, pla
     const passed = owed.find((other) => other.at < (sent?.at ?? earliest) && !returnedBy(other.id, began))
     if (passed !== undefined)
       yield `${sent ? "a signal" : "the deadline"} overtakes an earlier signal: '${id}' before '${passed.id}'`
-    // A join function is work, beside which `.on` takes signals.
+    // A join counts as the state's work, so `.on` still handles signals while the join runs.
     if (sent !== undefined && sent.at > latest && began < expiredAt && calledAt(id) === began)
       if (place.endedBy !== "work" || !world.facts.gap || expiredAt < never)
         yield `a signal that was sent after the deadline beats it: '${id}'`
@@ -135,7 +143,7 @@ const oneWrite: Law = function* (play) {
 
   if (hasJournal && world.peeks.length > 0) yield `a function sees unwritten changes of the work: '${world.peeks[0]}'`
   if (!circumstance.works || place.isWait) return
-  // The changes of a failed attempt remain.
+  // A failed attempt's store changes are kept, so the change may appear more than once after a failure.
   const count = end.booked.length - signals.length
   if (count > 1 && !disturbance.fails) yield `the change by the work is applied ${count} times`
   if (count === 0 && hasPaid && place.endedBy === "work") yield "the change by the work is lost"
@@ -176,7 +184,7 @@ const limits: Law = function* ({ circumstance, disturbance, earliest, expiredAt,
     if (at - before < rateWindow - 0.01 && !isForgotten(before))
       yield `two calls exceed a shared rate: ${Math.round(at - before)} seconds apart`
   if (expiredAt === never || disturbance.policy === "timeout") return
-  // The deadline waits for a process, and for the functions before it.
+  // The deadline's handler cannot run until a process is available and earlier handlers have finished.
   const busy = world.calls.flatMap(({ began, ended = began }) => (began < expiredAt ? ended : []))
   const due = Math.max(latest, ...[gap?.to ?? 0, ...busy].map((time) => time + slack))
   if (expiredAt > due) yield `the deadline is late: by ${Math.round(expiredAt - due + slack)} seconds`
@@ -185,9 +193,9 @@ const limits: Law = function* ({ circumstance, disturbance, earliest, expiredAt,
 const hasEnded = (result: string) => ["Shipped", "SoldOut", "Expired", "failed", "cancelled"].includes(result)
 
 const progress: Law = function* ({ disturbance, end: { reason, result }, scenario, world }) {
-  // Every state has a deadline, and every version has code, so each run has to end.
+  // Every state has a deadline and every version has handlers, so every run must end.
   if (!hasEnded(result)) yield `the run does not end: ${result}, ${reason}`
-  // No retry policy applies to the functions of `.on` and `.after`.
+  // Retry policies do not cover `.on` and `.after` handlers, so an injected failure there may fail the run.
   const mayFail = disturbance.fails && !disturbance.isRetried && !disturbance.blocks && /Down/.test(reason ?? "")
   if (result === "failed" && !mayFail) yield `the run fails without a cause: ${reason}`
   if (result === "cancelled" && !disturbance.cancels) yield "the run is cancelled without a cause"
@@ -207,13 +215,13 @@ export const laws = {
 
 export interface Breach {
   readonly law: string
-  /** What is wrong. The part before a colon is the same for all breaches of a kind. */
+  /** Describes the violation. The text before the colon is the same for all violations of one kind. */
   readonly what: string
 }
 
-/** Returns the first breach of each kind. */
+/** Checks all laws, and returns the first violation of each kind. */
 export const judge = (play: Play): ReadonlyArray<Breach> => {
-  const studied = study(play)
+  const studied = deriveFacts(play)
   const all = Object.entries(laws).flatMap(([law, check]) => [...check(studied)].map((what) => ({ law, what })))
   return Object.values(Array.groupBy(all, kindOf)).map(([first]) => first)
 }

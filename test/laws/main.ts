@@ -1,7 +1,10 @@
 /**
- * `npm run laws`: checks all cells, and prints the counts. `--only` is a regular expression for the names of cells. `--moments` is the
- * largest number of moments for each cell. `--show` prints the record of each play whose moment has this text. `--threads` is the
- * number of cells that are played at once.
+ * `npm run laws` checks the laws in laws.ts on the whole test matrix, and prints a summary.
+ *
+ *     --only      a regular expression that selects test cases by name
+ *     --moments   the maximum number of injection points to try per test case
+ *     --show      prints the record of each execution whose injection point contains this text
+ *     --threads   how many test cases run in parallel
  */
 import { availableParallelism } from "node:os"
 import { parseArgs } from "node:util"
@@ -23,8 +26,11 @@ const { moments, only, seed, show, threads } = parseArgs({
   }
 }).values
 
-/** A play in a database takes many times as long as one in memory. */
-const usualMoments = {
+/**
+ * The default number of injection points per test case. Databases get fewer, because they are many times slower than
+ * memory.
+ */
+const defaultMoments = {
   none: Number.POSITIVE_INFINITY,
   memory: Number.POSITIVE_INFINITY,
   calls: 3,
@@ -32,14 +38,13 @@ const usualMoments = {
   PostgreSQL: 1
 }
 
-/** Time between two lines of progress, in seconds. */
-const reportEvery = 15
+const reportIntervalSeconds = 15
 
 const countCells = (faults: ReadonlyArray<Fault>) => new Set(faults.map(({ cell }) => nameOf(cell))).size
 const selected = (journal: keyof typeof journals) => cellsIn(journal).filter((cell) => nameOf(cell).match(only))
 
-/** Checks cells, and prints the progress and the faults meanwhile. */
-const checkAloud = async (journal: Cell["journal"], cells: ReadonlyArray<Cell>) => {
+/** Checks test cases, and prints progress and violations along the way. */
+const checkWithProgress = async (journal: Cell["journal"], cells: ReadonlyArray<Cell>) => {
   const began = performance.now()
   const seconds = () => Math.round((performance.now() - began) / 1000)
   const sum = noResult()
@@ -48,9 +53,9 @@ const checkAloud = async (journal: Cell["journal"], cells: ReadonlyArray<Cell>) 
     console.log(
       `${journal}: ${done} of ${cells.length} cells, ${sum.plays} plays, ${sum.faults.length} faults, ${seconds()} s`
     )
-  const timer = setInterval(report, reportEvery * 1000)
-  // In a random order, the progress tells how long the rest will take.
-  const job = { journal, cells: shuffled(cells, seed), moments: Number(moments ?? usualMoments[journal]), seed, show }
+  const timer = setInterval(report, reportIntervalSeconds * 1000)
+  // Shuffle the test cases, so that the progress so far predicts the remaining time.
+  const job = { journal, cells: shuffled(cells, seed), moments: Number(moments ?? defaultMoments[journal]), seed, show }
   await checkInThreads(job, Number(threads), (result) => {
     done++
     addTo(sum, result)
@@ -69,7 +74,7 @@ const all: Array<Fault> = []
 for (const journal of Record.keys(journals)) {
   const cells = selected(journal).filter(isPossible)
   if (cells.length === 0) continue
-  const { faults, missed, plays, seconds } = await checkAloud(journal, cells)
+  const { faults, missed, plays, seconds } = await checkWithProgress(journal, cells)
   for (const fault of faults) all.push(fault)
   rows[journal] = {
     ...{

@@ -1,4 +1,4 @@
-/** Functions from which the places make their handlers. */
+/** The building blocks from which places.ts assembles the handlers under test. */
 import { Effect, Schedule } from "effect"
 import type { Workflow } from "sluice"
 import { type Abort, makeAsyncParts } from "./asyncParts.ts"
@@ -9,11 +9,11 @@ import { disturbances } from "./disturbances.ts"
 import type { Down, World } from "./World.ts"
 
 type Context = Pick<Workflow.Context<Order, "Pay">, "run" | "store">
-type Choosing = Context & Pick<Workflow.Context<Order, "Pay">, "to">
-type Hearing<S extends "Card" | "Deposit" | "Tip"> = Workflow.SignalContext<Order, "Pay", S>
+type TransitionContext = Context & Pick<Workflow.Context<Order, "Pay">, "to">
+type SignalContext<S extends "Card" | "Deposit" | "Tip"> = Workflow.SignalContext<Order, "Pay", S>
 
 interface Options {
-  /** Time that a function for a signal of a backlog takes, in seconds. */
+  /** How long it takes to handle each signal of a backlog, in seconds. */
   readonly perSignal: number
   readonly abort: Abort | undefined
   readonly death: AbortSignal
@@ -40,16 +40,18 @@ export const makeParts = (
   const patiently = { times: 1, schedule: Schedule.spaced("6 seconds") }
   const undoing = { retry: isPatient ? patiently : { times: 1 }, timeout: "10 seconds" } as const
 
-  /** Plain work. It changes the store first, so that the change is unwritten for as long as possible. */
+  /**
+   * Runs a state's own work. It changes the store first, so that the change stays uncommitted for as long as possible.
+   */
   const work = <A, E>(context: Context, effect: Effect.Effect<A, E>) =>
     Effect.suspend(() => {
       const entry = `work ${world.work.push(time.now)}`
       return world.during(entry, works ? Effect.andThen(book(context, entry), effect) : effect)
     })
 
-  /** Function for a signal or a time. It changes the store first, so that a failure has something to discard. */
+  /** The body of a signal or timer handler. It changes the store first, so that a failure has a change to discard. */
   const take = <A>(context: Context, id: string, request: Effect.Effect<void, Down>, result: () => A) => {
-    // A store can repeat an `update` on another value, but not a `get` and a `set`. So both ways occur.
+    // The store can replay an `update` on a newer value, but not a `get` followed by a `set`, so test both.
     const peek = Effect.map((id === "first" ? readAndBook : book)(context, id), (booked) => world.peek(id, booked))
     return world.call(id, peek.pipe(Effect.andThen(request), Effect.map(result)))
   }
@@ -59,33 +61,38 @@ export const makeParts = (
     const request = world.ask("notice", id, run.idempotencyKey, secondsFor(id))
     return take(context, id, request, result)
   }
-  const pay = (context: Choosing, id: string) => take(context, id, charge(context, id), () => context.to.Ship())
-  const plain = (context: Hearing<"Deposit">) => notice(context, () => context.stay())
-  const request = (context: Hearing<"Tip">) => notice(context, () => context.stay(context.signal))
+  const pay = (context: TransitionContext, id: string) =>
+    take(context, id, charge(context, id), () => context.to.Ship())
+  const plain = (context: SignalContext<"Deposit">) => notice(context, () => context.stay())
+  const request = (context: SignalContext<"Tip">) => notice(context, () => context.stay(context.signal))
 
   const isSent = (signal: string) => signals.some((sending) => sending.signal === signal)
   const chargesAt = beginningOf(circumstance) + 20
   const losesRun = scenario.disturbance === "failover"
   const promised = makeAsyncParts(world, { abort, chargesAt, death, losesRun, secondsFor, works })
   const isCertain = "isCertain" in disturbances[scenario.disturbance]
-  // A cancellation waits for a Promise that has a compensation, and undoes its late success. That must not need `unfinished`.
+  // A cancellation waits for a Promise that has a compensation, and undoes it if it succeeds late. This must work
+  // without `unfinished`.
   const isAwaited = abort === "ignored" && scenario.disturbance === "cancel"
 
   return {
     ...{ Order, Callee, world, charge, work, pay, refund, isSent },
     promised: { ...promised, undo: isCertain || isAwaited ? undoing : { ...undoing, unfinished: promised.refund } },
-    /** Options of the retry of a branch. */
+    /** The retry options for a branch. */
     again: isPatient ? patiently : { times: 0 },
-    /** Options of each `.compensate`. */
+    /** The options for every `.compensate`. */
     undo: isCertain ? undoing : { ...undoing, unfinished: refund },
-    /** Functions for the signals that a wait takes itself, and for those of `.on`. */
+    /**
+     * Signal handlers: `own` for the signals that a wait handles itself, and `others` for the signals that always go to
+     * `.on`.
+     */
     own: { Deposit: plain, Tip: request },
     others: { Note: plain, Question: request },
-    card: (context: Hearing<"Card">) =>
+    card: (context: SignalContext<"Card">) =>
       context.signal === "expired card" ? notice(context, () => context.stay()) : pay(context, context.signal),
-    expire: (context: Choosing) => take(context, "deadline", Effect.void, () => context.to.Expired()),
+    expire: (context: TransitionContext) => take(context, "deadline", Effect.void, () => context.to.Expired()),
     isDue: () => time.now >= chargesAt,
-    /** Waits until it is time to charge, and for some seconds more. */
+    /** Waits until it is time to charge, plus `later` seconds. */
     due: (later = 0) => Effect.andThen(time.sleepUntil(chargesAt), Effect.sleep(later * 1000))
   }
 }

@@ -1,4 +1,4 @@
-/** Plays a scenario once, with its disturbance at one moment. */
+/** Executes a test case once, injecting its disturbance at one chosen point. */
 import { Cause, Effect, Exit } from "effect"
 import type { Scenario } from "./cells.ts"
 import { beginningOf, type Circumstance, circumstances, isRequest, type Sending } from "./circumstances.ts"
@@ -16,8 +16,8 @@ export interface Play {
   readonly end: End
 }
 
-/** Time by which every run has had the chance to end, in seconds. */
-const patience = 2000
+/** How long to wait for the run to end. */
+const maxRunSeconds = 2000
 
 const scriptOf = (scenario: Scenario): ReadonlyArray<Sending> => {
   const circumstance: Circumstance = circumstances[scenario.circumstance]
@@ -53,15 +53,15 @@ const direct = (world: World, scenario: Scenario, journal: Journal | undefined, 
       Effect.andThen(time.sleepUntil(sending.at), Effect.forkScoped(send(world, service, sending)))
     )
     yield* Effect.forkScoped(script)
-    // A run that goes back to an earlier visit has used up its signals. So the customer sends the last one again.
+    // A run that is rewound to an earlier step has already consumed its signals, so resend the last one.
     const { signals = [] }: Place = places[scenario.place]
     const again = Effect.andThen(
       Effect.repeat(Effect.sleep("10 seconds"), { until: () => facts.retried?.isRewound === true }),
       Effect.forEach(signals.slice(-1), (last) => send(world, service, { ...last, id: `${last.id} again` }))
     )
     if (isRetried) yield* Effect.forkScoped(again)
-    yield* Effect.timeoutOption(service.ended, patience * 1000)
-    // Senders learn of the end, and a process that was killed is replaced.
+    yield* Effect.timeoutOption(service.ended, maxRunSeconds * 1000)
+    // Leave time for senders to learn that the run has ended, and for a killed process to be replaced.
     yield* Effect.andThen(time.sleepUntil(facts.gap?.from ?? 0), Effect.sleep("5 seconds"))
     world.disturb = () => Effect.void
     return yield* service.read

@@ -1,4 +1,7 @@
-/** The service that executes the run of a play, as senders, operators and disturbances see it. This file has the one without a journal. */
+/**
+ * The interface through which a test sends signals to its run and disturbs it, and the implementation for in-memory
+ * runs. DurableService.ts has the durable one.
+ */
 import { Cause, Effect, Exit, Layer, type Scope } from "effect"
 import { type NotWaiting, type RunNotFound, Workflow } from "sluice"
 import { firstCatalog } from "./Catalog.ts"
@@ -7,9 +10,9 @@ import type { Sending } from "./circumstances.ts"
 import { implement } from "./implement.ts"
 import type { World } from "./World.ts"
 
-/** The run at the end of a play. */
+/** The run's state at the end of a test. */
 export interface End {
-  /** Its exit, or else its status. */
+  /** The exit that the run reached, or its status if it reached none. */
   readonly result: string
   readonly reason?: string | undefined
   readonly booked: ReadonlyArray<string>
@@ -17,16 +20,16 @@ export interface End {
 
 export interface Service {
   readonly send: (sending: Sending) => Effect.Effect<unknown, NotWaiting | RunNotFound>
-  /** Waits until the run has ended, and no operator retries it. */
+  /** Waits until the run has ended for good, after any retry by an operator. */
   readonly ended: Effect.Effect<void>
   readonly read: Effect.Effect<End>
   readonly cancel: Effect.Effect<void>
   readonly pause: (seconds: number) => Effect.Effect<void>
-  /** Kills the process. The next one starts some seconds later. */
+  /** Kills the process, and starts a new one after `seconds`. */
   readonly kill: (seconds: number, meanwhile?: Effect.Effect<void>) => Effect.Effect<void>
   /** Shuts the process down, and starts one with this version of the workflow. */
   readonly replace: (version: number) => Effect.Effect<void>
-  /** Lets the journal forget the last writes of the worker, which lives on. */
+  /** Makes the journal lose the worker's most recent writes, while the worker keeps running. */
   readonly failOver: Effect.Effect<void>
 }
 
@@ -43,7 +46,7 @@ export const startInMemory = (world: World, scenario: Scenario): Effect.Effect<S
     const run = yield* Effect.provide(order.fork(1, { from: { Open: undefined } }), services)
     const impossible = () => Effect.die("this disturbance needs a journal")
     return {
-      // All signals have the same payload.
+      // All signals have the same payload type.
       send: ({ id, signal }) => run.signal(signal as "Tip", id),
       ended: Effect.asVoid(run.await),
       read: Effect.map(run.snapshot, ({ status, store: { booked = [] } }) => {

@@ -1,4 +1,7 @@
-/** Checks the cells of a journal in several threads. Each thread has its own database, and takes the next cell that is left. */
+/**
+ * Checks one journal's test cases in several worker threads. Each thread has its own database, and takes the next case
+ * from a shared counter.
+ */
 import { once } from "node:events"
 import { inspect } from "node:util"
 import { parentPort, Worker, workerData } from "node:worker_threads"
@@ -8,17 +11,17 @@ import { check, type Options, type Result } from "./check.ts"
 export interface Job extends Pick<Options, "moments" | "seed"> {
   readonly journal: Cell["journal"]
   readonly cells: ReadonlyArray<Cell>
-  /** Text in the moments whose plays are printed. */
+  /** Executions are printed if the name of their injection point contains this text. */
   readonly show: string | undefined
 }
 
-/** Number of cells that are worth the start of a further thread. */
-const fewestCells = 20
+/** An extra thread is only worth starting for this many test cases. */
+const minCasesPerThread = 20
 
-export const checkInThreads = async (job: Job, most: number, onCell: (result: Result) => void): Promise<void> => {
+export const checkInThreads = async (job: Job, maxThreads: number, onCell: (result: Result) => void): Promise<void> => {
   const taken = new Int32Array(new SharedArrayBuffer(4))
   const start = () => new Worker(import.meta.filename, { workerData: { job, taken } }).on("message", onCell)
-  const length = Math.min(most, Math.ceil(job.cells.length / fewestCells))
+  const length = Math.min(maxThreads, Math.ceil(job.cells.length / minCasesPerThread))
   await Promise.all(Array.from({ length }, () => once(start(), "exit")))
 }
 

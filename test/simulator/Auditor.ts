@@ -1,10 +1,13 @@
-/** Reads what the API says about an order. No outage hits these reads. */
+/**
+ * Queries the public API for the state of each order, so that the simulator can check it. These reads bypass the
+ * simulated outages.
+ */
 import { Effect, Fiber, Layer, Stream } from "effect"
 import { Journal as Service } from "sluice/durable"
 import type { Entry } from "../support/streams.ts"
+import type { Cluster } from "./Cluster.ts"
 import { allSteps } from "./life/Life.ts"
 import type { Order } from "./oracle/Order.ts"
-import type { Cluster } from "./Cluster.ts"
 import { billing, defineBill } from "./program/billing.ts"
 import { defineChild, defineOrder, tagsOf } from "./program/definitions.ts"
 import { type Business, Program } from "./program/Program.ts"
@@ -19,14 +22,14 @@ export interface Statement {
   readonly toUndo: ReadonlyArray<StepToUndo>
 }
 
-/** The run of an order, and those of its durable children. */
+/** The status of an order's run and of its durable child runs. */
 export interface Report extends Statement {
   readonly children: ReadonlyArray<Statement>
 }
 
 export interface StreamReport {
   readonly entries: ReadonlyArray<Entry>
-  /** States and exits of the history, with the names that they had. */
+  /** The states and exits in the run's history, under the names they had at the time. */
   readonly states: ReadonlyArray<string>
 }
 
@@ -66,7 +69,10 @@ export class Auditor {
     })
   }
 
-  /** Reads the stream of a run at rest. The journal knows the number of its last entry. */
+  /**
+   * Reads the whole event stream of an idle run. The stream may still be open, so reading stops at the last entry that
+   * the journal has stored.
+   */
   stream({ id }: Run): Effect.Effect<StreamReport> {
     const reading = Effect.gen({ self: this }, function* () {
       const finding = Service.use((journal) => journal.find(`Order${this.business.world.suffix}`, id))
@@ -79,7 +85,7 @@ export class Auditor {
     return this.ask(this.root, reading)
   }
 
-  /** Returns the number of actions of operators on a run; -1 if there is no such run. */
+  /** Returns how many operator actions are recorded for a run, or -1 if the run does not exist. */
   actions(runId: string): Effect.Effect<number> {
     const counting = Effect.map(Durable.actions(this.root, runId), ({ length }) => length)
     return this.ask(
@@ -93,7 +99,7 @@ export class Auditor {
       const { world } = this.business
       const all: Array<Statement> = []
       for (const step of allSteps(world.life.steps).filter(({ child }) => child)) {
-        const definition = this.defined(step, () => defineChild(world, this.cluster.release, step))
+        const definition = this.cachedDefinition(step, () => defineChild(world, this.cluster.release, step))
         for (const run of yield* this.ask(definition, Durable.list(definition, { limit: 10_000 })))
           if (run.input?.path.startsWith(`${id}/`)) all.push(yield* this.statement(definition, run))
       }
@@ -101,7 +107,10 @@ export class Auditor {
     })
   }
 
-  /** The status of a job needs a scheduler, so this starts one more worker. */
+  /**
+   * Reads the scheduled job's runs and missed ticks. Only a scheduler can report a job's status, so this starts an
+   * extra worker.
+   */
   readonly job = Effect.gen({ self: this }, function* () {
     const { world } = this.business
     if (world.life.job === undefined) return undefined
@@ -112,12 +121,13 @@ export class Auditor {
       Layer.provide(layer, this.network.connect(process))
     )
     const { missed } = yield* Fiber.join(world.fork(status, process))
-    // The definition has the same name as the one of the workers.
+    // This definition has the same name as the workers' definition, so it finds their runs. The cast only removes
+    // types.
     const Bill = defineBill(world.suffix) as unknown as Definition
     return { missed, runs: yield* this.ask(Bill, Durable.list(Bill)) }
   })
 
-  /** Makes a call with a client of a definition. */
+  /** Runs an API call with a client for the given definition. */
   ask<A>(definition: Definition, call: Call<A>): Effect.Effect<A> {
     const client = Durable.client(definition, definition === this.root ? tagsOf(this.business.world.life) : {})
     return Effect.orDie(Effect.provide(call, Layer.provide(client, this.journal)))
@@ -125,10 +135,10 @@ export class Auditor {
 
   private get root(): Definition {
     const { release } = this.cluster
-    return this.defined(release, () => defineOrder(this.business.world, release))
+    return this.cachedDefinition(release, () => defineOrder(this.business.world, release))
   }
 
-  private defined(by: object, define: () => Definition): Definition {
+  private cachedDefinition(by: object, define: () => Definition): Definition {
     if (!this.definitions.has(by)) this.definitions.set(by, define())
     return this.definitions.get(by)!
   }

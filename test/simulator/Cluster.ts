@@ -1,4 +1,4 @@
-/** The processes of a life: one or two workers, and a client. */
+/** Starts, stops and redeploys the simulated processes of one scenario: one or two workers, and a client. */
 import { Cause, type Context, Effect, Exit, Fiber, Layer, Option, Scope } from "effect"
 import type { Act } from "./life/Life.ts"
 import { application } from "./program/application.ts"
@@ -18,17 +18,20 @@ interface Member {
   readonly scope: Scope.Closeable
   readonly Order: Definition
   readonly release: Release
-  /** Absent while the process starts or stops, and if it only calls `Durable.work`. */
+  /** Undefined while the process is starting or stopping, and for a worker that only calls `Durable.work`. */
   services?: Context.Context<never> | undefined
 }
 
-/** `unknown` if the call may have had its effect. Otherwise the tag of its failure. */
+/**
+ * The result of an API call: `accepted`, the tag of its error, or `unknown` if nobody can tell whether the call took
+ * effect.
+ */
 export type Answer = "accepted" | "unknown" | (string & {})
 
 export type Operation = (Order: Definition, release: Release) => Call
 
 export class Cluster {
-  /** Newest release that a process has. */
+  /** The newest release that has been deployed to any process. */
   release: Release
   private readonly business: Business
   private readonly network: Network
@@ -49,7 +52,7 @@ export class Cluster {
 
   readonly start = Effect.suspend(() => Effect.forEach(this.slots, (slot) => this.boot(slot)))
 
-  /** Ends all fibers, and leaves the database to the next life. */
+  /** Stops all fibers and releases their runs, so that the next scenario can reuse the database. */
   readonly end = Effect.suspend(() => {
     this.isEnded = true
     for (const { process } of [...this.workers, ...(this.client ? [this.client] : [])]) process.isAlive = false
@@ -60,16 +63,19 @@ export class Cluster {
     return (this.workers[slot] ?? this.workers[0]!).process
   }
 
-  /** Kills or stops a worker, and starts another one. A deploy replaces the workers one after the other. Returns whether it did. */
+  /**
+   * Kills or stops a worker and starts a new one. A deploy replaces all workers in turn. Returns `false` if another
+   * replacement is still in progress.
+   */
   replace(act: Act, slot: number): Effect.Effect<boolean> {
     if (this.isChanging) return Effect.succeed(false)
     this.isChanging = true
     const [first, ...others] = act.act === "deploy" ? this.slots : [this.worker(slot).slot]
-    // A kill comes at this very moment.
+    // Called outside the Effect so that a kill takes effect synchronously, at the exact point that triggered it.
     const ended = this.stop(first!, act)
     return Effect.gen({ self: this }, function* () {
       yield* ended
-      if (act.act === "deploy") this.release = this.checked(nextRelease(this.release, act.change, act.of))
+      if (act.act === "deploy") this.release = this.releaseToDeploy(nextRelease(this.release, act.change, act.of))
       yield* this.boot(first!)
       for (const slot of others) {
         yield* Effect.sleep("3 seconds")
@@ -81,7 +87,7 @@ export class Cluster {
     })
   }
 
-  /** Calls the API in a worker, in the client, or in a transaction of the client. */
+  /** Calls the API from a worker, from the client, or inside a transaction of the client. */
   call(
     label: string,
     { local, transaction }: Pick<Act, "local" | "transaction">,
@@ -89,7 +95,7 @@ export class Cluster {
   ): Effect.Effect<Answer> {
     const { world } = this.business
     return Effect.gen({ self: this }, function* () {
-      // A function gets the answer of the bank before a call that this answer has caused.
+      // If a response from the bank triggered this call, let the handler receive that response first.
       yield* Effect.yieldNow
       const worker =
         (local && !transaction) || world.life.noJournal ? this.workers.find(({ services }) => services) : undefined
@@ -107,8 +113,10 @@ export class Cluster {
     })
   }
 
-  /** Returns the release to deploy. If the check objects to the next one, the processes restart with the present one. */
-  private checked(next: Release): Release {
+  /**
+   * Returns `next`, unless the deploy check rejects it. In that case the processes restart with the current release.
+   */
+  private releaseToDeploy(next: Release): Release {
     const { world } = this.business
     if (!world.life.forward) return next
     const moduleOf = (release: Release) => application(new Program(this.business, release, new Process(clientSlot)))
@@ -140,7 +148,7 @@ export class Cluster {
       const staying = Effect.map(Layer.buildWithScope(all, worker.scope), (services) => {
         if (this.workers[slot] === worker && process.isAlive) worker.services = services
       })
-      const executing = Effect.tapDefect(work ? this.calls(all, work) : staying, (defect) =>
+      const executing = Effect.tapDefect(work ? this.workLoop(all, work) : staying, (defect) =>
         Effect.sync(() => world.violate("a worker dies", String(defect)))
       )
       world.fork(Effect.forkIn(executing, worker.scope), process)
@@ -158,8 +166,8 @@ export class Cluster {
     })
   }
 
-  /** Calls `work` when it asks for that, and at least every 15 s. */
-  private calls(layer: AnyLayer, timeout: number): Effect.Effect<never> {
+  /** Calls `Durable.work` in a loop: at the time that the previous call returned, and at least every 15 seconds. */
+  private workLoop(layer: AnyLayer, timeout: number): Effect.Effect<never> {
     const { world } = this.business
     const call = Effect.gen(function* () {
       const cutOffAt = world.now + 0.9 * timeout
@@ -200,7 +208,7 @@ export class Cluster {
 const answerOf = (exit: Exit.Exit<unknown, unknown> | undefined): readonly [Answer, message: string] => {
   if (exit === undefined || Exit.hasInterrupts(exit)) return ["unknown", ""]
   if (Exit.isSuccess(exit)) return ["accepted", ""]
-  // Each failure of the API has a tag.
+  // Every error of the API has a `_tag`.
   const { _tag, message = "" } = Cause.squash(exit.cause) as { readonly _tag?: string; readonly message?: string }
   if (_tag === undefined || Exit.hasDies(exit)) return ["defect", Cause.pretty(exit.cause)]
   return [_tag === "JournalUnavailable" ? "unknown" : _tag, message]

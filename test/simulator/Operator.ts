@@ -1,4 +1,7 @@
-/** Performs the acts of a life, and tells the oracle what the API has answered. */
+/**
+ * Performs a scenario's actions (kills, deploys, signals, retries and so on), and records the API's responses for the
+ * checks in oracle/.
+ */
 import { Cause, Effect, Exit } from "effect"
 import { Operator as OperatorName } from "sluice/durable"
 import type { Auditor, Report } from "./Auditor.ts"
@@ -21,12 +24,12 @@ interface Parts {
   readonly orders: ReadonlyArray<Order>
 }
 
-type Manner = Pick<Act, "local" | "transaction" | "again">
+type CallOptions = Pick<Act, "local" | "transaction" | "again">
 
 const signals = { tip: "Tip", move: "Move", halt: "Halt" }
 
 export class Operator {
-  /** Number of acts that have begun and not ended. */
+  /** The number of actions in progress. */
   pending = 0
   private readonly parts: Parts
   private messages = 0
@@ -44,7 +47,7 @@ export class Operator {
     })
   }
 
-  /** Starts the run of an order. A start that is rolled back must leave nothing. */
+  /** Starts the order's run. Also checks that a start inside a rolled-back transaction creates no run. */
   open(order: Order): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const { auditor, business } = this.parts
@@ -55,8 +58,12 @@ export class Operator {
         (yield* auditor.run(order))
       )
         business.world.violate("start rolled back, and a run exists", order.id)
-      const manner: Manner = startInTransaction ? { transaction: "commit" } : localStart ? { local: true } : {}
-      let answer = yield* this.start(order, manner)
+      const callOptions: CallOptions = startInTransaction
+        ? { transaction: "commit" }
+        : localStart
+          ? { local: true }
+          : {}
+      let answer = yield* this.start(order, callOptions)
       while (answer === "unknown") answer = yield* Effect.delay(this.start(order, {}), "5 seconds")
       if (answer === "accepted" && !(yield* auditor.run(order)))
         business.world.violate("started, and no run exists", order.id)
@@ -65,13 +72,13 @@ export class Operator {
     })
   }
 
-  /** `slot` is that of the worker at whose moment the act comes. */
+  /** Performs one action. `slot` identifies the worker whose activity triggered the action. */
   act(act: Act, slot = 0): Effect.Effect<unknown> {
     const { business, cluster, network, orders } = this.parts
     const order = orders[act.order ?? 0] ?? orders[0]!
-    const manner: Manner = act.local ? { local: true } : {}
+    const callOptions: CallOptions = act.local ? { local: true } : {}
     const steer = (name: "pause" | "undoAgain") =>
-      cluster.call(`${name} ${order.id}`, manner, (Order) => Durable[name](Order, order.runId))
+      cluster.call(`${name} ${order.id}`, callOptions, (Order) => Durable[name](Order, order.runId))
     if (business.world.isOver.isOpen()) return Effect.void
     business.world.log(`-- ${act.act} ${act.change ?? ""} ${act.of ?? ""}`)
     business.world.isDisturbed ||= ["kill", "stop", "deploy", "cutOff", "outage"].includes(act.act)
@@ -86,9 +93,10 @@ export class Operator {
       case "outage":
         return network.fail(act.down ?? 1000)
       case "start":
-        // A second start would wait for the transaction of the first in real time, while virtual time stands.
+        // Skip a duplicate start while the first is in progress. It would wait for the first transaction in real time,
+        // while virtual time is frozen.
         if (!order.isStarted) return Effect.void
-        return Effect.map(this.start(order, manner), (answer) => {
+        return Effect.map(this.start(order, callOptions), (answer) => {
           if (answer === "RunIdInUse" && cluster.release.version === 1)
             business.world.violate("the same start is refused", order.id)
         })
@@ -103,7 +111,7 @@ export class Operator {
       case "retryChild":
       case "undoChild":
       case "resolveChild":
-        return this.mendChild(order, act)
+        return this.repairChild(order, act)
       case "suspend":
         return this.suspend(order)
       case "pause":
@@ -113,9 +121,9 @@ export class Operator {
       default:
         return Effect.flatMap(this.parts.auditor.report(order), (report) => {
           if (report === undefined) return Effect.void
-          if (act.act === "skipSignal") return this.skipSignal(order, report, manner)
-          if (business.world.life.forward && act.act === "retry") return this.unblock(order, report, manner)
-          return act.act === "resolve" ? this.resolve(order, report) : this.repeat(order, report, act)
+          if (act.act === "skipSignal") return this.skipSignal(order, report, callOptions)
+          if (business.world.life.forward && act.act === "retry") return this.unblock(order, report, callOptions)
+          return act.act === "resolve" ? this.resolve(order, report) : this.retryOrFork(order, report, act)
         })
     }
   }
@@ -124,17 +132,17 @@ export class Operator {
     return this.parts.cluster.call(`resume ${id}`, {}, (Order) => Durable.resume(Order, runId))
   }
 
-  private start(order: Order, manner: Manner) {
+  private start(order: Order, callOptions: CallOptions) {
     const { business, cluster } = this.parts
     const { callerMutates, durable, runTimeout, startAt, undoTimeout } = business.world.life
     const options = {
       id: order.id,
-      // A durable definition has this timeout as its default.
+      // With `Workflow.durable`, the definition already has this timeout as its default.
       timeout: durable === true ? undefined : runTimeout,
       compensationTimeout: undoTimeout && 3000,
       at: startAt && new Date(plannedStart)
     }
-    return cluster.call(`start ${order.id}`, manner, (Order, release) => {
+    return cluster.call(`start ${order.id}`, callOptions, (Order, release) => {
       const input = {
         path: order.id,
         looped: [],
@@ -155,16 +163,16 @@ export class Operator {
     order: Order,
     signal: string,
     payload: string,
-    { again, local, transaction }: Manner
+    { again, local, transaction }: CallOptions
   ): Effect.Effect<void> {
     const { business, cluster } = this.parts
     const { world } = business
-    const once = (manner: Manner) =>
+    const once = (callOptions: CallOptions) =>
       Effect.gen(function* () {
         const { attempt, runId } = order
-        // A deploy removes the signal of a wait together with the wait.
+        // A deploy that removes a wait state also removes its approval signal.
         if (signal.startsWith("Ok") && cluster.release.steps.every(({ id }) => signal !== `Ok${id}`)) return
-        const answer = yield* cluster.call(`signal ${payload} to ${order.id}`, manner, (Order, { iban }) =>
+        const answer = yield* cluster.call(`signal ${payload} to ${order.id}`, callOptions, (Order, { iban }) =>
           business.api.signal(Order, runId, {
             signal,
             payload: signal === "Move" ? { [iban ? "iban" : "account"]: payload } : payload,
@@ -173,16 +181,20 @@ export class Operator {
         )
         order.sent.push({ signal, payload, answer, at: world.now, attempt })
       })
-    // A reply would come only after the commit.
+    // A signal that expects a reply cannot be sent in a transaction, because the reply would only arrive after the
+    // commit.
     const isJoined = transaction && signal === "Tip" && !world.life.tipReply
-    const plain: Manner = local ? { local } : {}
+    const plain: CallOptions = local ? { local } : {}
     if (again && !isJoined) this.spawn(Effect.delay(once(plain), again))
     return isJoined
       ? Effect.andThen(once({ transaction }), again ? Effect.delay(once(plain), again) : Effect.void)
       : once(plain)
   }
 
-  /** Sends an approval for each round of each wait: early, in time, twice, or too late. */
+  /**
+   * Schedules an approval signal for each time that the run enters a wait: early, on time, twice or too late, as the
+   * scenario says.
+   */
   private approve(order: Order): void {
     const { world } = this.parts.business
     const { approve, steps } = world.life
@@ -198,11 +210,11 @@ export class Operator {
     }
   }
 
-  private cancel(order: Order, manner: Manner): Effect.Effect<void> {
+  private cancel(order: Order, callOptions: CallOptions): Effect.Effect<void> {
     const { business, cluster } = this.parts
     const { attempt, runId } = order
     return Effect.map(
-      cluster.call(`cancel ${order.id}`, manner, (Order) => business.api.cancel(Order, runId)),
+      cluster.call(`cancel ${order.id}`, callOptions, (Order) => business.api.cancel(Order, runId)),
       (answer) => {
         if (answer === "accepted") attempt.cancelledAt ??= business.world.now
         if (answer === "accepted" || answer === "unknown") attempt.mayBeCancelled = true
@@ -210,7 +222,10 @@ export class Operator {
     )
   }
 
-  /** Cancels a run without compensation, and retries it as soon as it has ended, unless it only goes forward. */
+  /**
+   * Cancels a run without compensation, and retries it once it has ended. Runs with `onFailure: "block"` stay
+   * cancelled.
+   */
   private suspend(order: Order): Effect.Effect<void> {
     const { auditor, cluster } = this.parts
     const { attempt, id, runId } = order
@@ -224,7 +239,7 @@ export class Operator {
       if (order.isTerminated) return
       for (let looks = 0; looks < 50 && order.attempt === attempt; looks++) {
         const report = yield* Effect.delay(auditor.report(order), "3 seconds")
-        if (report?.run.status === "cancelled") yield* this.repeat(order, report, { act: "retry" })
+        if (report?.run.status === "cancelled") yield* this.retryOrFork(order, report, { act: "retry" })
         else if (report === undefined || endedStatuses.has(report.run.status)) return
       }
     })
@@ -241,8 +256,10 @@ export class Operator {
     })
   }
 
-  /** Acts on a failed child of a failed order. After the retry of the child comes that of the order. */
-  private mendChild(order: Order, { act, down = 0 }: Act): Effect.Effect<void> {
+  /**
+   * Retries, undoes or resolves a failed child of a failed order. After retrying the child, it also retries the order.
+   */
+  private repairChild(order: Order, { act, down = 0 }: Act): Effect.Effect<void> {
     const { auditor, business, money } = this.parts
     return Effect.gen({ self: this }, function* () {
       const report = yield* auditor.report(order)
@@ -261,7 +278,7 @@ export class Operator {
       if (isAccepted && act === "resolveChild") this.refundByHand(order, named)
       if (!isAccepted || act !== "retryChild") return
       order.alone.push(run.id)
-      yield* Effect.delay(this.repeat(order, report, { act: "retry" }), down)
+      yield* Effect.delay(this.retryOrFork(order, report, { act: "retry" }), down)
     })
   }
 
@@ -270,7 +287,10 @@ export class Operator {
       this.parts.business.bank.reverse({ of: order.id, payment: key, key: "by hand", isSure: false })
   }
 
-  /** Notes the compensations that a deploy has brought for runs that still go forward. */
+  /**
+   * After a deploy, records which existing payments now have a compensation. Runs that are already rolling back are
+   * skipped.
+   */
   private readonly deployed = Effect.gen({ self: this }, function* () {
     const { auditor, cluster, money, orders } = this.parts
     for (const order of orders) {
@@ -281,7 +301,7 @@ export class Operator {
     }
   })
 
-  /** Refunds by hand what a run has failed to undo, and tells the run. */
+  /** Calls `Durable.resolve`, and manually refunds the payments that the run failed to undo. */
   private resolve(order: Order, report: Report): Effect.Effect<unknown> {
     const { cluster, money } = this.parts
     return Effect.map(
@@ -292,8 +312,11 @@ export class Operator {
     )
   }
 
-  /** Retries the blocked children of an order with `onFailure: "block"`, and then its own run, which must refuse that after its end. */
-  private unblock(order: Order, report: Report, manner: Manner): Effect.Effect<void> {
+  /**
+   * For `onFailure: "block"`: retries the order's blocked children and then the order itself. Retrying a run that has
+   * ended must be rejected.
+   */
+  private unblock(order: Order, report: Report, callOptions: CallOptions): Effect.Effect<void> {
     const { auditor, business, cluster } = this.parts
     return Effect.gen(function* () {
       order.isUnblocked = true
@@ -301,21 +324,23 @@ export class Operator {
         const isAccepted = yield* auditor.ask(definition, Effect.isSuccess(Durable.retry(definition, run.id, {})))
         business.world.log(`retry ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
       }
-      const answer = yield* cluster.call(`retry ${order.id}`, manner, (Order) => Durable.retry(Order, order.runId, {}))
+      const answer = yield* cluster.call(`retry ${order.id}`, callOptions, (Order) =>
+        Durable.retry(Order, order.runId, {})
+      )
       if (answer === "accepted" && endedStatuses.has(report.run.status))
         business.world.violate("ended, and retried", order.id)
     })
   }
 
-  /** Skips the tip whose handler has blocked a run. Any other blocked run is retried. */
-  private skipSignal(order: Order, report: Report, manner: Manner): Effect.Effect<void> {
+  /** If the handler of a `Tip` signal blocked the run, skips that signal. Otherwise retries the run. */
+  private skipSignal(order: Order, report: Report, callOptions: CallOptions): Effect.Effect<void> {
     const { business, cluster } = this.parts
     const { reason = "", status } = report.run
-    if (status !== "blocked" || !reason.includes("at signal 'Tip'")) return this.unblock(order, report, manner)
+    if (status !== "blocked" || !reason.includes("at signal 'Tip'")) return this.unblock(order, report, callOptions)
     const tip = business.diary.lastTips.get(order.id)!
     order.isUnblocked = true
     return Effect.map(
-      cluster.call(`skip ${tip} of ${order.id}`, manner, (Order) =>
+      cluster.call(`skip ${tip} of ${order.id}`, callOptions, (Order) =>
         Durable.retry(Order, order.runId, { skipSignal: true })
       ),
       (answer) => {
@@ -325,7 +350,7 @@ export class Operator {
   }
 
   /** Retries or forks a run. */
-  private repeat(order: Order, report: Report, { act, local }: Act): Effect.Effect<void> {
+  private retryOrFork(order: Order, report: Report, { act, local }: Act): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const { auditor, business, cluster, money } = this.parts
       const { payload, seq, state, status } = report.run
@@ -337,7 +362,8 @@ export class Operator {
       const [inForce, owed, since] = [money.inForce(order), money.owed(order, report), business.world.now]
       const actions = yield* auditor.actions(runId)
       const answer = yield* cluster.call(`${act} ${order.id}`, local ? { local } : {}, (Order) =>
-        // Only the action of a named operator is stored, which shows its fate if the answer is lost.
+        // The journal only records actions by a named operator. If the response is lost, that record shows whether the
+        // call took effect.
         Effect.provideService(
           act === "fork"
             ? Durable.fork(Order, order.runId, { from: before, id: runId })
@@ -349,7 +375,8 @@ export class Operator {
       if (answer === "unknown" ? (yield* auditor.actions(runId)) === actions : answer !== "accepted") return
       order.runId = runId
       order.attempts.push({ since })
-      // A fork leaves the failed run as it is, with what it owes. A retry must not forget that.
+      // After a fork, the failed run keeps its outstanding refunds. After a retry, the continued run must still make
+      // them.
       if (act !== "retry")
         money.moved(order, act === "fork" ? inForce : inForce.filter((payment) => !owed.includes(payment)), since)
       this.approve(order)

@@ -1,4 +1,7 @@
-/** Sends signals with a `start` to one id, and asks what its runs have taken. */
+/**
+ * Tests signal-with-start. Sends numbered `Letter` signals with a `start` option to a single run id, and checks which
+ * of them the resulting runs handled.
+ */
 import { Effect, Layer, Schedule, Semaphore } from "effect"
 import * as Durable from "sluice/durable"
 import { judgeLetters } from "./oracle/letters.ts"
@@ -7,7 +10,10 @@ import type { Network } from "./world/Network.ts"
 import { clientSlot, type Journal } from "./world/storages.ts"
 import { Process, type World } from "./world/World.ts"
 
-/** Pauses before the letters of a round, in milliseconds. They meet a run that waits, that is about to end, and that has ended. */
+/**
+ * The delay before each signal of a round, in milliseconds. The signals thus reach a run that is waiting, one that is
+ * about to end, and one that has ended.
+ */
 const pauses = [0, 0, 100, 0, 0, 800, 2000]
 
 export class Post {
@@ -15,7 +21,10 @@ export class Post {
   private readonly network: Network
   private readonly Desk: ReturnType<typeof defineDesk>
   private readonly accepted: Array<number> = []
-  /** A second sender would wait for the transaction of the first in real time, while virtual time stands. */
+  /**
+   * Allows one sender at a time. A second sender would wait for the first one's transaction in real time, while virtual
+   * time is frozen.
+   */
   private readonly turn = Semaphore.makeUnsafe(1)
   private letters = 0
 
@@ -25,7 +34,9 @@ export class Post {
     this.Desk = defineDesk(world.suffix)
   }
 
-  /** Sends some letters, and then the first of the life again, without and with `start`. */
+  /**
+   * Sends a batch of new signals. Then resends the very first signal, without and with `start`, to test deduplication.
+   */
   readonly round = Effect.gen({ self: this }, function* () {
     for (const pause of pauses) {
       yield* Effect.sleep(pause)
@@ -35,13 +46,13 @@ export class Post {
       const joined = isJoined ? this.network.transaction((journal) => this.send(n, journal), end) : undefined
       if (joined && end === "rollback") yield* Effect.ignore(joined)
       else {
-        yield* Effect.orDie(joined ?? this.insist(n))
+        yield* Effect.orDie(joined ?? this.sendWithRetry(n))
         this.accepted.push(n)
         this.world.log(`letter ${n}: accepted`)
       }
     }
-    yield* this.insist(1, false)
-    yield* this.insist(1)
+    yield* this.sendWithRetry(1, false)
+    yield* this.sendWithRetry(1)
   }).pipe(this.turn.withPermits(1))
 
   readonly judge = Effect.gen({ self: this }, function* () {
@@ -57,7 +68,7 @@ export class Post {
     )
   }).pipe(this.turn.withPermits(1))
 
-  private insist(n: number, starts = true): Effect.Effect<void> {
+  private sendWithRetry(n: number, starts = true): Effect.Effect<void> {
     const sending = this.send(n, this.network.connect(new Process(clientSlot)), starts)
     return Effect.orDie(
       Effect.retry(sending, { schedule: Schedule.spaced(1000), while: ({ _tag }) => _tag === "JournalUnavailable" })

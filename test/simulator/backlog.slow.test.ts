@@ -1,4 +1,7 @@
-/** The simulator finds no fault in fixed lives with a shared rate or a skipped signal, and notices a build that does not skip. */
+/**
+ * Runs fixed scenarios that use a shared rate limit or skip a signal, and checks that the simulator detects a build in
+ * which `skipSignal` is broken.
+ */
 import { Array } from "effect"
 import { expect, it } from "vitest"
 import { OtherBuild } from "./beside/OtherBuild.ts"
@@ -18,13 +21,16 @@ const firstLivesWith = (feature: string, choices: Choices = {}): ReadonlyArray<L
     .filter((life) => featuresOf(life).includes(feature))
     .slice(0, 10)
 
-it.each(["sharedRate", "backsOff"])("ten lives with `%s` have no fault", async (feature) => {
-  const lives = firstLivesWith(feature)
-  expect(lives).toHaveLength(10)
-  for (const life of lives) expect((await played(life)).violation, JSON.stringify(life)).toBeUndefined()
-})
+it.each(["sharedRate", "backsOff"])(
+  "ten simulated scenarios with the rate-limit feature `%s` violate no invariant",
+  async (feature) => {
+    const lives = firstLivesWith(feature)
+    expect(lives).toHaveLength(10)
+    for (const life of lives) expect((await played(life)).violation, JSON.stringify(life)).toBeUndefined()
+  }
+)
 
-it("ten lives in which an operator skips signals have no fault", async () => {
+it("ten simulated scenarios in which an operator skips signals violate no invariant", async () => {
   let skips = 0
   for (const life of firstLivesWith("act=skipSignal", { forward: true })) {
     const { trace, violation } = await played(life)
@@ -34,7 +40,7 @@ it("ten lives in which an operator skips signals have no fault", async () => {
   expect(skips).toBeGreaterThan(2)
 })
 
-it("the judge fails a build in which `skipSignal` only retries the run", async () => {
+it("the simulator detects a broken build that ignores `skipSignal` and only retries the run", async () => {
   const life: Life = {
     forward: "retry",
     steps: [{ id: "S0", kind: "wait" }],

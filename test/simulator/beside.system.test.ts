@@ -1,4 +1,7 @@
-/** `npm run simulate -- --beside` sees what has become worse, and nothing else. */
+/**
+ * Tests `npm run simulate -- --beside`, which compares this build with an earlier commit. It must report regressions
+ * and nothing else.
+ */
 import { expect, it } from "vitest"
 import { hashOf } from "../support/commits.ts"
 import { Comparison } from "./beside/Comparison.ts"
@@ -8,12 +11,15 @@ import { replacing } from "./beside/replacing.ts"
 import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
-/** Writes a library that blocks a run at its first recovery. That breaks no law. */
+/**
+ * Writes a copy of the library that blocks a run on its first recovery. This violates no invariant, so only a
+ * comparison can detect it.
+ */
 const withNeedlessBlock = replacing(
   "export const layer = (workflow, options) => Durable.layer(workflow, { ...options, maxRecoveries: 0 })"
 )
 
-it("a comparison fails for a build with a needless block, and names only the lives that meet it", () =>
+it("comparing two builds fails if the new build blocks runs needlessly, and reports only the affected scenarios", () =>
   withStorages(async (storages) => {
     await using broken = new OtherBuild(withNeedlessBlock)
     const comparison = new Comparison(
@@ -73,10 +79,13 @@ it.each<[keyof typeof results, keyof typeof results, Change["kind"]]>([
   ["wrong", "blocked", "wrong there, blocked here"],
   ["wrong", "warned", "wrong with a warning"],
   ["wrong", "wrong", "wrong on both"]
-])("a life that is %s there and %s here counts as '%s'", (there, here, kind) => {
-  expect(changeOf(results[there], results[here]).kind).toBe(kind)
-})
+])(
+  "a scenario whose result is '%s' on the old build and '%s' on the new build is classified as '%s'",
+  (there, here, kind) => {
+    expect(changeOf(results[there], results[here]).kind).toBe(kind)
+  }
+)
 
-it("an unknown commit is refused by its name", () => {
+it("comparing against a commit that does not exist fails with an error that names the commit", () => {
   expect(() => hashOf("no-release")).toThrow("no commit 'no-release': ")
 })

@@ -1,4 +1,7 @@
-/** Lives in which a deploy changes what stored values mean. */
+/**
+ * Scenarios in which a deploy changes the meaning of stored values, so a migration must convert each value exactly
+ * once.
+ */
 import { expect, it } from "vitest"
 import type { Change, Life } from "./life/Life.ts"
 import { play } from "./play.ts"
@@ -23,8 +26,8 @@ const staying = (change: Change): Life => ({
 
 it.each<[string, Life]>([
   ["prices", staying("unit")],
-  ["a further field in the store", staying("stamp")],
-  ["a renamed field of a signal", staying("iban")],
+  ["a store value that gains a field", staying("stamp")],
+  ["a signal with a renamed field", staying("iban")],
   [
     "the result of `once` after a crash",
     {
@@ -42,7 +45,7 @@ it.each<[string, Life]>([
       acts: [deploy("unit"), deploy("unit"), { act: "retry" }]
     }
   ]
-])("a migration converts %s once", async (_, life) => {
+])("in a simulated deploy, a migration converts %s exactly once", async (_, life) => {
   const { trace, violation } = await withStorages((storages) => play(life, storages))
   expect(violation).toBeUndefined()
   expect(trace.at(-1)).toContain("o-1 is done")

@@ -1,4 +1,7 @@
-/** `npm run simulate -- --durable` finds no fault in fixed lives, including charges that land late. */
+/**
+ * Runs fixed scenarios in the mode of `npm run simulate -- --durable`, including charges that take effect after their
+ * step was interrupted.
+ */
 import { expect, it } from "vitest"
 import { generate } from "./life/generate.ts"
 import type { Life, Step } from "./life/Life.ts"
@@ -7,7 +10,7 @@ import { withStorages } from "./world/storages.ts"
 
 const played = (life: Life) => withStorages((storages) => play(life, storages))
 
-it("the lives of ten seeds have no fault, and all their runs end", async () => {
+it("ten simulated scenarios with `Workflow.durable` violate no invariant and leave no run blocked", async () => {
   let refunds = 0
   for (let seed = 1; seed <= 10; seed++) {
     const outcome = await played(generate(seed, { durable: true, journal: "memory", without: ["job", "letters"] }))
@@ -28,14 +31,14 @@ const cancel = { act: "cancel", step: "S0", after: 3000 } as const
 const disturbances: ReadonlyArray<[string, Partial<Life>]> = [
   ["a cancellation", { events: [cancel] }],
   ["the definition's timeout", { runTimeout: 3000 }],
-  ["a cancellation and the end of a call of `work`", { events: [cancel], work: 10_000 }]
+  ["a cancellation and the end of the `Durable.work` call", { events: [cancel], work: 10_000 }]
 ]
 
 it.each(
   forms.flatMap((form) =>
     disturbances.map((disturbance) => [form[0], disturbance[0], form[1], disturbance[1]] as const)
   )
-)("a charge by %s that lands after %s is refunded", async (_, __, form, disturbance) => {
+)("a charge made by %s is refunded even if it takes effect after %s", async (_, __, form, disturbance) => {
   const { ledger, violation } = await played({
     forward: "cancel",
     durable: true,
@@ -46,7 +49,7 @@ it.each(
   expect([violation, ledger[0]]).toEqual([undefined, "o-1/S0:/x to first is refunded"])
 })
 
-it("a `once` that commits during its grace, after its process has lost the run, is not repeated", async () => {
+it("a `Durable.once` step is not repeated if it commits during its grace period, after its process has lost the run", async () => {
   const { ledger, violation } = await played({
     forward: "cancel",
     durable: true,

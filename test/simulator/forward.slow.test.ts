@@ -1,4 +1,7 @@
-/** `npm run simulate -- --forward` finds no fault in fixed lives, and finds those that were put in on purpose. */
+/**
+ * Runs fixed scenarios in the mode of `npm run simulate -- --forward` (`onFailure: "block"`), and checks that the
+ * simulator detects deliberately planted bugs.
+ */
 import { expect, it } from "vitest"
 import { OtherBuild } from "./beside/OtherBuild.ts"
 import { replacing } from "./beside/replacing.ts"
@@ -10,7 +13,7 @@ import { World } from "./world/World.ts"
 
 const played = (life: Life) => withStorages((storages) => play(life, storages))
 
-it("finds no fault in the lives of ten seeds, and ends all their runs", async () => {
+it("ten simulated scenarios that block on failure violate no invariant, and an operator can end all their runs", async () => {
   let blocks = 0
   for (let seed = 1; seed <= 10; seed++) {
     const outcome = await played(generate(seed, { forward: true, journal: "memory", without: ["job", "letters"] }))
@@ -24,24 +27,27 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   ["laterTimer", ["0", "1", "2", "reminder"]],
   ["moreTimers", ["0", "1", "2", "reminder", "reminder2"]],
   ["moreBranches", ["0", "1", "2", "3", "reminder"]],
-  // The check objects to this one.
+  // The deploy check rejects this change, so the old code keeps running.
   ["otherBranch", ["0", "1", "2", "reminder"]]
-])("a split that is blocked before and after the deploy '%s' pays %j once", async (change, parts) => {
-  const { ledger, violation } = await played({
-    forward: "retry",
-    steps: [{ id: "S0", kind: "split", retry: "long", remind: true }],
-    faults: [{ step: "S0", part: 2, how: "after", times: 99 }],
-    acts: [
-      { act: "deploy", change, of: "S0", stillDown: true },
-      { act: "retry", stillDown: true }
-    ]
-  })
-  expect(violation).toBeUndefined()
-  expect(ledger.flatMap((line) => /:\/(\w+) .* is paid/.exec(line)?.[1] ?? []).sort()).toEqual(parts)
-  expect(ledger.at(-1)).toBe("o-1 is done")
-})
+])(
+  "a split that is blocked both before and after the deploy '%s' makes each of the payments %j exactly once",
+  async (change, parts) => {
+    const { ledger, violation } = await played({
+      forward: "retry",
+      steps: [{ id: "S0", kind: "split", retry: "long", remind: true }],
+      faults: [{ step: "S0", part: 2, how: "after", times: 99 }],
+      acts: [
+        { act: "deploy", change, of: "S0", stillDown: true },
+        { act: "retry", stillDown: true }
+      ]
+    })
+    expect(violation).toBeUndefined()
+    expect(ledger.flatMap((line) => /:\/(\w+) .* is paid/.exec(line)?.[1] ?? []).sort()).toEqual(parts)
+    expect(ledger.at(-1)).toBe("o-1 is done")
+  }
+)
 
-it("`cancel` ends a run whose timers two checked deploys have confused", async () => {
+it("`cancel` ends a run that is blocked because two successive deploys changed its timers", async () => {
   const { blocks, ledger, violation } = await played({
     forward: "retry",
     steps: [{ id: "S0", kind: "wait", remind: true }],
@@ -56,7 +62,7 @@ it("`cancel` ends a run whose timers two checked deploys have confused", async (
   expect(ledger).toEqual(["o-1/S0:/reminder to reminder is paid", "o-1 is cancelled"])
 })
 
-it("a warning pardons no violation", () => {
+it("in a scenario that blocks on failure, a violation counts even if the engine logged a warning about it", () => {
   const world = new World({ forward: "retry", steps: [] })
   world.violateUnlessWarned(true, "paid twice", "a")
   expect(world.violation?.law).toBe("paid twice")
@@ -66,7 +72,7 @@ const lostAnswer: Life = { steps: [{ id: "S0", undo: true }, { id: "S1" }], faul
 
 it.each([
   [
-    "`retry` takes a new key, and `cancel` refunds nothing",
+    "`retry` uses a new idempotency key, and `cancel` refunds nothing",
     `export const retry = (Order, id) => Durable.retry(Order, id, { visit: 1 })
     export const cancel = (Order, id) => Durable.cancel(Order, id, { compensate: false })`,
     { retry: "paid twice", cancel: "ended, and a payment is still owed" }
@@ -76,7 +82,7 @@ it.each([
     "export const retry = Durable.get, cancel = Durable.get",
     { retry: "retried, and still blocked", cancel: "cancelled, and still open" }
   ]
-])("the judge fails a build in which %s", async (_, code, laws) => {
+])("the simulator detects a broken build in which %s", async (_, code, laws) => {
   await using broken = new OtherBuild(replacing(code))
   for (const forward of ["retry", "cancel"] as const) {
     expect((await played({ ...lostAnswer, forward })).violation).toBeUndefined()

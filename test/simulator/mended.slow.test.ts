@@ -1,10 +1,16 @@
-/** Shrunk lives that have shown a fault. They stay when the seeds get other lives. */
+/**
+ * Regression tests: shrunk simulator scenarios that once exposed a bug. They are written out, because the scenario for
+ * a seed changes when the generator does.
+ */
 import { expect, it } from "vitest"
 import type { Life, Step } from "./life/Life.ts"
 import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
-/** The worker loses its run while one branch undoes its child. The next execution interrupts the others in a step that they had completed. */
+/**
+ * The worker loses its run while one branch is rolling back its child. On recovery, the other branches are interrupted
+ * while repeating a step that they had already completed.
+ */
 const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
   steps: [
     {
@@ -27,7 +33,7 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
-  "a run whose timeouts cut off slow requests for minutes is not taken for one that never ends": {
+  "the simulator does not report a run as stuck while its slow requests keep timing out for minutes": {
     steps: [
       {
         id: "S0",
@@ -40,27 +46,28 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S0a", how: "late", times: 99 }],
     noJournal: true
   },
-  "a termination during the read of a stream gives the key of a cut-off request to no other one": {
-    steps: [{ id: "S0", kind: "wait", async: "aborts", request: "keep" }],
-    lag: 5,
-    events: [
-      { act: "kill", step: "S0", on: "pay" },
-      { act: "suspend", step: "S0", on: "write" }
-    ],
-    stream: true
-  },
-  "a cancelled run whose rollback is switched off lists both payments of its hedge": {
+  "cancelling a run without compensation during a stream read does not reuse an interrupted request's idempotency key":
+    {
+      steps: [{ id: "S0", kind: "wait", async: "aborts", request: "keep" }],
+      lag: 5,
+      events: [
+        { act: "kill", step: "S0", on: "pay" },
+        { act: "suspend", step: "S0", on: "write" }
+      ],
+      stream: true
+    },
+  "a cancelled run with rollback disabled lists both payments of its hedged step as work to undo": {
     steps: [{ id: "S1", undo: true, unfinished: true, async: true, guard: "hedge" }],
     rollback: "never",
     events: [{ act: "cancel", step: "S1", on: "written" }]
   },
-  "a job owes no tick from before its first process has stored it": {
+  "a scheduled job need not run the ticks from before it was first stored in the journal": {
     steps: [{ id: "S2", child: { steps: [{ id: "S2a" }] } }],
     job: {},
     events: [{ act: "deploy", of: "S2", down: 10000, step: "start" }],
     slowReads: 3
   },
-  "a stop during the read of a stream loses no events of stored branches": {
+  "cancelling a run during a stream read loses no events of branches whose results are stored": {
     steps: [
       { id: "S0", retry: "long" },
       { id: "S1", kind: "split", journal: true }
@@ -74,7 +81,7 @@ const lives: Record<string, Life> = {
     stream: true,
     slowReads: 7
   },
-  "a caught item of Join.all gets no new key with another payload": {
+  "a forEach item whose failure was caught is not paid again when a retry changes the payload": {
     steps: [
       { id: "S0", undo: true, receipt: true },
       { id: "S1", kind: "forEach", undo: true, fallback: true },
@@ -83,14 +90,14 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S1", how: "after" }, { step: "S2" }],
     acts: [{ act: "retry" }]
   },
-  "a request whose signal a migration has removed does not wake its run again and again": {
+  "a pending request does not keep waking its run after a migration has removed the request's signal": {
     steps: [
       { id: "S1", kind: "wait", undo: true, unfinished: true, request: "drop" },
       { id: "S2", kind: "wait" }
     ],
     events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1" }]
   },
-  "a stop removes no unfinished branch whose value is not written yet": {
+  "a shutdown does not lose track of an unfinished branch whose result has not been written yet": {
     steps: [{ id: "S0" }, { id: "S3", kind: "split", undo: true, async: true, join: "any" }],
     lag: 40,
     grace: 0,
@@ -100,12 +107,12 @@ const lives: Record<string, Life> = {
     ],
     appends: "append"
   },
-  "a branch does not work again after its catch": {
+  "a branch whose failure was caught does not run again after a crash": {
     steps: [{ id: "S0", kind: "split", journal: true, fallback: true, joinPays: true, concurrency: 1 }],
     faults: [{ step: "S0", part: 0, times: 1 }],
     events: [{ act: "kill", step: "S0", on: "pay", nth: 3 }]
   },
-  "a signal that is sent again after `keep.visits` has deleted its step is taken once": {
+  "a resent signal is handled only once, even after `keep.visits` has deleted the step that handled it": {
     steps: [
       { id: "S0", back: "S0" },
       { id: "S1", date: true }
@@ -113,17 +120,17 @@ const lives: Record<string, Life> = {
     keepVisits: true,
     events: [{ act: "tip", again: 40000, step: "S0" }]
   },
-  "a hedge that no call of `work` can finish has a step to undo for each start": {
+  "a hedged step that outlasts every `Durable.work` call lists each of its attempts as work to undo": {
     steps: [{ id: "S1", undo: true, unfinished: true, guard: "hedge" }],
     work: 2000,
     faults: [{ step: "S1", how: "slow", times: 99 }]
   },
-  "a target that was chosen too late for a stop is undone before the unfinished work": {
+  "a step that succeeds too late for a shutdown is compensated as completed before its unfinished work is undone": {
     steps: [{ id: "S0", undo: true, unfinished: true, async: true }],
     work: 2000,
     faults: [{ step: "S0", how: "slow" }, { step: "S0" }]
   },
-  "a request that a dead process has handled, and a paused run has refused, is not handled again": {
+  "a request handled just before a crash, and then rejected by the paused run, is not handled again": {
     steps: [
       { id: "S0", kind: "forEach", undo: true },
       { id: "S1", retry: "long" }
@@ -136,19 +143,19 @@ const lives: Record<string, Life> = {
       { act: "kill", step: "S0", on: "write", nth: 4 }
     ]
   },
-  "a request that a lost process has handled keeps the key of its wait when the run times out": {
+  "a request handled by a disconnected process keeps its idempotency key when the run times out and is retried": {
     steps: [{ id: "S0", kind: "wait", request: "keep" }],
     runTimeout: 3000,
     approve: "early",
     events: [{ act: "cutOff", step: "S0" }],
     acts: [{ act: "retry" }]
   },
-  "a child that has completed stays when a deploy removes its step": {
+  "a completed child workflow is not undone when a deploy removes the state that called it": {
     steps: [{ id: "S2" }, { id: "S3", child: { steps: [{ id: "S3a", kind: "once", undo: true }] } }],
     events: [{ act: "kill", step: "S3", on: "pay" }],
     acts: [{ act: "deploy", change: "remove", of: "S3" }]
   },
-  "the work that a step has done before it was blocked is in doubt after the next retry": {
+  "a step that did work before it was blocked does not silently repeat that work after another retry": {
     steps: [
       { id: "S0", undo: true, receipt: true },
       { id: "S1", kind: "poll", undo: true, remind: true },
@@ -156,12 +163,12 @@ const lives: Record<string, Life> = {
     ],
     acts: [{ act: "retry" }, { act: "cancel" }, { act: "retry" }]
   },
-  "`unfinished` of the state to which a run has moved does not get the key of the old one": {
+  "when a migration moves a run, the new state's `unfinished` compensation does not get the old state's key": {
     steps: [{ id: "S1" }, { id: "S2", undo: true, unfinished: true }],
     events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "answer" }],
     acts: [{ act: "cancel" }]
   },
-  "nor does that of a wait": {
+  "when a migration moves a run into a wait, the wait's `unfinished` compensation does not get the old state's key": {
     steps: [
       { id: "S1", kind: "poll" },
       { id: "S2", kind: "wait", undo: true, unfinished: true, deadline: true }
@@ -170,7 +177,7 @@ const lives: Record<string, Life> = {
     events: [{ act: "deploy", change: "remove", of: "S1", step: "S1" }],
     acts: [{ act: "retryVisit" }]
   },
-  "the items of a repeated child keep their keys when their columns come in another order": {
+  "the items of a retried child keep their idempotency keys when their properties arrive in a different order": {
     steps: [
       {
         id: "S0",
@@ -183,7 +190,7 @@ const lives: Record<string, Life> = {
     noJournal: true,
     faults: [{ step: "S0", times: 99 }]
   },
-  "a child in memory that a crash has cut off may have worked, too": {
+  "an in-memory child that was interrupted by a crash does not pay twice when its parent is retried": {
     steps: [
       { id: "S0", undo: true, receipt: true },
       { id: "S1", child: { steps: [{ id: "S1a" }], inMemory: true } }
@@ -194,15 +201,15 @@ const lives: Record<string, Life> = {
     ],
     acts: [{ act: "retry" }]
   },
-  "a result of `once` that the old version has committed is migrated": {
+  "a `Durable.once` result committed by the old version is migrated after a deploy": {
     steps: [{ id: "S3", kind: "once", undo: true }, { id: "S4" }],
     events: [{ act: "deploy", change: "field", of: "S3", hard: true, step: "S3", on: "pay" }]
   },
-  "such a result is undone if it has the old payload of an exit": {
+  "a `Durable.once` result that holds an exit's old payload is undone after a deploy": {
     steps: [{ id: "S3", kind: "once", undo: true }],
     events: [{ act: "deploy", change: "field", of: "S3", hard: true, step: "S3", on: "pay" }]
   },
-  "a child in memory calls no child of its own again with another payload": {
+  "a retried in-memory child does not call its own child a second time with a different payload": {
     steps: [
       {
         id: "S2",
@@ -217,21 +224,24 @@ const lives: Record<string, Life> = {
     ],
     acts: [{ act: "retry" }]
   },
-  "a renamed step keeps its key in a retry by a client without the migration": {
+  "a renamed step keeps its idempotency key when a client without the migration retries the run": {
     steps: [{ id: "S0", undo: true }, { id: "S1" }, { id: "S2" }],
     faults: [{ step: "S2" }],
     acts: [{ act: "deploy", change: "rename", of: "S1" }, { act: "retry" }]
   },
-  "a completed task of a child in memory is undone once if its repetition is interrupted": interruptedRepeat({}),
-  "so is a completed branch": interruptedRepeat({ kind: "split" }),
-  "so is a completed item": interruptedRepeat({ kind: "forEach" }),
-  "a hedge whose loser cannot be refunded fails, and names the payment": {
+  "a completed task of an in-memory child is undone only once if it is interrupted while being repeated":
+    interruptedRepeat({}),
+  "a completed branch of an in-memory child is undone only once if it is interrupted while being repeated":
+    interruptedRepeat({ kind: "split" }),
+  "a completed item of an in-memory child is undone only once if it is interrupted while being repeated":
+    interruptedRepeat({ kind: "forEach" }),
+  "a run reports the payment of a hedge's losing attempt if that payment cannot be refunded": {
     steps: [{ id: "S0", kind: "split", undo: true, unfinished: true, guard: "hedge", joinPays: true }],
     rollback: "never",
     faults: [{ step: "S0", refund: true }],
     acts: [{ act: "retry" }]
   },
-  "a call of `work` ends while a child in memory waits for its cancelled durable child": {
+  "a `Durable.work` call returns even while an in-memory child is waiting for its cancelled durable child": {
     steps: [
       { id: "S0", child: { steps: [{ id: "S0a" }, { id: "S0b" }] } },
       { id: "S1", kind: "forEach", concurrency: 2 },
@@ -241,15 +251,15 @@ const lives: Record<string, Life> = {
     work: 10_000,
     events: [{ act: "halt", step: "S0b", after: 8000 }]
   },
-  "a reminder that a deploy moves behind a compensation is not sent again": {
+  "a timer that has already fired does not fire again after a deploy adds a compensation to its state": {
     steps: [{ id: "S0", kind: "wait", remind: true }],
     events: [{ act: "deploy", change: "undo", of: "S0", step: "S0", on: "pay" }]
   },
-  "a run does not wake for a deadline that its wait no longer has": {
+  "a waiting run does not wake for an outdated timer after a deploy adds a compensation to its state": {
     steps: [{ id: "S0", kind: "wait", remind: true }],
     events: [{ act: "deploy", change: "undo", of: "S0", step: "start", after: 100 }]
   },
-  "a child in memory with another payload blocks its durable parent": {
+  "a durable parent is blocked rather than pay twice when its in-memory child repeats with a different payload": {
     steps: [
       {
         id: "S1",
@@ -259,7 +269,7 @@ const lives: Record<string, Life> = {
     ],
     faults: [{ step: "S1b", how: "after" }]
   },
-  "a child with another payload warns of the reminder of a step that was undone": {
+  "an in-memory run warns when a retried child with a different payload repeats the timer of an undone step": {
     steps: [
       {
         id: "S1",
@@ -275,12 +285,12 @@ const lives: Record<string, Life> = {
     noJournal: true,
     faults: [{ step: "S1b", times: 99 }]
   },
-  "a child with another payload warns in a run without a journal": {
+  "an in-memory run warns when a retried child repeats a step with a different payload": {
     steps: [{ id: "S1", child: { steps: [{ id: "S1a", undo: true, receipt: true }, { id: "S1b" }] }, retry: "long" }],
     noJournal: true,
     faults: [{ step: "S1b", how: "after" }]
   },
-  "unfinished work of a removed state is not undone by the state to which its run has moved": {
+  "a removed state's unfinished work is not undone by the compensation of the state that the run migrates to": {
     steps: [
       { id: "S0", kind: "poll", undo: true, unfinished: true },
       { id: "S1", undo: true, unfinished: true }
@@ -290,23 +300,23 @@ const lives: Record<string, Life> = {
       { act: "deploy", change: "remove", of: "S0", hard: true, step: "S0", nth: 2 }
     ]
   },
-  "a signal that was put back keeps its key after a retry": {
+  "a signal whose handler failed keeps its idempotency key when the run is retried": {
     steps: [{ id: "S0", undo: true }, { id: "S1", kind: "wait", catch: "next" }, { id: "S3" }],
     faults: [{ step: "S1", how: "after" }, { step: "S3" }],
     acts: [{ act: "retry" }]
   },
-  "two workers leave a run blocked that a migration would end with unfinished work": {
+  "with two workers, a run stays blocked if its migration would end it with unfinished work": {
     steps: [{ id: "S0" }, { id: "S1", undo: true, unfinished: true, retry: "long" }],
     twoWorkers: true,
     faults: [{ step: "S1" }],
     events: [{ act: "deploy", change: "remove", of: "S1", step: "S1" }]
   },
-  "items in memory keep their keys when their work changes them": {
+  "forEach items in an in-memory run keep their idempotency keys even if the handler mutates them": {
     steps: [{ id: "S1", kind: "forEach", retry: "long", mutates: true }],
     noJournal: true,
     faults: [{ step: "S1", how: "after" }]
   },
-  "a run that is moved into a wait does not wake for the timer of its old state": {
+  "a run that migrates into a wait does not wake for a timer of its old state": {
     steps: [
       { id: "S0", remind: true },
       { id: "S1", kind: "wait" }
@@ -314,12 +324,12 @@ const lives: Record<string, Life> = {
     grace: 0,
     events: [{ act: "deploy", change: "remove", of: "S0", step: "S0" }]
   },
-  "a run that is moved out of its wait warns of the approval that it drops": {
+  "a run that migrates out of a wait logs a warning about the signal that it drops": {
     steps: [{ id: "S0", kind: "wait" }, { id: "S1" }],
     orders: 3,
     events: [{ act: "deploy", change: "remove", of: "S0", step: "S0" }]
   },
-  "a debit that was committed in a crash is undone, although a deploy has added `unfinished`": {
+  "a `Durable.once` payment committed just before a crash is undone, even after a deploy adds `unfinished`": {
     steps: [{ id: "S0", kind: "once", undo: true, retry: "long" }],
     faults: [{ step: "S0" }],
     events: [
@@ -327,7 +337,7 @@ const lives: Record<string, Life> = {
       { act: "cancel", step: "start", after: 8000 }
     ]
   },
-  "it is undone once if the cancellation comes while its step restarts": {
+  "a `Durable.once` payment is undone exactly once if the run is cancelled while the step is restarting": {
     steps: [{ id: "S0", kind: "once", undo: true }, { id: "S1" }],
     lag: 40,
     events: [
@@ -335,12 +345,12 @@ const lives: Record<string, Life> = {
       { act: "cancel", step: "start", after: 1400 }
     ]
   },
-  "a run that has timed out before a date waits for it after a retry": {
+  "a run that timed out before a delayed transition still waits for that date after a retry": {
     steps: [{ id: "S0" }, { id: "S1", date: true }],
     runTimeout: 30_000,
     acts: [{ act: "retry" }]
   },
-  "a failed refund of a late success is retried after `unfinished`": {
+  "a failed refund of a step that succeeded late can be retried after the `unfinished` compensation has run": {
     steps: [{ id: "S1", undo: true, unfinished: true, async: true, timeout: "all" }],
     faults: [
       { step: "S1", how: "slow" },
@@ -348,12 +358,12 @@ const lives: Record<string, Life> = {
     ],
     acts: [{ act: "retry" }]
   },
-  "a branch that has completed before a crash is not undone as unfinished": {
+  "a branch that completed before a crash is not compensated as unfinished work": {
     steps: [{ id: "S1", kind: "split", undo: true, unfinished: true, async: true, join: "any" }],
     faults: [{ step: "S1", how: "late" }],
     events: [{ act: "deploy", of: "S1", hard: true, step: "S1", after: 3000 }]
   },
-  "a late success of the old version is undone once by the new one": {
+  "a step that succeeds late under the old version is undone exactly once by the new version": {
     steps: [
       { id: "S0", undo: true },
       {
@@ -377,27 +387,27 @@ const lives: Record<string, Life> = {
       { act: "kill", step: "S0" }
     ]
   },
-  "a hedge whose starts both fail names both payments that the option `rollback` keeps": {
+  "when both attempts of a hedge fail and rollback is disabled, the run lists both payments": {
     steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
     rollback: "unlessTyped",
     faults: [{ step: "S0", how: "after", times: 2 }]
   },
-  "a retry after a hedge whose starts both have failed leaves one payment": {
+  "retrying a run after both attempts of a hedge have failed leaves exactly one payment": {
     steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
     rollback: "unlessTyped",
     faults: [{ step: "S0", how: "after", times: 2 }],
     acts: [{ act: "retry" }]
   },
-  "a retry repeats the failed refund of a hedge's winner, which `unfinished` has refunded since": {
+  "a retry safely repeats the failed refund of a hedge's winner that `unfinished` has since refunded": {
     steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
     faults: [{ step: "S0", refund: true, times: 2 }],
     acts: [{ act: "retry" }]
   },
-  "the payment of a failed handler is undone if its request is dropped, and the deadline ends the wait": {
+  "a failed signal handler's payment is undone if its request is dropped and the wait times out": {
     steps: [{ id: "S0", kind: "wait", undo: true, unfinished: true, retry: "long", deadline: true, request: "drop" }],
     faults: [{ step: "S0", how: "after" }]
   },
-  "a retry does not pay a failed item of `allSettled` again after a deploy has changed its row": {
+  "a retry does not pay a failed `allSettled` item again after a deploy has changed the item's fields": {
     steps: [{ id: "S1", kind: "forEach", undo: true, join: "allSettled", each: "long" }, { id: "S2" }],
     faults: [{ step: "S1", how: "slow", times: 99 }],
     events: [{ act: "cancel", step: "S2" }],
@@ -412,13 +422,13 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S1", how: "after" }, { step: "S2" }],
     acts: [{ act: "retry" }]
   },
-  "a rewind whose answer is lost counts as the choice of its operator": {
+  "a retry from an earlier step counts as the operator's choice even if its response is lost": {
     steps: [{ id: "S1", kind: "split", join: "allSettled", journal: true }],
     faults: [{ step: "S1" }],
     events: [{ act: "deploy", of: "S0", step: "S1", on: "written", nth: 4 }],
     acts: [{ act: "retryVisit", local: true }]
   },
-  "so does a fork that ends before its operator gives up": {
+  "a fork counts as the operator's choice even if its response is lost and the forked run ends quickly": {
     steps: [{ id: "S0", undo: true, unfinished: true }, { id: "S1" }],
     orders: 3,
     limit: 1,
@@ -428,16 +438,16 @@ const lives: Record<string, Life> = {
     ],
     acts: [{ act: "fork", local: true }]
   },
-  "an unnamed item of a child in memory keeps its key if its properties come in another order": {
+  "an unnamed item of an in-memory child keeps its idempotency key if its properties arrive in a different order": {
     steps: [{ id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", source: "table" }], inMemory: true } }],
     keyOrder: true,
     events: [{ act: "kill", step: "S0a", on: "answer" }]
   },
-  "an item of a child in memory is not paid again after a deploy has named it": {
+  "an item of an in-memory child is not paid again after a deploy gives the item a name": {
     steps: [{ id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", source: "table" }], inMemory: true } }],
     events: [{ act: "deploy", change: "name", of: "S0a", hard: true, step: "S0a", on: "answer" }]
   },
-  "an item of a child in memory does not pay again by a child of its own if its row has changed": {
+  "an item of an in-memory child does not pay again through a nested child when the item's data has changed": {
     steps: [
       {
         id: "S0",
@@ -459,14 +469,14 @@ const lives: Record<string, Life> = {
     extra: "changing",
     faults: [{ step: "S0aa", how: "after" }]
   },
-  "a signal to a run that is on its way back to its queue starts only one search": {
+  "a signal sent to a run that is returning to its queue does not make the worker poll endlessly": {
     steps: [{ id: "S0", kind: "once", back: "S0" }],
     lag: 5,
     orders: 3,
     limit: "rate",
     events: [{ act: "tip", order: 2, step: "S0", on: "written", nth: 2 }]
   },
-  "a retry does not use the refunded key of a child in memory whose visit an operator has repeated": {
+  "a retry does not reuse an in-memory child's refunded key after an operator has repeated the calling step": {
     steps: [
       {
         id: "S0",
@@ -483,7 +493,7 @@ const lives: Record<string, Life> = {
     events: [{ act: "cutOff", step: "S0aa" }],
     acts: [{ act: "retryVisit" }, { act: "retry" }]
   },
-  "a retry does not use the refunded key of a child in memory whose visit an operator has left": {
+  "a retry does not reuse an in-memory child's refunded key after an operator has rewound past the calling step": {
     steps: [
       { id: "S0" },
       {
@@ -504,13 +514,13 @@ const lives: Record<string, Life> = {
     ],
     acts: [{ act: "retryVisit" }, { act: "retry" }]
   },
-  "a retry keeps the key that a task has got by `visit`": {
+  "a plain retry keeps the idempotency key that a task received from an earlier retry with `visit`": {
     steps: [{ id: "S0", undo: true }, { id: "S1", retry: "long" }, { id: "S2" }],
     faults: [{ step: "S1" }, { step: "S2" }],
     events: [{ act: "retryVisit", step: "S1", after: 2000 }],
     acts: [{ act: "retry" }]
   },
-  "a retry keeps the keys that a durable child has got by `visit`": {
+  "a plain retry keeps the idempotency keys that a durable child received from an earlier retry with `visit`": {
     steps: [
       { id: "S0" },
       {
@@ -528,14 +538,14 @@ const lives: Record<string, Life> = {
     events: [{ act: "retryVisit", step: "S1b", after: 2000 }],
     acts: [{ act: "retry" }]
   },
-  "a retry keeps the key that a branch has got by `from`": {
+  "a plain retry keeps the idempotency key that a branch received from an earlier retry with `from`": {
     steps: [{ id: "S0", undo: true }, { id: "S1", kind: "split", each: "long" }, { id: "S2" }],
     faults: [{ step: "S1", part: 1, times: 4 }, { step: "S2" }],
     rollback: "unlessTyped",
     events: [{ act: "cancel", step: "S2" }],
     acts: [{ act: "retryFrom", stillDown: true }, { act: "retry" }]
   },
-  "a retry converts the payload of a visit that an operator has repeated before its run was migrated": {
+  "a retry migrates the payload of a split that an operator repeated before the run was migrated": {
     steps: [
       {
         id: "S1",
@@ -547,7 +557,7 @@ const lives: Record<string, Life> = {
     events: [{ act: "deploy", change: "rowField", of: "S1", step: "S1" }],
     acts: [{ act: "retryVisit" }, { act: "retry" }]
   },
-  "a retry after a migration converts the payload of a task that an operator has repeated": {
+  "a retry after a deploy migrates the payload of a task that an operator had repeated": {
     steps: [
       { id: "S0", undo: true },
       { id: "S1", retry: "long" }
@@ -556,7 +566,7 @@ const lives: Record<string, Life> = {
     events: [{ act: "retryVisit", step: "S1", after: 2000 }],
     acts: [{ act: "deploy", change: "rowField", of: "S1" }, { act: "retry" }]
   },
-  "a retry repeats the last child of a guard, also if the run was parked after the first one had failed": {
+  "a retry repeats a guard's last child call, even if the run was parked after the first call failed": {
     steps: [
       { id: "S0", child: { steps: [{ id: "S0a" }] } },
       {
@@ -573,15 +583,15 @@ const lives: Record<string, Life> = {
     events: [{ act: "deploy", of: "S2", down: 100000, step: "S0a" }],
     acts: [{ act: "retry" }]
   },
-  "a migration ends no run in silence whose `once` has committed": {
+  "a migration does not silently end a run whose `Durable.once` step has already committed": {
     steps: [{ id: "S0" }, { id: "S1", kind: "once", undo: true }],
     events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "pay" }]
   },
-  "a migration to a wait loses no step that `once` has committed": {
+  "migrating a run into a wait does not lose a step that `Durable.once` has already committed": {
     steps: [{ id: "S0" }, { id: "S1", kind: "once", undo: true }, { id: "S2", kind: "wait" }],
     events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "pay" }]
   },
-  "a migration ends no run whose child still works": {
+  "a migration does not end a run whose child workflow is still running": {
     steps: [{ id: "S0" }, { id: "S1", child: { steps: [{ id: "S1a", kind: "poll" }] } }],
     twoWorkers: true,
     orders: 2,
@@ -595,7 +605,7 @@ it.each(Object.entries(lives))("%s", async (_, life) => {
   expect(violation).toBeUndefined()
 })
 
-it("a caught timeout does not start again if the run parks while it undoes the children that were spared", async () => {
+it("a step whose timeout was caught does not restart if the run parks while undoing the step's children", async () => {
   const child = {
     steps: [
       { id: "S0a", undo: true },
@@ -615,7 +625,7 @@ it("a caught timeout does not start again if the run parks while it undoes the c
   expect({ payments, violation }).toEqual({ payments: 3, violation: undefined })
 })
 
-it("a change that waits for a batch of events is not written after its process has lost the run", async () => {
+it("a journal write that is waiting for a batch of events is dropped once its process has lost the run", async () => {
   const life: Life = {
     steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, each: "short" }],
     stream: true,
@@ -629,7 +639,7 @@ it("a change that waits for a batch of events is not written after its process h
   expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
 })
 
-it("unfinished work is not left behind by a state that a migration has put in its place", async () => {
+it("a removed state's unfinished work is not forgotten when a migration moves the run to another state", async () => {
   const life: Life = {
     steps: [
       { id: "S2", kind: "wait", undo: true, unfinished: true },
@@ -647,20 +657,23 @@ it.each([
   { catch: "next" },
   { kind: "forEach", join: "allSettled" },
   { kind: "split", join: "any", catch: "next" }
-] as const)("a parent with %o fails if its child in memory could not refund", async (step) => {
-  const life: Life = {
-    steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }], inMemory: true }, ...step }],
-    faults: [
-      { step: "S0b", times: 99 },
-      { step: "S0", refund: true, times: 99 }
-    ]
+] as const)(
+  "a parent state with %o fails with `CompensationFailed` if its in-memory child cannot refund a payment",
+  async (step) => {
+    const life: Life = {
+      steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }], inMemory: true }, ...step }],
+      faults: [
+        { step: "S0b", times: 99 },
+        { step: "S0", refund: true, times: 99 }
+      ]
+    }
+    const { trace, violation } = await withStorages((storages) => play(life, storages))
+    expect(trace.at(-1)).toMatch(/o-1 is failed .* to undo \[\{.*CompensationFailed/)
+    expect(violation).toBeUndefined()
   }
-  const { trace, violation } = await withStorages((storages) => play(life, storages))
-  expect(trace.at(-1)).toMatch(/o-1 is failed .* to undo \[\{.*CompensationFailed/)
-  expect(violation).toBeUndefined()
-})
+)
 
-it("a retry does not take the child of a doubted item for one that has begun", async () => {
+it("a retried run stays blocked if a deploy makes it unclear whether an item's child repeats earlier work", async () => {
   const life: Life = {
     steps: [
       {
@@ -687,7 +700,7 @@ it.each<Life>([
     faults: [{ step: "S0", part: 2, how: "after" }]
   },
   { steps: [{ id: "S0", kind: "forEach", journal: true }], faults: [{ step: "S0", part: 2, times: 2 }] }
-])("each retry emits the events of the stored branches again: %j", async (life) => {
+])("each retry emits the events of already stored branches again: %j", async (life) => {
   const acts = [{ act: "retry" }, { act: "retry" }] as const
   const { violation } = await withStorages((storages) => play({ ...life, acts, stream: true }, storages))
   expect(violation).toBeUndefined()
@@ -695,7 +708,7 @@ it.each<Life>([
 
 it.each<[string, Life]>([
   [
-    "a child is compared with those of all earlier visits that resemble its call",
+    "repeated retries do not duplicate a child's payments when several earlier steps made similar calls",
     {
       steps: [
         {
@@ -731,7 +744,7 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "the events of a `once` are kept if a migration gives its result another target",
+    "a `Durable.once` step's events are kept if a migration redirects its result to a different target",
     {
       steps: [{ id: "S0", undo: true }, { id: "S1", kind: "once" }, { id: "S2" }],
       events: [

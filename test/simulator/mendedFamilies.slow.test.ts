@@ -1,4 +1,4 @@
-/** Shrunk lives with child workflows that have shown a fault. */
+/** Regression tests: shrunk simulator scenarios with child workflows that once exposed a bug. */
 import { expect, it } from "vitest"
 import type { Life, Step } from "./life/Life.ts"
 import { play } from "./play.ts"
@@ -13,7 +13,7 @@ const cancelledAndTerminated = (step: Partial<Step>): Life => ({
 })
 
 const lives: Record<string, Life> = {
-  "a run whose `once` fails through nested retries for minutes is no stalled run": {
+  "the simulator does not report a run as stuck while a `Durable.once` step fails through nested retries": {
     steps: [
       { id: "S0" },
       {
@@ -34,7 +34,7 @@ const lives: Record<string, Life> = {
     ],
     faults: [{ step: "S1a", times: 99 }]
   },
-  "a run names each refunded item that has left the unpaid ones of its child in memory": {
+  "a run warns about each refunded item that its in-memory child no longer lists as unpaid": {
     steps: [
       {
         id: "S0",
@@ -47,7 +47,7 @@ const lives: Record<string, Life> = {
     grace: 0,
     events: [{ act: "deploy", of: "S0b", step: "S0b" }]
   },
-  "work that was undone as unfinished and then repeated is not done once more for another input": {
+  "a child's work that was undone as unfinished and then redone is not repeated again for a different input": {
     steps: [
       { id: "S1", undo: true, receipt: true },
       { id: "S2", child: { steps: [{ id: "S2a", child: { steps: [{ id: "S2aa", undo: true, unfinished: true }] } }] } }
@@ -55,13 +55,16 @@ const lives: Record<string, Life> = {
     events: [{ act: "cancelChild", step: "S2a" }],
     acts: [{ act: "retryChild" }]
   },
-  "a cancelled child that is terminated with its parent is undone after a retry": cancelledAndTerminated({}),
-  "a cancelled child in a split is undone after a termination and a retry": cancelledAndTerminated({ kind: "split" }),
-  "a cancelled child whose sibling wins is undone after a termination and a retry": cancelledAndTerminated({
-    kind: "forEach",
-    join: "any"
-  }),
-  "a stream may begin with a join whose branches were deleted with their visit": {
+  "a cancelled child is undone when its parent is cancelled without compensation and then retried":
+    cancelledAndTerminated({}),
+  "a cancelled child in a split is undone when its parent is cancelled without compensation and then retried":
+    cancelledAndTerminated({ kind: "split" }),
+  "a cancelled child that loses a `Join.any` is undone when its parent is cancelled without compensation and retried":
+    cancelledAndTerminated({
+      kind: "forEach",
+      join: "any"
+    }),
+  "an event stream may start with a join whose branch events were deleted by `keep.visits`": {
     steps: [
       { id: "S0", kind: "split" },
       { id: "S1", child: { steps: [{ id: "S1b" }] } },
@@ -70,7 +73,7 @@ const lives: Record<string, Life> = {
     keepVisits: true,
     stream: true
   },
-  "a child that a parent in memory has called again is not retried beside its successor": {
+  "retrying an old child does not duplicate the work of the child that its in-memory parent started instead": {
     steps: [
       {
         id: "S1",
@@ -82,17 +85,17 @@ const lives: Record<string, Life> = {
     ],
     acts: [{ act: "resolveChild" }, { act: "retryChild" }]
   },
-  "a termination also names a Promise that may outlast its `unfinished`": {
+  "cancelling without compensation reports an async step that may still finish after its `unfinished` compensation": {
     steps: [{ id: "S1", kind: "split", child: { steps: [{ id: "S1a", undo: true, unfinished: true, async: true }] } }],
     faults: [{ step: "S1", part: 1, how: "late" }, { step: "S1" }],
     events: [{ act: "suspend", step: "S1", on: "refund" }]
   },
-  "a termination names the Promise for which it does not wait": {
+  "cancelling without compensation reports a running async step that the engine does not wait for": {
     steps: [{ id: "S1", kind: "split", child: { steps: [{ id: "S1a", undo: true, async: true }] } }],
     faults: [{ step: "S1", part: 1, how: "late" }, { step: "S1" }],
     events: [{ act: "suspend", step: "S1", on: "refund" }]
   },
-  "a child whose undo was terminated with its parent counts as no cancelled branch": {
+  "a child whose rollback was cut short along with its parent does not count as a cleanly cancelled branch": {
     steps: [
       {
         id: "S0",
@@ -103,7 +106,7 @@ const lives: Record<string, Life> = {
     ],
     events: [{ act: "suspend", step: "S0", on: "answer" }]
   },
-  "a retry warns of a caught item that only the compensation of its state has covered": {
+  "a retry warns about a caught forEach item that only the whole state's compensation covered": {
     steps: [
       { id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", undo: true, joinPays: true, fallback: true }] } },
       { id: "S1" }
@@ -111,7 +114,7 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S0a", how: "after" }, { step: "S1" }],
     acts: [{ act: "retry" }]
   },
-  "a waking does not cancel the child of the second start of a hedge": {
+  "waking a parked run does not cancel the child started by a hedge's second attempt": {
     steps: [
       {
         id: "S2",
@@ -121,7 +124,7 @@ const lives: Record<string, Life> = {
     work: 10000,
     faults: [{ step: "S2" }]
   },
-  "the reminder of a child in memory is not sent again after the retry of its call has parked": {
+  "an in-memory child's timer does not fire again after the parent parks between retries of the call": {
     steps: [
       {
         id: "S0",
@@ -138,7 +141,7 @@ const lives: Record<string, Life> = {
     ],
     faults: [{ step: "S0c" }]
   },
-  "the losers of a join in a child in memory are not paid again for another payload": {
+  "the losing branches of a join in an in-memory child are not paid again when the payload changes": {
     steps: [
       {
         id: "S0",
@@ -160,7 +163,7 @@ const lives: Record<string, Life> = {
     ],
     acts: [{ act: "retry" }]
   },
-  "a rollback names the items that old code has paid during the deploy of their compensation": {
+  "a rollback reports the items that old code paid while their compensation was being deployed": {
     steps: [
       {
         id: "S0",
@@ -175,7 +178,7 @@ const lives: Record<string, Life> = {
     limit: 1,
     events: [{ act: "deploy", change: "undo", of: "S0a", step: "S0a" }]
   },
-  "work that has succeeded after an undone attempt is not repeated under a new key": {
+  "a child's work that succeeded after an undone attempt is not repeated under a new idempotency key": {
     steps: [
       { id: "S0", undo: true, receipt: true },
       { id: "S3", child: { steps: [{ id: "S3a", undo: true, unfinished: true }] } }
@@ -183,7 +186,7 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S3" }],
     acts: [{ act: "retryChild" }]
   },
-  "the earlier end of a child that continues does not wake its parent again and again": {
+  "a child that ended once and was then resumed does not keep waking its parent": {
     steps: [
       { id: "S0", child: { steps: [{ id: "S0a" }] } },
       { id: "S3", child: { steps: [{ id: "S3b" }] } }
@@ -204,7 +207,7 @@ it.each([
   { guard: "again", kind: "split" },
   { guard: "hedge", kind: "forEach", join: "any" },
   { guard: "again", retry: "long" }
-] as const)("a guard starts a failing child no more often if its run is parked meanwhile: %j", (features) =>
+] as const)("parking a run does not make a guard start a failing child more often: %j", (features) =>
   withStorages(async (storages) => {
     const child = {
       steps: [

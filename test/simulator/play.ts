@@ -1,4 +1,4 @@
-/** Plays one life, and judges it each time that its runs have come to rest. */
+/** Runs one scenario, and checks all invariants each time its runs become idle. */
 import { Cause, Effect, Exit } from "effect"
 import { Auditor, type Report } from "./Auditor.ts"
 import { Cluster } from "./Cluster.ts"
@@ -29,41 +29,48 @@ import { type Process, type Violation, World } from "./world/World.ts"
 
 export interface Outcome {
   readonly violation: Violation | undefined
-  /** Violations that a warning has announced. */
+  /** Violations that the engine logged a warning about. */
   readonly warnedOf: ReadonlyArray<Violation>
-  /** Reason for which a run was blocked at the end. */
+  /** Why a run was still blocked at the end, if one was. */
   readonly blocked: string | undefined
-  /** Reason of each blocked order, each time that the runs were at rest. */
+  /** The reasons of all blocked orders, collected each time the runs became idle. */
   readonly blocks: ReadonlyArray<string>
   readonly payments: number
-  /** Each payment with its account and its fate, and how each order has ended. It has no times and no keys. */
+  /**
+   * Each payment with its account and whether it was refunded, then each order's final status. Times and keys are left
+   * out, so that builds can be compared.
+   */
   readonly ledger: ReadonlyArray<string>
   readonly trace: ReadonlyArray<string>
 }
 
-/** Time between two looks at the runs, in milliseconds. */
-const look = 16_000
+const pollIntervalMillis = 16_000
 
-/** Time without an entry in the trace after which an open run is at rest, in milliseconds. No date of a life is further away. */
-const longestWait = 320_000
+/**
+ * An open run counts as idle after this long without a new trace line. No date in a scenario is further away than this.
+ */
+const idleAfterMillis = 320_000
 
-/** Time after which runs that still work never end, in milliseconds. */
-const longestWork = 3_600_000
+/** Runs that are still busy after this long are assumed never to end. */
+const maxBusyMillis = 3_600_000
 
-/** Number of turns without time passing after which the fibers spin. */
-const mostTurns = 5000
+/** After this many scheduler turns without virtual time advancing, the fibers are assumed to be in a busy loop. */
+const maxTurns = 5000
 
-/** Number of times that an operator repeats a last act for each order. A retry may reach a step with further troubles. */
-const mostRounds = 4
+/**
+ * How often the operator repeats a final action per order. One retry may not be enough, because a later step can fail
+ * too.
+ */
+const maxRounds = 4
 
-const outcomeOf = (world: World, { payments }: Bank, rests: ReadonlyArray<ReadonlyArray<Report>>): Outcome => {
-  const last = rests.at(-1) ?? []
+const outcomeOf = (world: World, { payments }: Bank, idleReports: ReadonlyArray<ReadonlyArray<Report>>): Outcome => {
+  const last = idleReports.at(-1) ?? []
   const blocksOf = (reports: ReadonlyArray<Report>) => reports.flatMap((report) => whyBlocked(report) ?? [])
   return {
     violation: world.violation,
     warnedOf: [...world.warnedOf],
     blocked: blocksOf(last)[0],
-    blocks: rests.flatMap(blocksOf),
+    blocks: idleReports.flatMap(blocksOf),
     payments: payments.length,
     ledger: [
       ...payments.map(
@@ -93,8 +100,8 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
   const money = new Money(business, () => cluster.release, orders)
   const operator = new Operator({ business, network, cluster, auditor, money, orders })
   const post = life.letters && new Post(world, network)
-  /** The reports of each time that the runs were at rest. */
-  const rests: Array<ReadonlyArray<Report>> = []
+  /** The reports from each time the runs became idle. */
+  const idleReports: Array<ReadonlyArray<Report>> = []
 
   const counts = new Map<string, number>()
   world.time.hasPromises = allSteps(life.steps).some(({ async }) => async)
@@ -109,16 +116,16 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
     }
   }
 
-  const rest = Effect.gen(function* () {
-    const mostTooSlow = 20 + (life.forward ? timesTooSlow(world) : 0)
+  const waitUntilIdle = Effect.gen(function* () {
+    const maxTooSlow = 20 + (life.forward ? timesTooSlow(world) : 0)
     for (
-      let [quiet, until] = [0, world.now + longestWork];
-      quiet < longestWait && world.now < until && timesTooSlow(world) < mostTooSlow;
+      let [quiet, until] = [0, world.now + maxBusyMillis];
+      quiet < idleAfterMillis && world.now < until && timesTooSlow(world) < maxTooSlow;
     ) {
       const { length } = world.trace
-      yield* Effect.sleep(look)
-      quiet = operator.pending === 0 && world.trace.length === length ? quiet + look : 0
-      if (quiet < 2 * look || (life.job && world.now < ticks.at(-1)! + 4 * look)) continue
+      yield* Effect.sleep(pollIntervalMillis)
+      quiet = operator.pending === 0 && world.trace.length === length ? quiet + pollIntervalMillis : 0
+      if (quiet < 2 * pollIntervalMillis || (life.job && world.now < ticks.at(-1)! + 4 * pollIntervalMillis)) continue
       const runs = yield* Effect.forEach(orders, (order) => auditor.run(order))
       for (const [index, run] of runs.entries()) if (run?.status === "paused") yield* operator.resume(orders[index]!)
       if (runs.every((run) => run === undefined || run.status === "blocked" || endedStatuses.has(run.status))) return
@@ -145,27 +152,32 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
     judgeLimits(business, orders)
     judgeRates(business)
     if (life.stream) for (const { run } of all) judgeStream(world, run, yield* auditor.stream(run))
-    rests.push(all)
+    idleReports.push(all)
   })
 
-  /** Repeats an act for the orders that need it, and returns the last reports. */
-  const insist = Effect.fnUntraced(function* (act: Act["act"], needs: (report: Report) => boolean) {
-    for (let round = 0; round < mostRounds * orders.length && rests.at(-1)!.some(needs); round++) {
-      for (const [order, report] of rests.at(-1)!.entries()) if (needs(report)) yield* operator.act({ act, order })
-      yield* Effect.andThen(rest, judge)
+  /** Repeats an operator action on every order that still needs it, and returns the latest reports. */
+  const repeatAction = Effect.fnUntraced(function* (act: Act["act"], needs: (report: Report) => boolean) {
+    for (let round = 0; round < maxRounds * orders.length && idleReports.at(-1)!.some(needs); round++) {
+      for (const [order, report] of idleReports.at(-1)!.entries())
+        if (needs(report)) yield* operator.act({ act, order })
+      yield* Effect.andThen(waitUntilIdle, judge)
     }
-    return rests.at(-1)!
+    return idleReports.at(-1)!
   })
 
-  /** Ends all runs while the bank works. `undoAgain` is only for a rollback that has failed. */
+  /**
+   * Lets the bank recover, and ends all runs by retrying or cancelling them. `undoAgain` is used only after a failed
+   * rollback.
+   */
   const settle = Effect.gen(function* () {
     world.isMended = true
-    yield* Effect.andThen(rest, judge)
+    yield* Effect.andThen(waitUntilIdle, judge)
     if (life.forward === "retry")
-      for (const report of yield* insist("retry", (one) => whyBlocked(one) !== undefined)) judgeRetried(world, report)
-    yield* insist("cancel", ({ run }) => !endedStatuses.has(run.status))
+      for (const report of yield* repeatAction("retry", (one) => whyBlocked(one) !== undefined))
+        judgeRetried(world, report)
+    yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
     const owes = ({ run, toUndo }: Report) => run.status === "failed" && toUndo.length > 0
-    for (const [index, report] of (yield* insist("undoAgain", owes)).entries()) {
+    for (const [index, report] of (yield* repeatAction("undoAgain", owes)).entries()) {
       judgeCancelled(world, report)
       money.judgeSettled(orders[index]!, report)
     }
@@ -178,11 +190,11 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
     const concurrency = life.slots && life.limit === undefined ? "unbounded" : 1
     yield* Effect.forEach(orders, (order) => Effect.delay(operator.open(order), 100), { concurrency })
     world.onMoment("begin", "start")
-    yield* Effect.andThen(rest, judge)
+    yield* Effect.andThen(waitUntilIdle, judge)
     for (const act of life.acts ?? []) {
       world.isMended ||= !act.stillDown
       yield* operator.act(act)
-      yield* Effect.andThen(rest, judge)
+      yield* Effect.andThen(waitUntilIdle, judge)
     }
     if (life.forward) yield* settle
     if (post) yield* post.judge
@@ -191,10 +203,10 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
     if (job !== undefined) judgeTicks(business, job)
   })
 
-  const exit = await world.time.run(Effect.raceFirst(Effect.timeout(story, "1 day"), world.isOver.await), mostTurns)
+  const exit = await world.time.run(Effect.raceFirst(Effect.timeout(story, "1 day"), world.isOver.await), maxTurns)
   if (exit === undefined) world.violate("spins", "no time passes")
   else if (Exit.isFailure(exit)) world.violate("the simulator fails", Cause.pretty(exit.cause))
-  const outcome = outcomeOf(world, bank, rests)
+  const outcome = outcomeOf(world, bank, idleReports)
   world.isOver.openUnsafe()
   await world.time.run(cluster.end)
   business.books.close()

@@ -1,4 +1,4 @@
-/** Lives of fixed seeds. `npm run simulate` plays new ones. */
+/** Runs the simulator on fixed seeds. `npm run simulate` tries new ones. */
 import { Array } from "effect"
 import { expect, it } from "vitest"
 import { shuffled } from "../laws/cells.ts"
@@ -7,20 +7,21 @@ import { generate } from "./life/generate.ts"
 import { describeFinding, Search } from "./Search.ts"
 import { withStorages } from "./world/storages.ts"
 
-// A seed chooses its journal by a remainder, so every fifth one would have the same journal.
+// The journal type depends on the seed's remainder, so shuffle first. Otherwise a shard with every fifth seed would
+// miss some journals.
 const seeds = shareOf(shuffled(Array.range(1, 150), "lives"), (seed) => generate(seed, {}).database !== undefined)
 const lives = seeds.length
 
-it(`finds no fault in ${lives} lives`, () =>
+it(`the engine violates no invariant in ${lives} randomly generated scenarios with crashes, deploys and operator actions`, () =>
   withStorages(async (storages) => {
     const search = new Search(storages)
-    // To shrink takes long, so a broken engine ends the search early.
+    // Shrinking is slow, so stop after three findings.
     for (const seed of seeds) if (search.findings.length < 3) await search.try(seed)
     expect(search.findings.map(describeFinding)).toEqual([])
     expect(new Set(search.journals)).toEqual(
       new Set(["none", "memory", ...(hasSystem ? ["SQLite", "PostgreSQL"] : [])])
     )
-    // An engine that blocks all runs, or pays nothing, breaks no law.
+    // An engine that blocked every run or paid nothing would violate no invariant, so rule that out too.
     expect(search.blocked.length).toBeLessThan(lives / 10)
     expect(search.payments).toBeGreaterThan(5 * lives)
   }))

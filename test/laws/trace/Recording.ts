@@ -1,4 +1,7 @@
-/** What one play shows to others: the keys that the external service gets, and the writes that the journal gets. */
+/**
+ * Records the externally visible behaviour of one test execution: the idempotency keys sent to the external service,
+ * and the writes to the journal.
+ */
 import { Effect } from "effect"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { type Journal, memories } from "../journals.ts"
@@ -14,7 +17,7 @@ const writing = ["create", "commit", "revise"] as const
 export class Recording {
   private readonly writes: Array<string> = []
 
-  /** Makes an empty journal in memory whose writes are recorded. */
+  /** Creates an empty in-memory journal whose writes are recorded. */
   journal(): Journal {
     const memory = new MemoryDatabase()
     const real = make(memory)
@@ -37,22 +40,28 @@ export class Recording {
 
   of({ ledger }: World): Recorded {
     const keys = ledger.map(({ key, kind, piece }) => `${kind} ${piece} ${key}`)
-    return { keys: withoutChance(keys.join("\n")), writes: withoutChance(this.writes.join("\n")) }
+    return { keys: normalize(keys.join("\n")), writes: normalize(this.writes.join("\n")) }
   }
 }
 
 const uuids = /[0-9a-f]{8}-[0-9a-f-]{27}/g
 
-/** The eight random characters after the id of a run. Stored words of that length are none. */
+/**
+ * Matches the eight random characters that follow a run id in a key. The lookahead excludes fixed words of the same
+ * length.
+ */
 const origins = /(?<=\/)(?!overtake|recorded|unclaime|continue)[0-9a-z]{8}(?![0-9a-z])/g
 
-/** The field `stack` of an error, also in JSON within JSON. It depends on the process that has made the error. */
+/** Matches an error's `stack` field, even in nested JSON. Stack traces differ between processes. */
 const stacks = /,(\\*)"stack\1":\1".*?(?<!\\)\1"/g
 
 const fibers = /(?<=fiberId\\*":)\d+/g
 
-/** Numbers the random parts of ids in the order of their appearance, and removes stack traces and the numbers of fibers. */
-const withoutChance = (text: string): string => {
+/**
+ * Makes a recording deterministic: numbers the random parts of ids in order of appearance, and removes stack traces and
+ * fiber ids.
+ */
+const normalize = (text: string): string => {
   const numbers = new Map<string, number>()
   const numbered = (part: string) => {
     if (!numbers.has(part)) numbers.set(part, numbers.size)

@@ -1,4 +1,7 @@
-/** `npm run trace` writes the trace anew. `npm run trace -- --show TEXT` prints the plays whose name and moment have that text. */
+/**
+ * `npm run trace` regenerates trace.tsv. `npm run trace -- --show TEXT` prints the keys and writes of each execution
+ * whose name or injection point contains TEXT.
+ */
 import { parseArgs } from "node:util"
 import { type Line, lineOf, missingPlays, readTrace, record, writeTrace } from "./trace.ts"
 

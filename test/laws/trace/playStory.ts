@@ -1,4 +1,7 @@
-/** Plays a story once. At one moment its worker crashes, and another one starts a second later. */
+/**
+ * Executes one of the scenarios in stories.ts. The worker crashes at the chosen point, and a new worker starts a second
+ * later.
+ */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -32,7 +35,10 @@ const direct = (world: World, { script, worker }: Story, journal: SharedJournal,
     death.abort()
   }).pipe(Effect.scoped)
 
-/** Returns the world after the play. The recording also gets the rows that the program has written. */
+/**
+ * Runs the scenario and returns its `World`. The rows that the application wrote to its own database are added to the
+ * recording.
+ */
 export const playStory = async (story: (world: World) => Story, recording: Recording, moment?: string) => {
   const world = new World()
   const folder = mkdtempSync(join(tmpdir(), "sluice-trace-"))

@@ -1,4 +1,8 @@
-/** If this fails, `npm run trace -- --show NAME` prints a play, here and in the last commit. A change of the trace needs a reason in its commit. */
+/**
+ * Checks that idempotency keys and journal writes still match trace.tsv. If this fails, run
+ * `npm run trace -- --show NAME` here and on the previous commit, and compare. A commit that changes trace.tsv must
+ * explain why.
+ */
 import { Array } from "effect"
 import { describe, expect, it } from "vitest"
 import { local, shareOf } from "../../support/shares.ts"
@@ -8,9 +12,9 @@ import { lineOf, readTrace } from "./trace.ts"
 
 const lines = readTrace()
 
-describe("the trace", () => {
+describe("the snapshot of idempotency keys and journal writes in trace.tsv", () => {
   it.each(Object.entries(Array.groupBy(shareOf(lines), ({ name }) => name.split(" / ")[0]!)))(
-    "has the same keys and writes as before: %s",
+    "replaying the recorded scenarios produces the same idempotency keys and journal writes as before: %s",
     async (_, before) => {
       const changed = []
       for (const line of before) {
@@ -22,7 +26,7 @@ describe("the trace", () => {
     }
   )
 
-  local.it("has each story, and each place of the laws", () => {
+  local.it("the snapshot covers every hand-written scenario and every kind of handler in the test matrix", () => {
     const words = new Set(lines.flatMap(({ name }) => name.split(" / ")))
     expect([...Object.keys(stories), ...Object.keys(places)].filter((name) => !words.has(name))).toEqual([])
   })

@@ -1,8 +1,9 @@
 /**
- * The trace: one line for each play, with its name, its moment, a hash of its keys, and a hash of its writes. External services have the
- * keys of runs in flight, and journals have their writes, so neither may change by accident.
+ * Reads and writes trace.tsv, a snapshot with one line per test execution: its name, its injection point, a hash of its
+ * idempotency keys, and a hash of its journal writes. Runs in flight have already sent keys to external services and
+ * written to journals, so neither may change by accident.
  *
- * The file says which plays there are. A new row of the laws therefore changes no line.
+ * The file itself determines which executions are replayed, so extending the test matrix changes no existing line.
  */
 import { hash } from "node:crypto"
 import { readFileSync, writeFileSync } from "node:fs"
@@ -18,7 +19,7 @@ import { stories } from "./stories.ts"
 
 export interface Line {
   readonly name: string
-  /** Moment of the disturbance; empty if there is none. */
+  /** The point at which the disturbance is injected, or an empty string for an undisturbed execution. */
   readonly moment: string
   readonly keys: string
   readonly writes: string
@@ -43,7 +44,8 @@ export const writeTrace = (lines: ReadonlyArray<Line>): void =>
     lines.map(({ keys, moment, name, writes }) => `${[name, moment, keys, writes].join("\t")}\n`).join("")
   )
 
-// A process that has used `once` writes more with each transition. This way, no play depends on what its process has done before.
+// Once a process has used `Durable.once`, it writes extra data with each transition. Use it up front, so that no
+// recording depends on what ran earlier.
 Durable.once(() => Effect.void)
 
 const traced = ["none", "memory", "calls"] as const
@@ -70,7 +72,7 @@ export const lineOf = async ({ moment, name }: Named): Promise<Line> => {
   return { name, moment, keys: hash("md5", keys).slice(0, 8), writes: hash("md5", writes).slice(0, 8) }
 }
 
-/** Returns plays for the stories, and for the values of the laws' axes, that no line has. */
+/** Returns new executions to record, for the scenarios and matrix values that trace.tsv does not cover yet. */
 export const missingPlays = async (lines: ReadonlyArray<Named>): Promise<ReadonlyArray<Named>> => {
   const plays: Array<Named> = []
   for (const journal of traced) {

@@ -1,4 +1,4 @@
-/** Plays the same lives on a release and on this build, and counts what has changed. */
+/** Runs the same scenarios on an earlier release (`there`) and on this build (`here`), and counts the differences. */
 import { type Choices, generate } from "../life/generate.ts"
 import type { Life } from "../life/Life.ts"
 import { row, someSeeds } from "../rows.ts"

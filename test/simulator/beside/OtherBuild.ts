@@ -1,4 +1,4 @@
-/** Plays lives with this simulator and other sources of the library, in a child process. */
+/** Runs scenarios against a different version of the library's sources, using this simulator in a child process. */
 import { type ChildProcess, fork } from "node:child_process"
 import { once } from "node:events"
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs"
@@ -9,7 +9,7 @@ import type { Outcome } from "../play.ts"
 
 export const root = join(import.meta.dirname, "../../..")
 
-/** Sources in this folder find the packages of the project. */
+/** This folder is inside the project, so sources copied here can resolve its `node_modules`. */
 export const cache = join(root, ".cache/simulator")
 
 const execArgv = ["--single-threaded-gc", "--min-semi-space-size=64", "--import", "./test/support/register.mjs"]
@@ -18,12 +18,14 @@ export class OtherBuild {
   private readonly write: (folder: string) => void
   private started: { readonly child: ChildProcess; readonly folder: string } | undefined
 
-  /** `write` puts `src` and `package.json` into a folder. It is called for the first life. */
+  /**
+   * `write` must put `src` and `package.json` into the given folder. It is called just before the first scenario runs.
+   */
   constructor(write: (folder: string) => void) {
     this.write = write
   }
 
-  /** Plays one life at a time. */
+  /** Runs a scenario in the child process. Calls must not overlap. */
   async play(life: Life): Promise<Outcome> {
     this.started ??= this.start()
     const { child } = this.started
@@ -32,7 +34,7 @@ export class OtherBuild {
     return outcome
   }
 
-  /** Lets the process stop its database server. */
+  /** Disconnects rather than kills the child process, so that it can stop its database server. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.started === undefined) return
     const { child, folder } = this.started
@@ -46,7 +48,7 @@ export class OtherBuild {
     const folder = mkdtempSync(join(cache, "sources-"))
     this.write(folder)
     const env = { ...process.env, SLUICE_SOURCES: folder }
-    // Each life leaves a listener for the end of the process.
+    // Each scenario adds a listener for the child's exit, so turn off the listener limit.
     const child = fork(join(import.meta.dirname, "player.ts"), { cwd: root, env, execArgv }).setMaxListeners(0)
     return { child, folder }
   }

@@ -1,4 +1,4 @@
-/** Says what has become of a life between a release ("there") and this build ("here"). */
+/** Classifies how a scenario's result differs between an earlier release ("there") and this build ("here"). */
 import type { Outcome } from "../play.ts"
 import type { Violation } from "../world/World.ts"
 
@@ -25,7 +25,7 @@ export const isRegression = ({ kind }: Change): boolean => kind === "worse" || k
 
 const describe = ({ detail, law }: Violation): string => `${law}: ${detail}`
 
-/** Returns the lines that one list has more often than the other. */
+/** Returns `lines` minus `others`, counting duplicates. */
 const surplus = (lines: ReadonlyArray<string>, others: ReadonlyArray<string>): ReadonlyArray<string> =>
   others.reduce((left, line) => (left.includes(line) ? left.toSpliced(left.indexOf(line), 1) : left), lines)
 

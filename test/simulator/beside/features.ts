@@ -1,16 +1,19 @@
-/** Finds the features whose API a release does not have yet. Lives with them could not be compared. */
+/** Detects which features an earlier release lacks, so that a comparison can leave out the scenarios that use them. */
 import type { Life } from "../life/Life.ts"
 import type { Player } from "./Comparison.ts"
 
 const plain: Life = { steps: [{ id: "S0" }] }
 const done = "o-1 is done"
 
-/** Features that are newer than e4a4cf55, as `--without` names them. Each has a life, and a line of its ledger if the feature works. */
+/**
+ * Features added after 0.1.0c, named as in `--without`. Each has a probe scenario, and a ledger line that appears only
+ * if the feature works.
+ */
 const newer: Record<string, readonly [Life, string]> = {
   stream: [{ ...plain, stream: true }, done],
   letters: [{ ...plain, letters: "alone" }, done],
   sharedRate: [{ steps: [{ id: "S0", sharedRate: true }] }, done],
-  // Only a release that backs off is too late for the timeout with its third attempt.
+  // If the release honours `retryAfter`, the third attempt comes after the timeout and the run fails.
   backsOff: [
     {
       steps: [{ id: "S0", sharedRate: true, retry: "short", timeout: "all" }],
@@ -19,7 +22,7 @@ const newer: Record<string, readonly [Life, string]> = {
     },
     "o-1 is failed"
   ],
-  // A release that finishes the state before it pauses is done before the cancellation.
+  // An older release finishes the state before pausing, so the run completes before it can be cancelled.
   pauseAtRate: [
     {
       steps: [{ id: "S0", kind: "forEach", name: true, journal: true, sharedRate: true }],
@@ -40,13 +43,13 @@ const newer: Record<string, readonly [Life, string]> = {
   ]
 }
 
-const refuse = (cause: unknown): never => {
+const throwUnsupportedCommit = (cause: unknown): never => {
   throw new Error("The simulator cannot play a life of one step on that commit: use e4a4cf55 or a later one", { cause })
 }
 
 export const missingFeatures = async (release: Player): Promise<ReadonlyArray<string>> => {
-  const { violation } = await release(plain).catch(refuse)
-  if (violation) refuse(violation)
+  const { violation } = await release(plain).catch(throwUnsupportedCommit)
+  if (violation) throwUnsupportedCommit(violation)
   const missing: Array<string> = []
   for (const [name, [life, line]] of Object.entries(newer)) {
     const { ledger, violation } = await release(life)

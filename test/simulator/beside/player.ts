@@ -1,4 +1,7 @@
-/** The process of an `OtherBuild`: answers each life with its outcome, until its parent disconnects. */
+/**
+ * The child process of an `OtherBuild`. It runs each scenario that it receives and replies with the outcome, until the
+ * parent process disconnects.
+ */
 import { on } from "node:events"
 import { play } from "../play.ts"
 import { withStorages } from "../world/storages.ts"

@@ -1,9 +1,12 @@
-/** Sources with a fault, to show that a judge can fail. */
+/** Creates deliberately broken copies of the library, to prove that the simulator's checks can fail. */
 import { cpSync, renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "./OtherBuild.ts"
 
-/** Writes a library in which the exports of `code` replace those of `sluice/durable`. The code has the originals as `Durable`. */
+/**
+ * Writes a copy of the library in which the exports of `code` override the exports of `sluice/durable`. `code` can
+ * reach the originals as `Durable`.
+ */
 export const replacing =
   (code: string) =>
   (folder: string): void => {

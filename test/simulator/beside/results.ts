@@ -1,4 +1,7 @@
-/** Keeps the results of a commit on disk, for as long as the simulator, Node and the packages stay the same. */
+/**
+ * Caches a commit's scenario results on disk. The cache is invalidated when the simulator, the Node version or
+ * package.json changes.
+ */
 import { hash } from "node:crypto"
 import { existsSync, globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -8,7 +11,7 @@ import { cache, type OtherBuild, root } from "./OtherBuild.ts"
 
 const sources = ["test/simulator/**/!(*.test).ts", "test/laws/Simulation.ts", "test/support/streams.ts", "package.json"]
 
-export const keepingResults = (commit: string, build: OtherBuild): Player => {
+export const withResultCache = (commit: string, build: OtherBuild): Player => {
   const texts = globSync(sources, { cwd: root })
     .sort()
     .map((file) => readFileSync(join(root, file), "utf8"))

@@ -1,6 +1,9 @@
-/** Seeded choices of features. */
+/** A seeded random generator that picks the features of a scenario. */
 
-/** For each property, its chance and its values. Without values, it is `true`. */
+/**
+ * For each property, the probability that it is set, followed by its possible values. If no values are listed, it is
+ * set to `true`.
+ */
 type Chances<A> = { readonly [K in keyof A]?: readonly [chance: number, ...values: ReadonlyArray<NonNullable<A[K]>>] }
 
 export class Dice {
@@ -12,7 +15,7 @@ export class Dice {
     this.allowed = new Map(without.map((name) => [name, false]))
   }
 
-  /** Returns a number from 0 to below 1: a counter, mixed by the finalizer of MurmurHash3. */
+  /** Returns a number in [0, 1), by mixing a counter with the MurmurHash3 finalizer. */
   next(): number {
     this.state = (this.state + 0x7f4a7c15) | 0
     const first = Math.imul(this.state ^ (this.state >>> 16), 0x85ebca6b)
@@ -24,11 +27,14 @@ export class Dice {
     return all[Math.floor(this.next() * all.length)]!
   }
 
-  some<A>(least: number, most: number, make: (index: number) => A): ReadonlyArray<A> {
-    return Array.from({ length: least + Math.floor(this.next() * (most - least + 1)) }, (_, index) => make(index))
+  some<A>(min: number, max: number, make: (index: number) => A): ReadonlyArray<A> {
+    return Array.from({ length: min + Math.floor(this.next() * (max - min + 1)) }, (_, index) => make(index))
   }
 
-  /** Each life lacks a third of the features altogether, so that a frequent fault does not hide a rare one. */
+  /**
+   * Returns `true` with the given probability. Each scenario disables about a third of the features entirely, so that a
+   * common bug cannot mask a rare one.
+   */
   has(name: string, chance: number): boolean {
     if (!this.allowed.has(name)) this.allowed.set(name, this.next() < 0.67)
     return this.next() < chance && this.allows(name)

@@ -1,57 +1,70 @@
-/** A life is a program, its data, and what happens to it, as plain JSON. An absent property is the plain case, so shrinking only deletes. */
+/**
+ * A `Life` is one simulated scenario: a generated order workflow, its data, and the failures and operator actions that
+ * happen to it, all as plain JSON. A missing property always means the simplest case, so a failing scenario can be
+ * shrunk just by deleting properties.
+ */
 
-/** `short` waits in the process. `long` parks a durable run. */
+/**
+ * With `short`, the run waits for its retry in memory. With `long`, the delay is long enough for a durable run to be
+ * parked.
+ */
 export type Retry = "short" | "long"
 
-/** One state of a workflow. It pays once for each of its parts. */
+/**
+ * One state of a generated workflow. It makes one payment, or one for each branch or item. Each of these is called a
+ * "part".
+ */
 export interface Step {
-  /** Unique in the life. The steps of a workflow are in the order of their ids. */
+  /** Unique within the scenario. A workflow's steps are sorted by id. */
   readonly id: string
-  /** Default: a task, or a call if the step has a `child`. */
+  /** Defaults to a task, or to a child workflow call if the step has a `child`. */
   readonly kind?: "split" | "forEach" | "wait" | "poll" | "once"
-  /** Workflow that the step calls, or each of its branches. */
+  /** The child workflow that the step calls. In a split or forEach, every branch calls it. */
   readonly child?: Child
-  /** Step to which this one goes back, once. */
+  /** The id of a step that this step loops back to, once. */
   readonly back?: string
-  /** Case in which the run passes over the next step. */
+  /** The outcome of this step after which the run skips the next step. */
   readonly skip?: "paid" | "caught"
   readonly final?: true
-  /** Whether the transition to this step takes effect at a date. */
+  /** Whether the transition into this step is delayed until a fixed date. */
   readonly date?: true
-  /** Whether the functions are async, and whether they obey `abortSignal`. */
+  /** Whether the step's handlers are async functions. With `aborts`, they also honour `abortSignal`. */
   readonly async?: true | "aborts"
 
   readonly undo?: true
   readonly unfinished?: true
-  /** Whether the compensation is `.undo`. The bank then cannot recall a request, so a charge can land after an interruption. */
+  /**
+   * Whether the compensation is declared with `.undo`. Bank requests then cannot be aborted, so a charge can take
+   * effect after its step was interrupted.
+   */
   readonly byKey?: true
   readonly undoRetry?: Retry
-  /** Whether `.compensate` comes before the timeout and the retry. */
+  /** Whether `.compensate` is applied before the timeout and retry policies, rather than after them. */
   readonly undoFirst?: true
-  /** Whether the compensation of a `once` uses `once`, too. */
+  /** Whether the compensation of a `Durable.once` step also uses `Durable.once`. */
   readonly undoOnce?: true
 
   readonly retry?: Retry
   readonly timeout?: "attempt" | "all"
   readonly guard?: "delay" | "hedge" | "again"
-  /** Whether the task, or each branch, waits for its turn at `Guard.sharedRate`. */
+  /** Whether the task, or each branch, is rate-limited by `Guard.sharedRate`. */
   readonly sharedRate?: true
   readonly catch?: "next" | "refuse"
-  /** Whether the catch sends a voucher. */
+  /** Whether the catch handler makes an extra payment, called a voucher. */
   readonly voucher?: true
-  /** Whether a timer handler sends a reminder. */
+  /** Whether the state has a timer whose handler makes an extra payment, called a reminder. */
   readonly remind?: true
 
-  /** Whether the step puts its receipt into the payload, and is undone by that. */
+  /** Whether the step puts the bank's receipt into its payload, and its compensation refunds by that receipt. */
   readonly receipt?: true
-  /** Whether the schema refuses the result, until the world is mended. */
+  /** Whether the step returns a result that fails schema validation, until `World.isMended` is set. */
   readonly refused?: true
-  /** Whether the functions change the objects that they receive. */
+  /** Whether the step's handlers mutate the objects that they receive. */
   readonly mutates?: true
 
   /** Whether a wait has a deadline. */
   readonly deadline?: true
-  /** Whether the signal of a wait has a reply. */
+  /** If set, the wait's signal has a reply, and this value is the signal's `early` option. */
   readonly request?: "keep" | "drop"
 
   /** Default: `Join.all`. */
@@ -59,26 +72,32 @@ export interface Step {
   readonly joinPays?: true
   readonly journal?: true
   readonly concurrency?: number
-  /** Retry of each branch. */
+  /** The retry policy of each branch. */
   readonly each?: Retry
-  /** Whether each branch that pays has a catch. */
+  /** Whether each branch that makes a payment has its own catch handler. */
   readonly fallback?: true
-  /** Whether a split has a further branch that waits for a signal. */
+  /** Whether a split has an extra branch that waits for an approval signal. */
   readonly approval?: true
-  /** Origin of the items. Default: the input of the run. `loaded` is a payload that the step before has read. */
+  /**
+   * Where a forEach gets its items. Defaults to the run's input. With `loaded`, the previous step reads them into the
+   * payload.
+   */
   readonly source?: "loaded" | "table" | "stream"
-  /** Change of the table between two reads. */
+  /** How the table of items changes from one read to the next. */
   readonly list?: "shuffled" | "unpaid" | "grows"
   readonly name?: true
 
-  /** Only deploys set these: the end of the name of the state, and whether branches and items are in reverse order. */
+  /**
+   * Set only by deploys: `renamed` is a suffix for the state's name, and `reversed` reverses the order of branches and
+   * items.
+   */
   readonly renamed?: string
   readonly reversed?: true
-  /** Whether a deploy has changed the limit of the reminder, added a second timer, or removed the reminder. */
+  /** Set only by deploys, which can delay the reminder timer, add a second timer, or remove the reminder timer. */
   readonly laterTimer?: true
   readonly moreTimers?: true
   readonly fewerTimers?: true
-  /** Whether a deploy has added a branch to a split, or removed one. */
+  /** Set only by deploys, which can add a branch to a split or remove one. */
   readonly moreBranches?: true
   readonly fewerBranches?: true
 }
@@ -87,18 +106,21 @@ export interface Child {
   readonly steps: ReadonlyArray<Step>
   readonly inMemory?: true
   readonly finalExit?: true
-  /** Whether the child's definition has a timeout of a minute under `Workflow.durable`. */
+  /** Whether the child's definition has a one-minute timeout. Only applies with `Workflow.durable`. */
   readonly expires?: true
 }
 
-/** Requests for one part of a step that the bank fails. */
+/** Makes the simulated bank fail the requests of one step, or of one of its branches or items. */
 export interface Fault {
   readonly step: string
   readonly part?: number
-  /** Function whose requests fail, in place of those for a part. The step of a tip is `tip`. */
+  /** Fails the requests of this handler instead of the step's own payment. For `tip`, set `step` to `tip` too. */
   readonly by?: "reminder" | "tip" | "join" | "voucher"
   readonly refund?: true
-  /** Default: it fails before its effect. `after` loses the answer, `slow` answers after 12 s, and `late` has its effect only then. */
+  /**
+   * By default the request fails without effect. With `after` it takes effect but the response is lost, with `slow` the
+   * response takes 12 seconds, and with `late` the request only takes effect after 12 seconds.
+   */
   readonly how?: "after" | "slow" | "late"
   readonly times?: number
 }
@@ -120,40 +142,48 @@ export type Change =
   | "reversed"
   | "final"
 
-/** Changes of timers and branches. Some are unsafe, so only a life that checks its deploys has them. */
+/**
+ * Deploys that change timers or branches. Some are unsafe, so they only occur in scenarios that run the deploy check.
+ */
 export type HandlerChange =
   | ("remind" | "laterTimer" | "moreTimers" | "fewerTimers")
   | ("moreBranches" | "fewerBranches" | "otherBranch")
 
-/** Something that an operator, a customer or a machine does. */
+/** An outside action: an operator's command, a customer's signal, or an infrastructure failure. */
 export interface Act {
   readonly act:
     | ("kill" | "stop" | "deploy" | "cutOff" | "outage")
     | ("suspend" | "skipSignal" | "retryChild" | "undoChild" | "resolveChild")
     | ("start" | "tip" | "move" | "halt")
     | ("cancel" | "cancelChild" | "pause" | "retry" | "retryFrom" | "retryVisit" | "fork" | "undoAgain" | "resolve")
-  /** Number of the order, from 0. */
+  /** The zero-based index of the order to act on. */
   readonly order?: number
-  /** Whether the call is made in a worker, and not in a client. */
+  /** Whether the API is called from a worker rather than from a client. */
   readonly local?: true
-  /** End of the program's transaction that the call is part of. */
+  /** If set, the API is called inside an application transaction, which ends in this way. */
   readonly transaction?: "commit" | "rollback"
-  /** Time after which a signal is sent again with its id, in milliseconds. */
+  /** If set, the signal is resent with the same id after this many milliseconds. */
   readonly again?: number
-  /** Time for which a process or the journal is away, or from the retry of a child to that of its parent, in milliseconds. */
+  /**
+   * How long a process or the journal stays down, in milliseconds. For `retryChild`, the delay between retrying the
+   * child and retrying its parent.
+   */
   readonly down?: number
   readonly change?: Change | HandlerChange | "switch"
-  /** Step that a deploy changes. */
+  /** The id of the step that a deploy changes. */
   readonly of?: string
-  /** Whether a deploy kills the old processes. */
+  /** Whether a deploy kills the old processes instead of shutting them down gracefully. */
   readonly hard?: true
-  /** Whether the faults of the bank last beyond this act. */
+  /** Whether the bank keeps failing after this action. By default, it recovers just before the action. */
   readonly stillDown?: true
 }
 
 export type Moment = "begin" | "pay" | "answer" | "refund" | "write" | "written"
 
-/** An act at the `nth` moment of a kind in a step, or some milliseconds `after` it. It keeps its meaning when other things are deleted. */
+/**
+ * An action that is triggered the `nth` time a step reaches the point `on`, optionally `after` some milliseconds.
+ * Triggers are not absolute times, so they stay meaningful when shrinking deletes other parts of the scenario.
+ */
 export interface Event extends Act {
   readonly step: string
   /** Default: `begin`. */
@@ -162,11 +192,11 @@ export interface Event extends Act {
   readonly after?: number
 }
 
-/** Job of a scheduler that sends a bill for each tick. */
+/** A scheduled job that sends a bill on each tick. */
 export interface Job {
   readonly missed?: "all" | "none"
   readonly overlap?: "queue" | "cancel"
-  /** Whether a bill takes longer than the time between two ticks. */
+  /** Whether sending a bill takes longer than the interval between ticks. */
   readonly slow?: true
 }
 
@@ -174,70 +204,82 @@ export interface Life {
   readonly steps: ReadonlyArray<Step>
   readonly faults?: ReadonlyArray<Fault>
   readonly events?: ReadonlyArray<Event>
-  /** Acts of an operator, each when all runs have come to rest. */
+  /** Operator actions, performed in order. Each waits until all runs are idle. */
   readonly acts?: ReadonlyArray<Act>
 
-  /** Present if all workflows have `onFailure: "block"`, and deploys are checked: the act that ends the runs which are open after `acts`. */
+  /**
+   * If set, all workflows use `onFailure: "block"` and deploys are checked. The value is the action that ends any runs
+   * still open after `acts`.
+   */
   readonly forward?: "retry" | "cancel"
   /**
-   * Whether the workflows of a forward life come from `Workflow.durable`. With `later`, they use `define` and a hand-built refund key until
-   * a deploy with the change `switch`.
+   * Whether the workflows are created by `Workflow.durable`. Requires `forward`. With `later`, they use
+   * `Workflow.define` and a hand-built refund key until a deploy with the change `switch`.
    */
   readonly durable?: true | "later"
-  /** Whether the runs have no journal. Such a life has only what these runs can do: see `withoutJournal` in generate.ts. */
+  /**
+   * Whether the runs execute in memory, without a journal. `withoutJournal` in generate.ts removes the features that
+   * need one.
+   */
   readonly noJournal?: true
-  /** Default: the journal in memory. */
+  /** Defaults to the in-memory journal. */
   readonly database?: "SQLite" | "PostgreSQL"
-  /** Time that a write takes each way, in milliseconds. The answer to a read takes a fifth of it. */
+  /** The one-way network latency of a journal write, in milliseconds. A read takes a fifth of this. */
   readonly lag?: number
-  /** Number of reads of workers among which one gets its answer so late that a run can park and wake meanwhile. */
+  /**
+   * If set to n, every nth journal read by a worker is so slow that a run can be parked and woken before the response
+   * arrives.
+   */
   readonly slowReads?: number
   readonly twoWorkers?: true
-  /** `timeout` of the calls of `Durable.work` that execute the runs, in milliseconds. */
+  /** If set, runs are executed by repeated calls to `Durable.work` with this `timeout`, in milliseconds. */
   readonly work?: number
   /** `shutdownTimeout`, in milliseconds. */
   readonly grace?: number
   readonly keepVisits?: true
-  /** Whether the functions of the order add lines to a long list in its store, and by which operation. */
+  /** If set, the order's handlers add lines to a long list in the store, using this store operation. */
   readonly appends?: "append" | "update"
-  /** Option `rollback` of the root workflow: nothing is rolled back, or only defects and interruptions are. */
+  /** The root workflow's `rollback` option: never roll back, or roll back only after defects and interruptions. */
   readonly rollback?: "never" | "unlessTyped"
   readonly job?: Job
-  /** How signals with a `start` are sent to a workflow beside the orders: at the beginning, and with each event. */
+  /**
+   * If set, a separate workflow receives signals with a `start` option, at the beginning and on every event. With
+   * `inTransactions`, some are sent inside a transaction.
+   */
   readonly letters?: "alone" | "inTransactions"
 
-  /** Number of orders, all of one customer. Default: 1. */
+  /** The number of orders, which all belong to one customer. Defaults to 1. */
   readonly orders?: number
-  /** Limit of the tag of the customer: a `concurrency`, or one run a minute. */
+  /** The limit on the `customer` tag: a `concurrency`, or a rate of one run per minute. */
   readonly limit?: 1 | 2 | "rate"
-  /** `concurrency` of each worker of orders. */
+  /** The `concurrency` of each worker that executes orders. */
   readonly slots?: 1 | 2
-  /** Whether every failure behind the shared rate closes it for a while, through `retryAfter`. */
+  /** Whether each failure of a rate-limited call pauses the shared rate for a while, through `retryAfter`. */
   readonly backsOff?: true
   readonly localStart?: true
   readonly startInTransaction?: true
   readonly startAt?: true
   readonly runTimeout?: number
   readonly undoTimeout?: true
-  /** The definitions declare `Schema.Unknown`, in place of `CompensationFailed`. */
+  /** Whether the definitions declare `Schema.Unknown` as a failure instead of `CompensationFailed`. */
   readonly anyFailure?: true
-  /** When approvals are sent. Default: once, in time. */
+  /** When approval signals are sent. By default, each is sent once and on time. */
   readonly approve?: "early" | "twice" | "late"
   readonly tipReply?: true
-  /** Whether the functions of the order emit events to its stream. */
+  /** Whether the order's handlers emit events to the run's stream. */
   readonly stream?: true
 
   readonly zod?: true
-  /** A column that rows have, and their schema has not. */
+  /** If set, table rows have an extra column that their schema does not declare. */
   readonly extra?: "constant" | "changing"
-  /** Whether each second read of rows has their keys in another order. */
+  /** Whether every second read of the table returns rows with their properties in reverse order. */
   readonly keyOrder?: true
   readonly undefined?: true
-  /** Whether the caller changes its input after the start. */
+  /** Whether the application mutates the input object after starting the run. */
   readonly callerMutates?: true
 }
 
-/** Returns these steps, and those of their children. */
+/** Returns the given steps and, recursively, the steps of their child workflows. */
 export const allSteps = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> =>
   steps.flatMap((step) => [step, ...allSteps(step.child?.steps ?? [])])
 

@@ -1,9 +1,15 @@
-/** Gives a life shared rates, and an operator who skips signals. These have their own dice, so the rest of a seed's life stays the same. */
+/**
+ * Adds shared rate limits and skipped signals to a scenario. These use a separate random generator, so the rest of each
+ * seed's scenario stays the same.
+ */
 import type { Dice } from "./Dice.ts"
 import { mapSteps } from "./durable.ts"
 import { type Act, allSteps, type Event, hasBranches, type Life, type Step } from "./Life.ts"
 
-/** In these steps, each function that begins has taken exactly one turn, which lets the oracle count them. */
+/**
+ * In these steps, each handler call passes the rate limit exactly once, so the checks can count calls to verify the
+ * rate.
+ */
 const canBeLimited = (step: Step): boolean => !step.child && (step.kind === undefined || hasBranches(step))
 
 export const withSharedRates = (life: Life, dice: Dice): Life => {
@@ -13,7 +19,7 @@ export const withSharedRates = (life: Life, dice: Dice): Life => {
   )
   const step = dice.pick(allSteps(steps).filter(({ sharedRate }) => sharedRate))
   if (step === undefined) return life
-  // A pause or a shutdown parks a run only while it waits for its turn, so these aim at that time.
+  // A pause or shutdown only parks the run while it is waiting for the rate limit, so time the event to hit that wait.
   const act = dice.pick((["pause", "pause", "stop", "kill"] as const).filter((act) => dice.allows(`act=${act}`)))
   const events: ReadonlyArray<Event> =
     act === undefined || life.noJournal ? [] : [{ act, step: step.id, after: dice.pick([50, 500, 3000]) }]
@@ -21,7 +27,10 @@ export const withSharedRates = (life: Life, dice: Dice): Life => {
   return { ...life, steps, events: all, ...dice.features<Life>({ backsOff: [0.6] }) }
 }
 
-/** Lets the handler of a tip block a forward life, and lets the operator skip that signal. */
+/**
+ * Makes the `Tip` signal handler fail and block the run, and makes the operator skip that signal. Only applies with
+ * `onFailure: "block"`.
+ */
 export const withSkippedSignals = (life: Life, dice: Dice): Life => {
   if (!life.forward || !dice.allows("act=tip") || !dice.has("act=skipSignal", 0.7)) return life
   const tip = (): Event => ({

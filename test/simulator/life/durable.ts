@@ -1,4 +1,7 @@
-/** Gives a life `.undo` and `Workflow.durable`. These have their own dice, so the rest of a seed's life stays the same. */
+/**
+ * Adds `.undo` and `Workflow.durable` to a scenario. These use a separate random generator, so the rest of each seed's
+ * scenario stays the same.
+ */
 import { Struct } from "effect"
 import type { Dice } from "./Dice.ts"
 import { type Act, allSteps, type Event, type Fault, hasBranches, type Life, type Step } from "./Life.ts"
@@ -8,8 +11,8 @@ export const mapSteps = (steps: ReadonlyArray<Step>, change: (step: Step) => Ste
     change(step.child ? { ...step, child: { ...step.child, steps: mapSteps(step.child.steps, change) } } : step)
   )
 
-/** A slow charge, and something that interrupts its step before the charge lands. */
-const lateCharge = (dice: Dice, life: Life): Life => {
+/** May add a slow charge, and an event that interrupts its step before the charge takes effect. */
+const withLateCharge = (dice: Dice, life: Life): Life => {
   const step = dice.pick(allSteps(life.steps).filter(({ byKey, undo }) => byKey && undo))
   if (step === undefined || !dice.allows("how=late") || dice.next() < 0.4) return life
   const fault: Fault = { step: step.id, how: "late", ...dice.features<Fault>({ part: [0.5, 1, 2], times: [0.5, 2] }) }
@@ -21,24 +24,30 @@ const lateCharge = (dice: Dice, life: Life): Life => {
   return { ...life, faults: [fault, ...(life.faults ?? [])], events: [...(life.events ?? []), ...interruption] }
 }
 
-/** Lets steps use `.undo` instead of `.compensate`. A step without a compensation may get one from a deploy. */
+/**
+ * Makes some steps use `.undo` instead of `.compensate`. This includes steps without a compensation, because a deploy
+ * may add one later.
+ */
 export const withUndo = (life: Life, dice: Dice, chance: number): Life => {
   if (!dice.allows("byKey")) return life
   const steps = mapSteps(life.steps, (step) =>
     step.child || dice.next() >= chance ? step : { ...Struct.omit(step, ["receipt"]), byKey: true }
   )
-  return lateCharge(dice, { ...life, steps })
+  return withLateCharge(dice, { ...life, steps })
 }
 
-/** Removes what the compiler rejects under `Workflow.durable`, beyond what a forward life already lacks. */
-const accepted = (step: Step): Step => ({
+/**
+ * Removes the combinations that would not compile under `Workflow.durable`. `goingForward` has already removed the
+ * others.
+ */
+const adaptToDurable = (step: Step): Step => ({
   ...(hasBranches(step) && step.undo && !step.child ? Struct.omit(step, ["retry"]) : step),
   ...(step.undo && { unfinished: true })
 })
 
 /**
- * Whether a deploy meets an exception that the manual documents for every kind of definition: a child that is called again repeats a reminder
- * whose time has changed, and a compensation that is new to a branch needs an operator if the journal does not show that branch.
+ * Whether a deploy hits one of two documented limitations. A child that is called again repeats a timer whose delay has
+ * changed. A compensation newly added to a branch needs an operator if the journal has no record of that branch.
  */
 const isKnownException = ({ change, of }: Act, life: Life): boolean => {
   const step = allSteps(life.steps).find(({ id }) => id === of)
@@ -49,12 +58,16 @@ const isKnownException = ({ change, of }: Act, life: Life): boolean => {
   return change === "undo" && hasBranches(step) && !step.journal
 }
 
-/** Turns a forward life into one with `Workflow.durable`, either from the start or after a deploy. */
-export const withDurable = (given: Life, dice: Dice): Life => {
-  const isPlayed = (act: Act) => !isKnownException(act, given)
-  const life = { ...given, events: (given.events ?? []).filter(isPlayed), acts: (given.acts ?? []).filter(isPlayed) }
+/** Converts a scenario with `onFailure: "block"` to `Workflow.durable`, either from the start or through a deploy. */
+export const withDurable = (original: Life, dice: Dice): Life => {
+  const isPlayed = (act: Act) => !isKnownException(act, original)
+  const life = {
+    ...original,
+    events: (original.events ?? []).filter(isPlayed),
+    acts: (original.acts ?? []).filter(isPlayed)
+  }
   const steps = mapSteps(life.steps, (step) => ({
-    ...accepted(step),
+    ...adaptToDurable(step),
     ...(step.child && dice.next() < 0.3 && dice.allows("expires") && { child: { ...step.child, expires: true } })
   }))
   if (dice.next() < 0.7 || !dice.allows("durable=later")) return { ...life, steps, durable: true }

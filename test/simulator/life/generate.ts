@@ -1,4 +1,4 @@
-/** Makes a life from a seed. */
+/** Generates a random scenario from a seed. */
 import { Struct } from "effect"
 import { withSharedRates, withSkippedSignals } from "./backlog.ts"
 import { Dice } from "./Dice.ts"
@@ -11,11 +11,14 @@ import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
 export const journals = ["none", "memory", "SQLite", "PostgreSQL"] as const
 type Journal = (typeof journals)[number]
 
-/** Most lives have the journal in memory, which is many times as fast. */
+/** Most scenarios use the in-memory journal, because it is many times faster than a database. */
 const journalOf = (seed: number): Journal =>
   seed % 50 === 0 ? "PostgreSQL" : seed % 20 === 5 ? "SQLite" : seed % 10 === 3 ? "none" : "memory"
 
-/** Keeps what runs without a journal can do. Their refunds do not fail, because they have no `toUndo` that could name them. */
+/**
+ * Removes the features that need a journal. Refunds never fail here, because an in-memory run has no `toUndo` to report
+ * them in.
+ */
 const withoutJournal = ({ events = [], faults = [], ...life }: Life): Life => ({
   ...Struct.pick(life, ["steps", "runTimeout", "tipReply", "zod", "extra", "keyOrder", "undefined"]),
   ...(life.approve !== "twice" && Struct.pick(life, ["approve"])),
@@ -33,20 +36,27 @@ const withSlots = ({ orders }: Life, dice: Dice): Partial<Life> => {
 }
 
 export interface Choices {
-  /** Features that no life has: names of properties, or `name=value`. `unnamed` gives all items a name. */
+  /**
+   * Features to leave out, as property names or `name=value`. Leaving out `unnamed` gives every forEach item a name.
+   */
   readonly without?: ReadonlyArray<string>
-  /** Journal of all lives. Default: it depends on the seed. */
+  /** The journal for all scenarios. By default it depends on the seed. */
   readonly journal?: Journal | undefined
-  /** Whether all programs have `onFailure: "block"`, and keep the duties. */
+  /** Whether all workflows use `onFailure: "block"` and follow the rules in docs/reference/guarantees.md. */
   readonly forward?: boolean | undefined
-  /** Whether all programs go forward with `Workflow.durable`, and most of their compensations are `.undo`. */
+  /** Like `forward`, but the workflows use `Workflow.durable`, and most compensations use `.undo`. */
   readonly durable?: boolean | undefined
 }
 
-/** Tests and reports name lives by small seeds, so only larger ones get `.undo` without being asked. */
+/**
+ * Tests and bug reports refer to small seeds, whose scenarios must not change. So only seeds from here on use `.undo`
+ * by default.
+ */
 const firstSeedWithUndo = 1_000_000
 
-/** The same holds for shared rates and skipped signals. */
+/**
+ * Only seeds from here on use shared rates and skipped signals, so that the scenarios of smaller seeds do not change.
+ */
 export const firstSeedWithBacklog = 2_000_000
 
 export const generate = (seed: number, choices: Choices = {}): Life => {
@@ -106,7 +116,7 @@ const generateBase = (seed: number, { forward, journal = journalOf(seed), withou
   const whole: Life = {
     ...life,
     ...(life.orders && dice.allows("limit") && { limit: dice.pick([1, 1, 2, "rate"]) }),
-    // These dice are separate, so that the feature does not change the rest of any seed's life.
+    // A separate random generator keeps this feature from changing the rest of any seed's scenario.
     ...withSlots(life, new Dice(seed + 0.5e9, without)),
     ...randomTroubles(dice, life),
     ...dice.features<Life>({ appends: [0.4, "append", "append", "update"] }),

@@ -1,13 +1,13 @@
-/** Makes the program of a life. */
+/** Generates the random workflow of a scenario. */
 import type { Dice } from "./Dice.ts"
 import type { Child, Step } from "./Life.ts"
 
-/** Number of workflows that call each other, at most. */
-const deepest = 3
+/** The maximum nesting depth of workflows, counting the root. */
+const maxDepth = 3
 
 const kinds: ReadonlyArray<Step["kind"]> = [undefined, undefined, undefined, "split", "forEach", "once", "poll"]
 
-/** Only the order gets signals. */
+/** Only the root workflow receives signals, so only it can have waits. */
 const rootKinds: ReadonlyArray<Step["kind"]> = [...kinds, "forEach", "wait"]
 
 const child = (dice: Dice, id: string, depth: number): Child => ({
@@ -25,7 +25,7 @@ const undoing = (dice: Dice, kind: Step["kind"]): Partial<Step> => ({
   ...dice.features<Step>({ undoRetry: [0.5, "short", "long"], undoFirst: [0.3], undoOnce: [kind === "once" ? 0.5 : 0] })
 })
 
-const ofKind = (dice: Dice, kind: Step["kind"], isRoot: boolean): Partial<Step> => {
+const featuresForKind = (dice: Dice, kind: Step["kind"], isRoot: boolean): Partial<Step> => {
   if (kind === undefined) return dice.features<Step>({ receipt: [0.4] })
   if (kind === "wait") return dice.features<Step>({ deadline: [0.6], request: [0.4, "keep", "keep", "drop"] })
   if (kind === "once" || kind === "poll") return {}
@@ -49,7 +49,7 @@ const steps = (dice: Dice, ids: ReadonlyArray<string>, depth: number): ReadonlyA
     const isRoot = depth === 1
     const wanted = dice.pick(isRoot ? rootKinds : kinds)
     const kind = dice.allows(`kind=${wanted}`) ? wanted : undefined
-    const mayCall = depth < deepest && (kind === undefined || kind === "split" || kind === "forEach")
+    const mayCall = depth < maxDepth && (kind === undefined || kind === "split" || kind === "forEach")
     return {
       id,
       ...(kind && { kind }),
@@ -70,7 +70,7 @@ const steps = (dice: Dice, ids: ReadonlyArray<string>, depth: number): ReadonlyA
         refused: [0.05],
         mutates: [0.2]
       }),
-      ...ofKind(dice, kind, isRoot)
+      ...featuresForKind(dice, kind, isRoot)
     }
   })
 
@@ -81,7 +81,10 @@ export const randomSteps = (dice: Dice): ReadonlyArray<Step> =>
     1
   )
 
-/** Gives a catch to the branches of some steps. With dice of its own, a seed keeps the rest of its life. */
+/**
+ * Adds a catch handler to the branches of some steps. Pass a separate random generator, so that the rest of the seed's
+ * scenario stays the same.
+ */
 export const withFallbacks = (steps: ReadonlyArray<Step>, dice: Dice): ReadonlyArray<Step> =>
   steps.map((step) => {
     if (step.child) return { ...step, child: { ...step.child, steps: withFallbacks(step.child.steps, dice) } }

@@ -1,4 +1,7 @@
-/** Makes what happens to a program. Each trouble is aimed at a step where it can have an effect. */
+/**
+ * Generates a scenario's bank failures, crashes, deploys and operator actions. Each is aimed at a step where it can
+ * make a difference.
+ */
 import { Record } from "effect"
 import type { Dice } from "./Dice.ts"
 import {
@@ -14,7 +17,7 @@ import {
   type Step
 } from "./Life.ts"
 
-/** The steps that each change of a deploy applies to. */
+/** For each kind of deploy, whether it applies to a given step. */
 const changes: Record<Change, (step: Step, life: Life) => unknown> = {
   rename: (step, { steps }) => steps.includes(step),
   remove: (step, { steps }) => steps.includes(step) && !step.back && !step.skip,
@@ -55,11 +58,11 @@ const laterActs: ReadonlyArray<Act["act"]> = [
   ...(["cancel", "deploy", "deploy", "tip"] as const)
 ]
 
-/** The steps of the order count twice. */
+/** Lists the root workflow's steps twice, so that they are picked more often than the steps of children. */
 const stepsOf = ({ steps }: Life): ReadonlyArray<Step> => [...steps, ...allSteps(steps)]
 
 const deploy = (dice: Dice, life: Life): Partial<Act> => {
-  // The keys of this record are the changes.
+  // `Object.keys` returns plain strings, but every key of `changes` is a `Change`.
   const all = (Object.keys(changes) as ReadonlyArray<Change>).filter((change) => dice.allows(`change=${change}`))
   const fitting = (change: Change) => stepsOf(life).filter((step) => changes[change](step, life))
   const change = dice.pick(all.filter((change) => fitting(change).length > 0))
@@ -108,7 +111,7 @@ const fault = (dice: Dice, life: Life): Fault => {
   }
 }
 
-/** A new schema shows only if signals come around its deploy. */
+/** Adds signals during and after a deploy that changes a schema, because only signals exercise that schema. */
 const withSignals = (dice: Dice, deploy: Event): ReadonlyArray<Event> => {
   const { after = 0, change, down = 1000, hard: _, of: __, ...moment } = deploy
   const act = change === "iban" ? "move" : change === "unit" || change === "stamp" ? "tip" : undefined
@@ -116,7 +119,10 @@ const withSignals = (dice: Dice, deploy: Event): ReadonlyArray<Event> => {
   return [deploy, ...[300, down + 2000].map((later): Event => ({ ...moment, act, after: after + later }))]
 }
 
-/** An operator may turn to a failed child first. The limit of an order does not hold for a child that continues alone. */
+/**
+ * May generate operator actions on a failed child. Scenarios with a tag limit get none, because the limit does not
+ * apply to a child that is retried on its own.
+ */
 export const actsOnChildren = (dice: Dice, life: Life): ReadonlyArray<Act> =>
   !life.limit && allSteps(life.steps).some(({ child }) => child && !child.inMemory) && dice.has("childActs", 0.8)
     ? dice.some(1, 2, () => ({
@@ -125,25 +131,28 @@ export const actsOnChildren = (dice: Dice, life: Life): ReadonlyArray<Act> =>
       }))
     : []
 
-/** Makes the handlers of signals and timers fail, and joins and catches. */
-export const faultsBesideWork = (dice: Dice, { steps }: Life): ReadonlyArray<Fault> => {
-  const ofSteps = allSteps(steps).flatMap(({ id }) =>
+/** Generates bank failures for signal handlers, timer handlers, joins and catch handlers. */
+export const faultsInOtherHandlers = (dice: Dice, { steps }: Life): ReadonlyArray<Fault> => {
+  const stepFaults = allSteps(steps).flatMap(({ id }) =>
     (["reminder", "join", "voucher"] as const).map((by) => ({ step: id, by }))
   )
-  return [{ step: "tip", by: "tip" } as const, ...ofSteps]
+  return [{ step: "tip", by: "tip" } as const, ...stepFaults]
     .filter(({ by }) => dice.has(`by=${by}`, 0.6))
     .map((fault) => ({ ...fault, ...dice.features<Fault>({ how: [0.7, "after"], times: [0.8, 2, 99] }) }))
 }
 
-/** Makes a step fail through several retries. Deploys change its timers and branches while it works, and while it is blocked. */
+/**
+ * Makes a step keep failing through several retries, while deploys change its timers and branches, both when it is
+ * running and when it is blocked.
+ */
 export const troublesOfBlocks = (dice: Dice, life: Life): Required<Pick<Life, "faults" | "events" | "acts">> => {
   const changeable = allSteps(life.steps).filter((step) => step.remind || isSplit(step))
   const step = dice.pick(changeable.length > 0 && dice.next() < 0.7 ? changeable : stepsOf(life))
   const fitting = Record.keys(handlerChanges).filter(
     (change) => dice.allows(`change=${change}`) && handlerChanges[change](step)
   )
-  const changing = (one: Act): Act =>
-    one.act === "deploy" && fitting.length > 0 ? { ...one, change: dice.pick(fitting), of: step.id } : one
+  const changing = (action: Act): Act =>
+    action.act === "deploy" && fitting.length > 0 ? { ...action, change: dice.pick(fitting), of: step.id } : action
   const among: ReadonlyArray<Act["act"]> = ["retry", "retry", "retry", "deploy", "deploy", "tip", "kill"]
   return {
     faults: [step, dice.pick(stepsOf(life))].map(({ id }) => ({
@@ -157,7 +166,7 @@ export const troublesOfBlocks = (dice: Dice, life: Life): Required<Pick<Life, "f
 }
 
 export const randomTroubles = (dice: Dice, life: Life): Required<Pick<Life, "faults" | "events" | "acts">> => {
-  // A last step that keeps failing lets all others be undone, and gives the operator something to retry.
+  // If the last step keeps failing, all earlier steps are rolled back, and the operator has something to retry.
   const last: ReadonlyArray<Fault> =
     dice.next() < 0.35
       ? [{ step: life.steps.at(-1)!.id, ...dice.features<Fault>({ how: [0.7, "after"] }), times: 99 }]
@@ -167,7 +176,7 @@ export const randomTroubles = (dice: Dice, life: Life): Required<Pick<Life, "fau
   const among = [...laterActs, ...(mayOwe ? (["undoAgain", "undoAgain", "undoAgain", "resolve"] as const) : [])]
   return {
     faults,
-    events: dice.some(1, 5, () => event(dice, life)).flatMap((one) => withSignals(dice, one)),
+    events: dice.some(1, 5, () => event(dice, life)).flatMap((action) => withSignals(dice, action)),
     acts: dice.some(last.length, 3, () => ({ ...act(dice, life, among), ...dice.features<Act>({ stillDown: [0.2] }) }))
   }
 }

@@ -1,11 +1,17 @@
-/** Makes a failing life as small as it can be. What remains is its signature. */
+/**
+ * Shrinks a failing scenario by deleting properties for as long as it still fails. The remaining features are used to
+ * group similar failures.
+ */
 import { allSteps, type Life } from "./Life.ts"
 
-/** Properties without which an object means nothing. */
+/** Properties that shrinking never deletes, because their object would be meaningless without them. */
 const required = new Set(["id", "steps", "act", "step", "of", "forward", "durable"])
 
-/** Properties that say where and when, and not what. */
-const places = new Set([...["id", "step", "of", "order", "part"], ...["on", "nth", "after", "times", "down"]])
+/** Properties that only say where or when something happens, and so do not count as features. */
+const positionProperties = new Set([
+  ...["id", "step", "of", "order", "part"],
+  ...["on", "nth", "after", "times", "down"]
+])
 
 type Cut = (value: object) => ReadonlyArray<object>
 
@@ -19,7 +25,7 @@ const optional = (value: object, areObjects: boolean): ReadonlyArray<string> =>
     !required.has(name) && (typeof inner === "object") === areObjects ? name : []
   )
 
-/** Ways to make one object or list smaller. The large cuts come first, because a small life is played faster. */
+/** Ways to shrink one object or array. The biggest cuts come first, because smaller scenarios run faster. */
 const cuts: ReadonlyArray<Cut> = [
   (value) => ("database" in value ? [without(value, ["database"])] : []),
   (value) => optional(value, true).map((name) => without(value, [name])),
@@ -27,7 +33,7 @@ const cuts: ReadonlyArray<Cut> = [
   (value) => optional(value, false).map((name) => without(value, [name]))
 ]
 
-/** Returns all results of a cut at any depth. */
+/** Returns every value that results from applying `cut` once, at any depth. */
 const smaller = (value: object, cut: Cut): ReadonlyArray<object> => [
   ...cut(value),
   ...Object.entries(value).flatMap(([name, inner]) =>
@@ -54,7 +60,7 @@ export const shrink = async (
   let life = failing
   for (const cut of cuts)
     for (let index = 0; index < smaller(life, cut).length; ) {
-      // Only optional properties and elements of lists are deleted.
+      // Cuts only delete optional properties and array elements, so the result is still a `Life`.
       const candidate = smaller(life, cut)[index] as Life
       if (isProgram(candidate, leftOut) && (await fails(candidate))) life = candidate
       else index++
@@ -62,10 +68,10 @@ export const shrink = async (
   return life === failing ? life : shrink(life, fails, leftOut)
 }
 
-/** Returns the features of a life, in the form that `--without` takes. */
+/** Returns a scenario's features, in the format that `--without` accepts. */
 export const featuresOf = (value: object): ReadonlyArray<string> => {
   const all = Object.entries(value).flatMap(([name, inner]): ReadonlyArray<string> => {
-    if (places.has(name)) return []
+    if (positionProperties.has(name)) return []
     if (Array.isArray(inner))
       return [...(name === "faults" && inner.length > 0 ? [name] : []), ...inner.flatMap(featuresOf)]
     if (typeof inner === "object") return [name, ...featuresOf(inner)]

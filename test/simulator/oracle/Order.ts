@@ -1,40 +1,49 @@
-/** What was asked of one order, and what the API has answered. */
+/** Records the requests made for one order, and the API's responses. */
 import type { Answer } from "../Cluster.ts"
 
 export interface Sent {
   readonly signal: string
-  /** Also the id of the signal. */
+  /** The payload also serves as the signal's id. */
   readonly payload: string
   readonly answer: Answer
-  /** Time of the answer. */
+  /** When the response arrived. */
   readonly at: number
   readonly attempt: Attempt
 }
 
-/** The life of a run from its start, or from a retry by an operator. */
+/** The period from a run's start, or from an operator's retry, until the next retry. */
 export interface Attempt {
   readonly since: number
-  /** Time at which a cancellation was confirmed. */
+  /** When the API confirmed a cancellation. */
   cancelledAt?: number
-  /** Whether a cancellation of the run or of a child was sent that may have arrived. */
+  /** Whether a request to cancel the run or one of its children may have taken effect. */
   mayBeCancelled?: true
 }
 
 export class Order {
   readonly id: string
-  /** A fork replaces the run of the order. */
+  /** The id of the order's current run. It changes when an operator forks the run. */
   runId: string
   readonly sent: Array<Sent> = []
   readonly attempts: Array<Attempt> = [{ since: 0 }]
-  /** Ids of the children that an operator has retried after the failure of the run. They answer for their own payments. */
+  /**
+   * The ids of children that an operator retried after the parent failed. These children are responsible for their own
+   * payments.
+   */
   readonly alone: Array<string> = []
-  /** Whether its first start has been answered. */
+  /** Whether the first `start` call has returned. */
   isStarted = false
-  /** Whether an operator has chosen the place of the run. The program's decisions are no path then. */
+  /**
+   * Whether an operator has chosen where the run continues. If so, the handlers' recorded transitions no longer form
+   * one path.
+   */
   isMoved = false
-  /** Whether an operator has retried a run with `onFailure: "block"`. That begins no attempt, as all promises to callers still hold. */
+  /**
+   * Whether an operator has retried a run with `onFailure: "block"`. This starts no new `Attempt`, because all earlier
+   * guarantees to callers still hold.
+   */
   isUnblocked = false
-  /** Whether an operator has cancelled such a run without compensation. */
+  /** Whether an operator has cancelled a run with `onFailure: "block"` without compensation. */
   isTerminated = false
 
   constructor(id: string) {

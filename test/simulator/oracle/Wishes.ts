@@ -1,4 +1,4 @@
-/** What the business wants to have paid, from the decisions of its program. */
+/** Works out which payments should exist, from the transitions that the workflow's handlers have chosen. */
 import { allSteps, type Step } from "../life/Life.ts"
 import { framesOf, orderOf, stepOf, visitOf } from "../program/businessIds.ts"
 import type { Decision } from "../program/Diary.ts"
@@ -9,18 +9,21 @@ import type { Payment } from "../world/Bank.ts"
 import type { Order } from "./Order.ts"
 
 export class Wishes {
-  /** Ids of payments that a final state or exit has made permanent. */
+  /** The ids of payments that must never be refunded, because their run has since entered a final state or exit. */
   readonly permanent = new Set<string>()
   private readonly business: Business
-  private readonly present: () => Release
+  private readonly currentRelease: () => Release
   private readonly first: ReadonlyMap<string, Step>
   private readonly latest = new Map<string, Decision>()
-  /** Visits that have worked while their state was final. A later deploy may remove it. */
+  /**
+   * Step executions that ran while their state was marked final. They are recorded because a later deploy may remove
+   * the state.
+   */
   private readonly finalVisits = new Set<string>()
 
-  constructor(business: Business, present: () => Release) {
+  constructor(business: Business, currentRelease: () => Release) {
     this.business = business
-    this.present = present
+    this.currentRelease = currentRelease
     this.first = new Map(allSteps(business.world.life.steps).map((step) => [step.id, step]))
     business.diary.onBegin = ({ path, visit }) => {
       if (this.step(stepOf(visit))?.final) this.finalVisits.add(visit)
@@ -33,17 +36,20 @@ export class Wishes {
     }
   }
 
-  /** Returns a step as the newest release has it; `undefined` if a deploy has removed it. */
+  /** Returns a step as defined in the newest release, or `undefined` if a deploy has removed it. */
   step(id: string): Step | undefined {
-    return allSteps(this.present().steps).find((step) => step.id === id)
+    return allSteps(this.currentRelease().steps).find((step) => step.id === id)
   }
 
-  /** Returns a step as the first release has it. */
+  /** Returns a step as defined in the first release. */
   original(id: string): Step | undefined {
     return this.first.get(id)
   }
 
-  /** Follows the decisions of a workflow up to a visit, or to its exit. `gap` is the first visit that has made none. */
+  /**
+   * Follows a workflow's recorded transitions up to the step execution `until`, or to the exit, and collects the
+   * expected payments. `gap` is the first step execution without a transition.
+   */
   along(path: string, until?: string): { readonly ids: ReadonlyArray<string>; readonly gap?: string } {
     const steps = this.stepsOf(path)
     const ids: Array<string> = []
@@ -61,14 +67,17 @@ export class Wishes {
     return { ids }
   }
 
-  /** Whether the last decision at each level of its id, from `level` on, has taken a payment for paid. */
+  /**
+   * Whether the latest transition at each nesting level of the payment's id, starting at `level`, counted the payment
+   * as made.
+   */
   isChosen({ id }: Payment, level = 0): boolean {
     return framesOf(id)
       .slice(level)
       .every(({ part, visit }) => this.latest.get(visit)?.paid.includes(part))
   }
 
-  /** Whether a run may have entered a final state or exit after it had completed a payment. */
+  /** Whether the run may have entered a final state or exit after completing the payment. */
   mayBeFinal(order: Order, { at, id }: Payment): boolean {
     const later = this.business.diary.decisions.filter((decision) => decision.at >= at)
     const frames = framesOf(id)
@@ -80,16 +89,18 @@ export class Wishes {
     })
   }
 
-  /** After an operator has chosen a place, the earlier decisions of a run say nothing more. */
+  /**
+   * Discards the run's earlier transitions, which no longer apply once an operator has chosen where the run continues.
+   */
   forget(order: Order, until: number): void {
     for (const id of this.permanent) if (orderOf(id) === order.id) this.permanent.delete(id)
     for (const [visit, { at }] of this.latest) if (orderOf(visit) === order.id && at <= until) this.latest.delete(visit)
   }
 
   private entersFinal(order: Order, { at, next, path }: Decision): boolean {
-    if (next === undefined) return this.callerOf(path)?.child?.finalExit === true
+    if (next === undefined) return this.parentStepOf(path)?.child?.finalExit === true
     const isRoot = path === order.id
-    const place = this.step(next.step.id) ?? stepFrom(this.present().steps, next.step.id)
+    const place = this.step(next.step.id) ?? stepFrom(this.currentRelease().steps, next.step.id)
     if (!next.step.final && !place?.final && !this.finalVisits.has(next.visit)) return false
     if (!isRoot || place?.id !== next.step.id) return true
     const attempt = order.attemptAt(at)
@@ -98,7 +109,7 @@ export class Wishes {
     )
     const stops = [attempt.cancelledAt, ...halts.map(({ payload }) => this.business.diary.heard.get(payload))]
     const entry = Math.max(at, next.step.date ? dateOf(next.step) : 0)
-    // A retry may continue the run where it has waited for the date.
+    // A retry may resume the run at the point where it was waiting for the date.
     return attempt !== order.attempt || stops.every((stop) => stop === undefined || stop >= entry)
   }
 
@@ -107,11 +118,11 @@ export class Wishes {
     return paid.flatMap((part) => (calls ? this.along(`${visit}/${part}`).ids : `${visit}/${part}`))
   }
 
-  private callerOf(path: string): Step | undefined {
+  private parentStepOf(path: string): Step | undefined {
     return this.first.get(framesOf(path).at(-1)?.step ?? "")
   }
 
   private stepsOf(path: string): ReadonlyArray<Step> {
-    return this.callerOf(path)?.child?.steps ?? this.business.world.life.steps
+    return this.parentStepOf(path)?.child?.steps ?? this.business.world.life.steps
   }
 }

@@ -1,4 +1,4 @@
-/** The law of migrations: each value is converted once, and keeps all its fields. */
+/** Checks that migrations convert each value exactly once, and lose none of its fields. */
 import type { Release } from "../program/releases.ts"
 import type { Context, Run } from "../program/untyped.ts"
 import type { World } from "../world/World.ts"
@@ -10,7 +10,7 @@ export const judgePrices = (world: World, { unit }: Release, { input, payload }:
 }
 
 export const judgeCoins = (world: World, release: Release, { state, store, version }: Run): void => {
-  // A client has no migrations.
+  // A client has no migrations, so it cannot read the store of a run from an older version.
   if (state === undefined || version !== release.version) return
   const [{ coins = [], tips = [] }, { unit = 1 }] = [store, release]
   if (String(coins.map(({ tip }) => tip)) !== String(tips)) world.violate("store has lost a value", String(tips))

@@ -1,7 +1,7 @@
-/** The law of signals with a `start`: exactly one run takes each accepted one, in the order of sending. */
+/** Checks signals sent with a `start` option: each accepted signal is handled by exactly one run, in the order sent. */
 import type { World } from "../world/World.ts"
 
-/** `filed` has the letters of all runs, the oldest run first. */
+/** `filed` lists the signals that the runs handled, oldest run first. */
 export const judgeLetters = (world: World, accepted: ReadonlyArray<number>, filed: ReadonlyArray<number>): void => {
   const detail = `${accepted} accepted, ${filed} taken`
   if (new Set(filed).size < filed.length) world.violate("starting signal taken twice", detail)

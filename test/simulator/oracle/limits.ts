@@ -1,11 +1,15 @@
-/** The laws of a tag with a limit: no more runs work at once, or begin in a minute, than it allows. They begin in their order. */
+/**
+ * Checks a tag's limits: no more runs execute concurrently, or start per minute, than the tag allows, and queued runs
+ * start in order.
+ */
 import { orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import type { Order } from "./Order.ts"
 
-/** Returns the time from the first to the last work of each attempt of an order. */
+/** Returns the period from the first to the last handler activity, for each attempt of an order. */
 const periodsOf = ({ diary, world }: Business, order: Order) => {
-  // The children of a run that is not rolled back, or not in time, continue after its end. The tag limits only that run.
+  // If a rollback is disabled or times out, children can outlive their parent. The tag limits only the parent, so
+  // ignore them.
   const isOwn = (path: string) => (world.life.rollback || world.life.undoTimeout ? path : orderOf(path)) === order.id
   const times = [...diary.beginnings, ...diary.decisions].flatMap(({ at, path }) => (isOwn(path) ? at : []))
   return order.attempts.flatMap((attempt) => {
@@ -21,16 +25,17 @@ export const judgeLimits = (business: Business, orders: ReadonlyArray<Order>): v
   const periods = orders.flatMap((order) => periodsOf(business, order))
   const firsts = periods.filter(({ attempt, order }) => attempt === order.attempts[0])
   if (limit === "rate") {
-    // A run counts when a process takes it, and its first function may begin much later.
+    // The rate counts a run when a process claims it, which may be long before its first handler starts. So check the
+    // total, not the gaps.
     for (const [before, { from, order }] of firsts.toSorted((one, other) => one.from - other.from).entries())
       if (from < before * 60_000) world.violate("more runs begin than the rate allows", order.id)
     return
   }
-  // Work that is cancelled in the moment of its start gives way to a run that begins in that moment, too.
+  // Ignore empty periods: a run that is cancelled just as it starts frees its slot for another run at the same instant.
   for (const { from, order } of periods.filter(({ from, to }) => from < to))
     if (periods.filter((other) => other.order !== order && other.from <= from && from < other.to).length >= limit)
       world.violate("more runs work than the limit allows", order.id)
-  // A paused run lets others pass.
+  // Other runs may overtake a paused run.
   if (limit > 1 || events.some(({ act }) => act === "pause")) return
   for (const [index, { from, order }] of firsts.entries())
     if (from < (firsts[index - 1]?.from ?? 0)) world.violate("a run overtakes another in its queue", order.id)

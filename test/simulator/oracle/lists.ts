@@ -1,4 +1,7 @@
-/** The laws of a list in the store: it has each line once, loses none of a completed visit, and stays what the functions have seen. */
+/**
+ * Checks a list that handlers append to in the store: no line is duplicated, no line of a completed step is lost, and
+ * the list matches what the handlers read.
+ */
 import { orderOf, stepOf } from "../program/businessIds.ts"
 import { firstLine } from "../program/definitions.ts"
 import type { Business } from "../program/Program.ts"
@@ -16,20 +19,20 @@ export const judgeList = ({ bank, books, diary, world }: Business, release: Rele
     if (!visit?.startsWith(`${order.id}/`)) world.violate("list has a foreign line", line)
     if (lines.indexOf(line) < index) world.violate("line appended twice", line)
     if (books.unbooked.has(line)) world.violate("line stays, and its SQL does not", line)
-    // A crash may drop the other lines of the same visit.
+    // A crash may drop other lines from the same step, so compare only the lines before the step's first one.
     const own = seen.findIndex((other) => visitOf(other) === visit)
     if (seen.some((other, at) => at < own && other !== lines[at]))
       world.violate("list differs from what was read", line)
   }
   if (run.status !== "done" || order.isMoved) return
-  // A restart forgets the changes of a failed branch that were not yet written.
+  // A restart loses a failed branch's unwritten store changes, so check them only if nothing restarted.
   if (!world.isDisturbed && !world.hasCallTimedOut && order.attempts.length === 1)
     for (const [id, own] of diary.ofBranches)
       if (orderOf(id) === order.id && bank.refused.has(id) && !own.some((line) => lines.includes(line)))
         world.violate("line of a failed branch lost", id)
   const appending = new Set([...diary.lines.values()].map(({ visit }) => visit))
   const last = new Map(diary.decisions.filter(({ path }) => path === order.id).map(({ paid, visit }) => [visit, paid]))
-  // A retry may take another way, and a deploy may remove a step before its decision is written.
+  // A retry may take a different path, and a deploy may remove a step before its transition is written.
   const counts = (visit: string) => order.attempts.length === 1 && release.steps.some(({ id }) => id === stepOf(visit))
   for (const [visit, paid] of last)
     if (paid.length > 0 && appending.has(visit) && counts(visit) && !lines.some((line) => visitOf(line) === visit))

@@ -1,4 +1,4 @@
-/** The laws of signals and cancellations: each is obeyed once, or refused, or shown as left over. */
+/** Checks that each signal and cancellation is handled exactly once, rejected, or reported as left over. */
 import { stepOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import type { Release } from "../program/releases.ts"
@@ -8,14 +8,16 @@ import { endedStatuses } from "../world/Network.ts"
 import { judgeCoins } from "./conversions.ts"
 import type { Order } from "./Order.ts"
 
-/** The payload of a signal is hidden if a deploy has removed its schema. */
+/**
+ * Whether the run reports the signal as unhandled. Its payload is redacted if a deploy has removed the signal's schema.
+ */
 const isShown = ({ leftOver = [], setAside = [] }: Run, signal: string, payload: string): boolean =>
   [...leftOver, ...setAside].some(
     (shown) => shown.signal === signal && [payload, "<redacted>"].includes(String(shown.payload))
   )
 
 const judgeTips = ({ diary, world }: Business, order: Order, run: Run): void => {
-  // An operator who goes back to a visit gets the store of that time.
+  // When an operator rewinds a run to an earlier step, the store is rewound too.
   if (run.state === undefined || order.isMoved) return
   const tips = order.sent.filter(({ signal }) => signal === "Tip")
   for (const { answer, payload } of tips) {
@@ -41,7 +43,7 @@ const judgeApprovals = ({ diary, world }: Business, release: Release, order: Ord
       (wait) => wait.path === order.id && stepOf(wait.visit) === step.id && order.attemptAt(wait.at) === attempt
     )
     if (hasExpired && at < deadlineOf(step)) world.violate("approved in time, and expired", payload)
-    // A branch may have taken an approval that no join has seen.
+    // In a split, a branch may have consumed an approval that never reached the join.
     if (step.kind !== "wait" || order.isMoved) continue
     if (run.status === "waiting" && run.waitsFor.includes(signal)) world.violate("approved, and still waiting", payload)
     const isDropped =

@@ -1,10 +1,13 @@
-/** The law of progress: at rest, a run has ended, or says what it waits for. */
+/**
+ * Checks that no run is silently stuck: once the system is idle, each run has either ended or reports what it is
+ * waiting for.
+ */
 import type { Report } from "../Auditor.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
 import type { Order } from "./Order.ts"
 
-/** Returns the reason for which the run of an order is blocked, or one of its children. */
+/** Returns why the order's run or one of its children is blocked, or `undefined` if none is. */
 export const whyBlocked = (report: Report): string | undefined => {
   const blocked = endedStatuses.has(report.run.status)
     ? undefined
@@ -12,7 +15,7 @@ export const whyBlocked = (report: Report): string | undefined => {
   return blocked && (blocked.run.reason ?? "")
 }
 
-/** Returns how often a warning has said that a step does not fit into a call of `work`. */
+/** Counts the warnings that a step did not finish within the timeout of `Durable.work`. */
 export const timesTooSlow = ({ warnings }: World): number =>
   warnings.filter((text) => text.includes("did not end within the `timeout` of `work`")).length
 
@@ -22,7 +25,8 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   const reason = whyBlocked(report)
   if (reason === "") world.violate("blocked without a reason", order.id)
   if (endedStatuses.has(status) || reason !== undefined) return
-  // A request of a slow bank fits into no call of `work`. The run has to end when the bank is mended.
+  // While the bank is slow, no `Durable.work` call is long enough for a request. The run only has to end once the bank
+  // has recovered.
   if (world.life.forward && !world.isMended && timesTooSlow(world) > 0) return
   const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
   const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit

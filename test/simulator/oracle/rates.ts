@@ -1,4 +1,7 @@
-/** The laws of a shared rate: calls keep their distance in all processes, and a process that was told to back off makes none. */
+/**
+ * Checks a shared rate limit: calls are spaced out across all processes, and a process makes no calls while it is
+ * backing off.
+ */
 import { Array } from "effect"
 import type { Business } from "../program/Program.ts"
 import { backOffMillis, windowMillis } from "../program/sharedRate.ts"

@@ -1,4 +1,7 @@
-/** The laws of a stream: each group ends once, and it is kept if and only if the run has used the result of its function. */
+/**
+ * Checks a run's event stream. Each handler call emits a group of events, which must end exactly once, and must be
+ * marked `Kept` if and only if the run used the handler's result.
+ */
 import { Result } from "effect"
 import { groupsOf } from "../../support/streams.ts"
 import type { StreamReport } from "../Auditor.ts"
@@ -8,7 +11,7 @@ import type { Run } from "../program/untyped.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
 
-/** Acts after which a run has visits, or values in its store, that none of its functions has chosen. */
+/** Actions that can give a run steps or store values that none of its handlers produced. */
 const moving = ["deploy", "retry", "retryChild", "retryFrom", "retryVisit", "fork"]
 
 export const judgeStream = (world: World, run: Run, { entries, states }: StreamReport): void => {
@@ -28,36 +31,37 @@ export const judgeStream = (world: World, run: Run, { entries, states }: StreamR
       return []
     })
 
-  const ofBranches = kept.flatMap(({ receipt }) => receipt ?? []).sort()
-  // The last batch of a stream outlasts its deleted visit. It may have a join without its branches.
+  const branchReceipts = kept.flatMap(({ receipt }) => receipt ?? []).sort()
+  // When `keep.visits` deletes a step, the step's last batch of events can survive. The stream may then start with a
+  // join whose branches are missing.
   const isCut = keepVisits && entries[0]?.n !== 0
   const firstJoin = isCut ? kept.find(({ receipt }) => receipt === undefined) : undefined
   const counted = kept
-    .flatMap((call) => call.counted.filter((one) => call !== firstJoin || ofBranches.includes(one)))
+    .flatMap((call) => call.counted.filter((one) => call !== firstJoin || branchReceipts.includes(one)))
     .sort()
-  if (String(ofBranches) !== String(counted))
-    world.violate("kept branches are not the counted ones", `[${ofBranches}], and [${counted}]`)
+  if (String(branchReceipts) !== String(counted))
+    world.violate("kept branches are not the counted ones", `[${branchReceipts}], and [${counted}]`)
   if (keepVisits) return
 
   const targets = kept.flatMap(({ target }) => target ?? [])
-  // The result of a `once` may become a transition only after a deploy has renamed or removed its target.
+  // A deploy may rename or remove the target between the commit of a `Durable.once` step and its transition.
   const idOf = (state: string) => state.replaceAll("_", "")
   const hasOnce = steps.some(({ kind }) => kind === "once")
   const removed = [...acts, ...events].flatMap(({ change, of }) => (hasOnce && change === "remove" ? [of] : []))
   const remaining = targets.map(idOf).filter((id) => !removed.includes(id))
-  if (!isWithin(remaining, states.slice(1).map(idOf)))
+  if (!isSubsequence(remaining, states.slice(1).map(idOf)))
     world.violate("events kept without their transition", String(targets))
   if ([...acts, ...events].some(({ act }) => moving.includes(act))) return
 
-  // The functions for a refusal, and for the outcome of a child, emit nothing.
+  // The handlers that go to `Refused`, and the handlers for a child's outcome, emit no events.
   const calling = steps.filter(({ child, kind }) => child && !kind).map(nameOf)
   const chosen = states.slice(1).filter((state, index) => state !== "Refused" && !calling.includes(states[index]!))
-  if (!isWithin(chosen, targets)) world.violate("transition without its events", `[${chosen}], and [${targets}]`)
+  if (!isSubsequence(chosen, targets)) world.violate("transition without its events", `[${chosen}], and [${targets}]`)
   const tips = kept.flatMap(({ signal, target }) => (target === undefined && signal) || [])
   if (String(tips) !== String(run.store.tips))
     world.violate("kept handlers are not those that have stayed", `[${tips}], and [${run.store.tips}]`)
 }
 
-/** Whether a list has some texts in their order. */
-const isWithin = (some: ReadonlyArray<string>, all: ReadonlyArray<string>): boolean =>
+/** Whether `some` is a subsequence of `all`. */
+const isSubsequence = (some: ReadonlyArray<string>, all: ReadonlyArray<string>): boolean =>
   all.reduce((found, one) => found + Number(one === some[found]), 0) === some.length

@@ -1,4 +1,7 @@
-/** The laws of a job: each tick has one run, or counts as missed. Its runs work one at a time. */
+/**
+ * Checks a scheduled job: each tick either has exactly one run or is counted as missed, and the job's runs do not
+ * overlap.
+ */
 import type { JobReport } from "../Auditor.ts"
 import { billOf, ticks } from "../program/billing.ts"
 import type { Business } from "../program/Program.ts"
@@ -17,7 +20,8 @@ export const judgeTicks = ({ bank, diary, world }: Business, { missed, runs }: J
   if (resumed !== undefined && job?.overlap !== "cancel") world.violate("two runs of a job at once", resumed)
   if (timesTooSlow(world) > 0) return
   const without = ticks.filter((tick) => statusesOf(tick).length === 0)
-  // The first process may have ended before it has stored the job. The next one then takes the job for a new one.
+  // If the first process dies before storing the job, the next process treats the job as new, and owes no earlier
+  // ticks.
   const owed = without.filter((tick) => !world.isDisturbed || tick >= (world.jobStoredAt ?? 0))
   if (owed.length > missed)
     world.violate("tick without a run, and not counted as missed", `${owed}, with ${missed} missed`)

@@ -1,19 +1,22 @@
-/** What the functions of the program have seen and decided. With the ledger, it tells the oracle what the business wants. */
+/**
+ * Records what the workflow's handlers saw and decided. The checks in oracle/ compare this record with the bank's
+ * ledger.
+ */
 import type { Step } from "../life/Life.ts"
 import type { Process } from "../world/World.ts"
 
-/** End of a visit. A later one for the same visit replaces it. */
+/** The transition chosen by one execution of a step. A later decision for the same execution replaces it. */
 export interface Decision {
   readonly visit: string
   readonly path: string
   readonly at: number
-  /** Parts that the program takes for paid. */
+  /** The branches or items (`x` for a plain task) that the handler believes are paid. */
   readonly paid: ReadonlyArray<string>
-  /** Absent for an exit. */
+  /** Undefined if the transition leads to an exit. */
   readonly next?: { readonly step: Step; readonly visit: string } | undefined
 }
 
-/** Start of a function of a step. */
+/** The start of a handler call. */
 export interface Beginning {
   readonly visit: string
   readonly path: string
@@ -21,22 +24,25 @@ export interface Beginning {
 }
 
 export class Diary {
-  /** Keys of the branches for which a join has received the value of a catch. */
+  /** The idempotency keys of branches whose catch handler's fallback value has reached a join. */
   readonly caughtKeys = new Set<string>()
   readonly beginnings: Array<Beginning> = []
   readonly decisions: Array<Decision> = []
-  /** Calls of signal handlers, by the payload of the signal. */
+  /** When each signal was handled, keyed by the signal's payload. */
   readonly heard = new Map<string, number>()
-  /** Lines that functions have added to the store, each with the list that its function has read then. */
+  /** The lines that handlers added to the store, each with the list as the handler read it right afterwards. */
   readonly lines = new Map<string, { readonly visit: string; readonly seen?: ReadonlyArray<string> }>()
-  /** Lines of branches, by the id of the payment that has followed each. */
+  /** The lines that branches added to the store, keyed by the id of the payment that the branch made next. */
   readonly ofBranches = new Map<string, ReadonlyArray<string>>()
   /** Waits whose deadline has passed. */
   readonly expired: Array<Beginning> = []
-  /** Starts of functions behind the shared rate, and failures for which `retryAfter` has closed it. */
+  /**
+   * `turns` records each call that the shared rate let through. `closings` records each failure that paused the rate
+   * through `retryAfter`.
+   */
   readonly turns: Array<{ readonly at: number; readonly by: Process }> = []
   readonly closings: Array<{ readonly at: number; readonly by: Process }> = []
-  /** The tip whose handler was called last, by the path of its order. */
+  /** The most recently handled `Tip` signal of each order, keyed by the order's path. */
   readonly lastTips = new Map<string, string>()
   /** Tips that an operator has skipped. The value is `false` if the answer to that request was lost. */
   readonly skippedTips = new Map<string, boolean>()

@@ -1,4 +1,4 @@
-/** One release in one process: what all its functions have in common. */
+/** The application code of one release in one process. Provides the helpers that all generated handlers share. */
 import { Effect, Exit, Fiber } from "effect"
 import type { Step } from "../life/Life.ts"
 import { judgePrices } from "../oracle/conversions.ts"
@@ -13,7 +13,7 @@ import { awaitsSwitch, type Release } from "./releases.ts"
 import type { Table } from "./Table.ts"
 import type { Context, Durable } from "./untyped.ts"
 
-/** What outlives the processes. */
+/** The parts of the simulation that outlive any one process. */
 export interface Business {
   readonly world: World
   readonly bank: Bank
@@ -24,10 +24,10 @@ export interface Business {
   readonly api: typeof Durable
 }
 
-/** A request to an external service, or an operation of the store. */
+/** A request to an external service, or a store operation. */
 type Operation = { readonly request: Effect.Effect<unknown, unknown> } | Effect.Effect<unknown>
 
-/** Code of a function, from which both an Effect and an async function can be made. */
+/** A handler's body, written as a generator so that it can run either as an Effect or as an async function. */
 export type Body = (context: Context) => Generator<Operation, unknown, string>
 
 export const retries = { short: { times: 2, delay: "300 millis" }, long: { times: 2, delay: "7 seconds" } }
@@ -65,10 +65,13 @@ export class Program {
     this.slots = new Slots(business.world)
   }
 
-  /** Makes a function in the style of a step. */
-  function(step: Pick<Step, "async">, given: Body): (context: Context) => unknown {
+  /**
+   * Turns a body into a handler: an async function if the step is `async`, and otherwise a function that returns an
+   * Effect.
+   */
+  function(step: Pick<Step, "async">, rawBody: Body): (context: Context) => unknown {
     const { async } = step
-    const body = emitting(given)
+    const body = emitting(rawBody)
     const occupySlot = (context: Context) => this.slots.enter(context, () => this.counts(step, context))
     if (async === undefined)
       return (context) =>
@@ -87,12 +90,15 @@ export class Program {
     }
   }
 
-  /** Whether the result of a function can still count. */
+  /**
+   * Whether the engine can still use the handler's result: its process is alive and owns the run, and the call was not
+   * aborted.
+   */
   counts(step: Pick<Step, "async">, context: Context): boolean {
     return this.process.isAlive && !this.process.isOut && !(step.async && context.abortSignal.aborted)
   }
 
-  /** Notes that a function of a step has begun, and returns the id of its visit. */
+  /** Records that a handler has started, and returns the id of this execution of the step. */
   begin(step: Step, context: Context): string {
     const { diary, world } = this.business
     const visit = visitIn(context, step)
@@ -114,7 +120,7 @@ export class Program {
     return byKey === true && undo === true && !awaitsSwitch(this.business.world.life, this.release)
   }
 
-  /** Pays for the work of a step. Under `.undo`, the request takes effect even if its sender is interrupted or aborted. */
+  /** Makes the step's payment. With `.undo`, the request takes effect even if the handler is interrupted or aborted. */
   charge(step: Step, request: Omit<Request, "by" | "undo">): Operation {
     const { bank, world } = this.business
     const paying = bank.pay({ ...request, undo: undoOf(step), by: this.process })
@@ -123,12 +129,15 @@ export class Program {
     }
   }
 
-  /** Returns the key of a refund. Before the switch to `.undo`, the program builds the same key by hand. */
+  /**
+   * Returns a refund's idempotency key. Until a deploy switches to `.undo`, the application builds the same key by
+   * hand.
+   */
   refundKey(step: Step, { run }: Context): string {
     return step.byKey && !this.usesUndo(step) ? `${run.workKey}/refund` : run.idempotencyKey
   }
 
-  /** Makes a compensation. `of` returns the start of the business id that it means. */
+  /** Creates a compensation. `of` returns the prefix that the refunded payment's business id must have. */
   refund(
     step: Step,
     of: (context: Context) => string,

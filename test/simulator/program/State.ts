@@ -1,4 +1,4 @@
-/** One step of a release, as the functions of its state see it. */
+/** Helpers for the handlers of one generated state. */
 import { allSteps, hasBranches, type Step } from "../life/Life.ts"
 import { visitOf } from "./businessIds.ts"
 import { type Program, visitIn } from "./Program.ts"
@@ -11,7 +11,7 @@ export class State {
   /** All steps of the workflow. */
   readonly steps: ReadonlyArray<Step>
   readonly step: Step
-  /** Definition of the workflow that the step calls. */
+  /** The definition of the child workflow that the step calls, if any. */
   readonly child: Definition | undefined
 
   constructor(program: Program, definition: Definition, steps: ReadonlyArray<Step>, step: Step, child?: Definition) {
@@ -26,25 +26,25 @@ export class State {
     return nameOf(this.step)
   }
 
-  /** Whether a result is one that its schema refuses. */
+  /** Whether the step should currently return a result that fails schema validation. */
   get isRefused(): boolean {
     return this.step.refused === true && !this.program.business.world.isMended
   }
 
-  /** Whether the step is in a run without a journal, or below a child in memory. */
+  /** Whether the step belongs to a run without a journal, or is nested at any depth in an in-memory child. */
   get isInMemory(): boolean {
     const { noJournal, steps } = this.program.business.world.life
     const { id } = this.step
     return noJournal ?? allSteps(steps).some((step) => step.child?.inMemory && id.startsWith(step.id) && id !== step.id)
   }
 
-  /** Only the order has a store. */
+  /** Returns the account to pay. Only the root workflow has a store, so children use a fixed account. */
   *account({ payload, store }: Context) {
-    // The result is the value of the store.
+    // `yield` returns the store's value, which is a string.
     return payload.path.includes("/") ? "child" : ((yield store.get("account")) as string)
   }
 
-  /** Adds a line to the list of the order. Each call returns another one. */
+  /** Appends a new, unique line to the list in the order's store, and returns the line. */
   *addLine(context: Context) {
     const { diary, world } = this.program.business
     const { payload, store } = context
@@ -58,20 +58,21 @@ export class State {
     return line
   }
 
-  /** Returns the input of the child for a part. */
+  /** Returns the child workflow's input for one branch or item. */
   inputOf(context: Context, part: string): Payload {
     const path = `${this.program.begin(this.step, context)}/${part}`
     return { path, looped: [], fee: 0, rows: context.item ? [context.item] : context.payload.rows }
   }
 
-  /** Makes the transition to the next step, and notes which parts the program takes for paid. */
-  leave(context: Context, outcome: "paid" | "caught", paid: ReadonlyArray<string>, receipt?: string) {
+  /** Returns the transition to the next step, and records which branches or items the handler believes are paid. */
+  transition(context: Context, outcome: "paid" | "caught", paid: ReadonlyArray<string>, receipt?: string) {
     const { program, step } = this
     const { diary, table, world } = program.business
     const { path } = context.payload
     const visit = visitIn(context, step)
     const { looped, next } = choose(this.steps, step, context.payload.looped, outcome)
-    // The grace of `.undo` lets a `once` commit after its process has lost the run. The next owner then uses the committed result.
+    // The grace period of `.undo` lets a `Durable.once` step commit after its process has lost the run. The next owner
+    // then uses the committed result.
     const mayCommit = step.kind === "once" && program.usesUndo(step) && program.process.isAlive
     if (program.counts(step, context) || mayCommit) {
       world.log(`${visit} has paid [${paid}], and chooses ${nameOf(next)}`)
@@ -89,7 +90,8 @@ export class State {
       ...(next?.source === "loaded" && { rows: table.all(program.release) }),
       ...(step.receipt && receipt !== undefined && { receipt })
     }
-    // Other functions of the visit still read `looped`. In memory, the compensation of an earlier step has this very object.
+    // Don't mutate a payload that is still in use. Other handlers of this step read `looped`, and in memory an earlier
+    // step's compensation holds the same object.
     const isShared = looped !== context.payload.looped || (step.receipt && this.isInMemory)
     const payload = Object.assign(step.mutates && !isShared ? context.payload : { ...context.payload }, changes)
     const to = context.to[nameOf(next)]!

@@ -1,4 +1,4 @@
-/** A table of rows to pay, as a database driver returns it. */
+/** Simulates a database table of rows to pay, including the ways in which repeated reads can differ. */
 import type { Life, Step } from "../life/Life.ts"
 import type { Release } from "./releases.ts"
 import type { Row } from "./untyped.ts"
@@ -8,13 +8,16 @@ export const parts = ["0", "1", "2"]
 export const readsTable = ({ kind, source }: Step): boolean =>
   kind === "forEach" && (source === "table" || source === "stream")
 
-/** Only `Join.all` lets the program know that the rows which have left the list are paid. */
+/**
+ * Whether the step reads only unpaid rows. This needs `Join.all`, because only then is every row that left the list
+ * known to be paid.
+ */
 export const readsUnpaid = (step: Step): boolean => readsTable(step) && step.list === "unpaid" && !step.join
 
 export class Table {
   private readonly life: Life
   private reads = 0
-  /** Visits that have read their items. */
+  /** The step executions that have already read their items. */
   private readonly readers = new Set<string>()
 
   constructor(life: Life) {
@@ -25,11 +28,12 @@ export class Table {
     return this.rows(release, parts, true)
   }
 
-  /** Returns the items of a visit to a forEach, which may differ from those of its last attempt. */
+  /** Returns the items for one execution of a forEach. They may differ from the items of the previous attempt. */
   items(release: Release, step: Step, visit: string, isPaid: (part: string) => boolean): ReadonlyArray<Row> {
     const isAgain = this.readers.has(visit)
     this.readers.add(visit)
-    // The manual asks for a `name` if the content of items changes. Without a journal, a run has to warn otherwise.
+    // The manual requires a `name` for items whose content changes, so only named items change. The exception is a run
+    // without a journal, which must warn instead.
     const rows = (ids: ReadonlyArray<string>) =>
       this.rows(release, ids, step.name === true || this.life.noJournal === true)
     if (readsUnpaid(step)) return rows(parts.filter((part) => !isPaid(part)))
@@ -47,7 +51,7 @@ export class Table {
         ...(rowField && { bic: "B" }),
         ...(life.extra && { readAt: life.extra === "changing" && mayChange ? read : 0 })
       }
-      // The entries are those of the row.
+      // Reversing the entries changes only their order, so the type is the same.
       return life.keyOrder && read % 2 ? (Object.fromEntries(Object.entries(row).reverse()) as typeof row) : row
     })
   }

@@ -1,7 +1,7 @@
-/** Puts the workflows of a release together, as the Layer of a worker. */
+/** Assembles the workflows of a release into a worker's Layer. */
 import { Cause, Layer } from "effect"
 import type { Step } from "../life/Life.ts"
-import { defineChild, defineOrder, reacts, tagsOf } from "./definitions.ts"
+import { defineChild, defineOrder, hasSharedSignals, tagsOf } from "./definitions.ts"
 import { migrationsTo } from "./migrations.ts"
 import type { Program } from "./Program.ts"
 import { sharedSignals, withPolicies } from "./policies.ts"
@@ -25,7 +25,7 @@ const removedFrom = ({ before, steps }: Release): ReadonlyArray<Step> =>
 export interface Application {
   readonly Order: Definition
   readonly layer: AnyLayer
-  /** The order, and then its children. */
+  /** The root workflow first, then its children. */
   readonly workflows: ReadonlyArray<unknown>
   readonly migrations: ReadonlyArray<unknown>
 }
@@ -38,7 +38,7 @@ export const application = (program: Program): Application => {
   const onFailure = life.forward && !isDurable(life, release) && { onFailure: "block" }
   const called: Array<unknown> = []
 
-  /** Returns the handlers of a workflow, and a function that gives its Layer those of its children. */
+  /** Returns a workflow's handlers, and a function that provides the children's Layers to the workflow's Layer. */
   const assemble = (definition: Definition, steps: ReadonlyArray<Step>, removed: ReadonlyArray<Step> = []) => {
     const children = new Map([...steps, ...removed].filter(({ child }) => child).map((step) => [step, childOf(step)]))
     const handlers = steps.map((step) => {
@@ -63,12 +63,12 @@ export const application = (program: Program): Application => {
   }
 
   const Order = defineOrder(world, release)
-  // The child of a removed state stays deployed, to undo its runs.
+  // The child workflow of a removed state stays deployed, so that its runs can still be rolled back.
   const { handlers, provide } = assemble(Order, release.steps, removedFrom(release))
   const signals = sharedSignals(program)
   const order = Order.implement(handlers, {
     ...onFailure,
-    ...(reacts(life) && { policy: (handler: Handler) => handler.on(signals) }),
+    ...(hasSharedSignals(life) && { policy: (handler: Handler) => handler.on(signals) }),
     ...(life.rollback && { rollback: rollbacks[life.rollback] })
   })
   const migrations = migrationsTo(program, release, Order)

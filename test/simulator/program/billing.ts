@@ -1,4 +1,4 @@
-/** The job of a life: a scheduler that sends a bill for each of a few ticks. */
+/** The scheduled job of a scenario, which sends a bill on each of nine ticks. */
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -23,11 +23,11 @@ export const billing = ({ business, process }: Program, { missed, overlap, slow 
   const bill = Bill.implement({
     *Bill({ payload, run, to }) {
       const id = billOf(payload)
-      const note = () => process.isOut || diary.beginnings.push({ visit: id, path: "bills", at: world.now })
-      note()
-      // No call of `work` is long enough for a slow bill.
+      const recordActivity = () => process.isOut || diary.beginnings.push({ visit: id, path: "bills", at: world.now })
+      recordActivity()
+      // Skip the delay under `Durable.work`, because no call would be long enough to finish the bill.
       if (slow && !world.life.work) yield* Effect.sleep("25 seconds")
-      note()
+      recordActivity()
       yield* Effect.orDie(bank.pay({ id, key: run.idempotencyKey, account: "bills", by: process }))
       return to.Billed()
     }

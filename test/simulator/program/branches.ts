@@ -1,4 +1,4 @@
-/** The work of a split or a forEach, with its join. */
+/** Builds the handler of a split or forEach state, including its join. */
 import { Effect, Stream } from "effect"
 import { Join } from "sluice"
 import { needsApproval, type Step } from "../life/Life.ts"
@@ -6,8 +6,8 @@ import { Down } from "../world/Bank.ts"
 import { framesOf } from "./businessIds.ts"
 import { schemasOf } from "./definitions.ts"
 import { retries, undoOf, visitIn } from "./Program.ts"
-import { sharedRate } from "./sharedRate.ts"
 import type { State } from "./State.ts"
+import { sharedRate } from "./sharedRate.ts"
 import { parts, readsTable, readsUnpaid } from "./Table.ts"
 import { type Context, type Handler, type Result, type Value, Workflow } from "./untyped.ts"
 
@@ -23,7 +23,10 @@ const rules = {
   within: Join.allSettled({ within: "6 seconds" })
 }
 
-/** Whether only a restart executes a step again, and finds its branches stored. */
+/**
+ * Whether a caught branch must never run again. This holds if branch results are stored and only a process restart can
+ * repeat the step.
+ */
 const keepsFallbacks = ({ program, step }: State): boolean => {
   const { acts = [], events = [], forward, noJournal, steps } = program.business.world.life
   const isStored = steps.some(({ id, journal, undo }) => id === step.id && (journal || undo))
@@ -70,7 +73,7 @@ const items = ({ program, step }: State, context: Context) => {
   return step.source === "stream" ? Stream.fromIterable(rows) : rows
 }
 
-/** The join rule determines the form of the results. */
+/** Extracts the successful results, whose shape depends on the join rule. */
 const successesOf = ({ join, kind }: Step, results: unknown): ReadonlyArray<Result> => {
   if (join === "any") return [results as Result]
   if (join !== undefined) return (results as { readonly successes: ReadonlyArray<Result> }).successes
@@ -80,7 +83,9 @@ const successesOf = ({ join, kind }: Step, results: unknown): ReadonlyArray<Resu
   }))
 }
 
-/** Checks that each result belongs to its branch and is in force. Returns the parts that are paid. */
+/**
+ * Checks that each result belongs to its branch and has not been refunded. Returns the branches or items that are paid.
+ */
 const paidParts = ({ program, step }: State, context: Context): ReadonlyArray<string> => {
   const { bank, diary, world } = program.business
   const violate = (law: string, id: string) => program.counts(step, context) && world.violate(law, id)
@@ -109,9 +114,9 @@ const paidParts = ({ program, step }: State, context: Context): ReadonlyArray<st
 
 export const branches = (state: State): Handler => {
   const { child, definition, name, program, step } = state
-  const present = [...parts.slice(step.fewerBranches ? 1 : 0), ...(step.moreBranches ? ["3"] : [])]
-  const ordered = step.reversed ? present.toReversed() : present
-  /** Returns one value for each branch of a split, or the one for all items. */
+  const currentParts = [...parts.slice(step.fewerBranches ? 1 : 0), ...(step.moreBranches ? ["3"] : [])]
+  const ordered = step.reversed ? currentParts.toReversed() : currentParts
+  /** For a split, returns a record with one value per branch. For a forEach, returns a single value for all items. */
   const each = <A>(make: (partOf: PartOf) => A) =>
     step.kind === "split"
       ? Object.fromEntries(ordered.map((part) => [`p${part}`, make(() => part)]))
@@ -157,12 +162,12 @@ export const branches = (state: State): Handler => {
   }
   const join = program.function(step, function* (context) {
     const paid = paidParts(state, context)
-    if (!joinPays(step)) return state.leave(context, "paid", paid)
+    if (!joinPays(step)) return state.transition(context, "paid", paid)
     const id = `${visitIn(context, step)}/join`
     yield program.pay({ id, key: context.run.idempotencyKey, account: "fees", undo: undoOf(step) })
-    return state.leave(context, "paid", [...paid, "join"])
+    return state.transition(context, "paid", [...paid, "join"])
   })
   const joined = all.join(rules[step.join ?? "all"], join)
-  // A durable run cannot store this failure.
+  // A durable run cannot store `AllBranchesFailed`, so convert it to a declared failure.
   return step.join === "any" ? joined.catchTag("AllBranchesFailed", () => Effect.fail(new Down())) : joined
 }

@@ -1,11 +1,15 @@
 /**
- * Each payment has a business id, which says what it pays for. `o-1/S2:/0/S2a:/x` is the payment of step S2a, in the child that item 0 of
- * step S2 has called, in order o-1. After the colon come the steps that have gone back, so each round of a loop has its own ids.
+ * Each payment has a business id that says what it pays for, independently of idempotency keys. For example,
+ * `o-1/S2:/0/S2a:/x` is the payment of step S2a, in the child called by item 0 of step S2, in order o-1. The steps that
+ * have looped back are listed after the colon, so each loop iteration has its own ids.
  */
 
-/** One level of a business id. */
+/** One workflow nesting level of a business id. */
 export interface Frame {
-  /** Id of the workflow's work: that of an order, or of the part that has called it. */
+  /**
+   * Identifies the workflow: the order's id for the root, or the business id of the branch or task that called the
+   * child.
+   */
   readonly path: string
   /** Id of one execution of the step. */
   readonly visit: string

@@ -1,4 +1,4 @@
-/** The definitions of a release: that of the order, and those of its children. */
+/** Builds a release's workflow definitions: the root order workflow and its children. */
 import { Schema } from "effect"
 import * as Sluice from "sluice"
 import { z } from "zod"
@@ -45,8 +45,8 @@ const withZod = ({ field, iban, rowField, stamp, unit }: Fields) => {
 
 export const schemasOf = ({ zod }: Life, fields: Fields = {}) => (zod ? withZod(fields) : withSchema(fields))
 
-/** Whether each state of the order takes the signals `Tip`, `Move` and `Halt`. */
-export const reacts = ({ acts = [], events = [] }: Life): boolean =>
+/** Whether every state of the order handles the signals `Tip`, `Move` and `Halt`. */
+export const hasSharedSignals = ({ acts = [], events = [] }: Life): boolean =>
   [...events, ...acts].some(({ act }) => act === "tip" || act === "move" || act === "halt")
 
 const failures = [
@@ -54,7 +54,7 @@ const failures = [
   ...[Sluice.StateTimeout, Sluice.JoinTimeout, Sluice.BranchTimeout]
 ]
 
-/** Begins a definition. One from `Workflow.durable` declares no failures. */
+/** Starts building a definition. Failures are declared only with `Workflow.define`, not with `Workflow.durable`. */
 const begin = (
   name: string,
   life: Life,
@@ -85,7 +85,7 @@ const finish = (
   return class extends builder.start(nameOf(steps[0])) {} as Definition
 }
 
-/** Only a long list is stored as appends. */
+/** Makes the list long from the start, because the journal only stores long lists as incremental appends. */
 export const firstLine = "-".repeat(1024)
 
 export const defineOrder = ({ life, suffix }: World, release: Release): Definition => {
@@ -97,7 +97,7 @@ export const defineOrder = ({ life, suffix }: World, release: Release): Definiti
     .signal("Halt", text, { reply: text })
   if (life.appends) builder = builder.store({ lines: texts }, { lines: [firstLine] })
   if (life.stream) builder = builder.event("Said", text, { keep: "all" })
-  if (reacts(life)) builder = builder.fallback(["Refused"])
+  if (hasSharedSignals(life)) builder = builder.fallback(["Refused"])
   if (life.limit)
     builder = builder.tag(
       "customer",
@@ -114,5 +114,5 @@ export const defineChild = ({ life, suffix }: World, release: Release, { child, 
   return finish(start, life, child!.steps, {}, child!.finalExit)
 }
 
-/** Option `tags` of the Layers of the order. */
+/** Returns the `tags` option for the order's worker and client Layers. */
 export const tagsOf = ({ limit }: Life): object => (limit ? { tags: () => ({ customer: "c-1" }) } : {})

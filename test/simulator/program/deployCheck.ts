@@ -1,4 +1,4 @@
-/** The comparison of `sluice check --against`, without its files. */
+/** Runs the same comparison as `sluice check --against`, but in memory rather than on published files. */
 import { Option } from "effect"
 import type { AnyMigration } from "../../../src/durable/versions/Migration.ts"
 import { getWorkflowParts } from "../../../src/operate/cli/shadowedHandlers.ts"
@@ -7,7 +7,7 @@ import { compareDefinition, type Deployed } from "../../../src/operate/deploy/co
 import { type Published, toPublished } from "../../../src/operate/deploy/publishedDefinitions.ts"
 import type { Application } from "./application.ts"
 
-/** The order comes first. The casts restore the types that untyped.ts has removed. */
+/** The first workflow is the root, which alone has migrations. The casts restore the types that untyped.ts removed. */
 const deployedOf = ({ migrations, workflows }: Application): ReadonlyArray<Deployed> =>
   workflows.map((workflow, index) => {
     const { shared, specs } = Option.getOrThrow(getWorkflowParts(workflow))
@@ -20,17 +20,21 @@ const deployedOf = ({ migrations, workflows }: Application): ReadonlyArray<Deplo
     }
   })
 
-/** In a life, a schema changes only with the version. */
+/**
+ * Summarizes what a definition stores. Schemas are left out, because in a scenario they only change together with the
+ * version.
+ */
 const storedParts = ({ compensated, graph, kept, undone }: Published): string =>
   JSON.stringify([graph.version, undone, compensated, Object.values(kept).map(Object.keys)])
 
-/** Returns the findings for which the command would not exit with 0. */
+/** Returns the problems that would make `sluice check` exit with an error. */
 export const objectionsTo = (before: Application, now: Application): ReadonlyArray<string> => {
   const served = deployedOf(now)
   return deployedOf(before).flatMap(({ graph, specs }, index) => {
     const deployed = served.find((one) => one.graph.name === graph.name)!
     const published = toPublished(graph, specs)
-    // To make up runs takes as long as a whole life, and finds nothing if they have the same parts.
+    // The full comparison generates sample runs, which takes as long as a whole scenario. It finds nothing if both
+    // versions store the same data, so skip it.
     if (storedParts(published) === storedParts(toPublished(deployed.graph, deployed.specs)))
       return unsafeChanges(published.handlers, deployed.graph).map(({ problem }) => problem)
     const { unchecked: leftOut, problems, unsafe } = compareDefinition(published, deployed, index > 0)

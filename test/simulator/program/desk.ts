@@ -1,4 +1,7 @@
-/** A workflow beside the orders whose runs only signals start. A run takes up to two letters, and is deaf for a while before its end. */
+/**
+ * A separate workflow whose runs are only started by signals. Each run handles up to two `Letter` signals, and then
+ * handles none for a short time before it ends.
+ */
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"

@@ -1,13 +1,16 @@
-/** In a life with a stream, each function of the order emits that it begins, and what it returns. */
+/**
+ * In a scenario with an event stream, each of the order's handlers emits one event when it starts and another that
+ * describes its result.
+ */
 import { Effect } from "effect"
 import type { Context } from "./untyped.ts"
 
-/** Result of a function. */
+/** A handler's result, as described in its second event. */
 export interface Returned {
   readonly target?: string | undefined
-  /** Receipts of the branches that a join has counted. */
+  /** For a join, the receipts of the branches that it received. */
   readonly counted: ReadonlyArray<string>
-  /** Receipt that a branch returns. */
+  /** For a branch, the receipt that it returned. */
   readonly receipt?: string | undefined
   readonly signal?: string | undefined
 }
@@ -21,7 +24,7 @@ export const describeResult = ({ results, signal }: Context, result: unknown): s
   return JSON.stringify({ target, receipt, signal, counted: receiptsIn(results) } satisfies Returned)
 }
 
-/** The outcomes of children have a tag, and so have failures. */
+/** Collects the receipts in a join's results. Objects with a `_tag` are child outcomes or failures, and are skipped. */
 const receiptsIn = (results: unknown): ReadonlyArray<string> => {
   if (typeof results !== "object" || results === null || "_tag" in results) return []
   return "receipt" in results ? [String(results.receipt)] : Object.values(results).flatMap(receiptsIn)

@@ -1,4 +1,4 @@
-/** The migrations of a release, from each earlier version. */
+/** Builds the chain of migrations from every earlier version to a given release. */
 import { Effect } from "effect"
 import { hasBranches } from "../life/Life.ts"
 import { defineOrder } from "./definitions.ts"

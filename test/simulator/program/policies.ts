@@ -1,12 +1,12 @@
-/** The policies around the work of a state, and the signal handlers that all states of the order share. */
+/** Wraps a state's work in its policies, and builds the signal handlers that all states of the order share. */
 import { Effect } from "effect"
 import { hasBranches, needsApproval } from "../life/Life.ts"
 import { enter } from "../world/Books.ts"
 import { joinPays } from "./branches.ts"
 import { type Program, retries, undoOf, visitIn } from "./Program.ts"
 import { targetsOf } from "./route.ts"
-import { sharedRate } from "./sharedRate.ts"
 import { refuse, type State } from "./State.ts"
+import { sharedRate } from "./sharedRate.ts"
 import { type Context, Durable, type Handler, type Move } from "./untyped.ts"
 
 type Work = Effect.Effect<unknown, unknown>
@@ -26,7 +26,7 @@ const compensated = ({ program, step, steps }: State, handler: Handler): Handler
   }
   const credit = (isSure: boolean) => (context: Context) =>
     Effect.andThen(
-      program.business.bank.hesitate(`${of(isSure)(context)}/x`, "refund"),
+      program.business.bank.simulateLatency(`${of(isSure)(context)}/x`, "refund"),
       enter({
         credit: { of: of(isSure)(context), payment: context.run.workKey, key: program.refundKey(step, context), isSure }
       })
@@ -56,7 +56,7 @@ const compensated = ({ program, step, steps }: State, handler: Handler): Handler
 export const withPolicies = (state: State, work: Handler): Handler => {
   const { program, step } = state
   const isLimited = !needsApproval(step)
-  /** A voucher and a reminder have no compensation, and are sent at most once. */
+  /** Pays a voucher or a reminder. Neither has a compensation, and each must be paid at most once. */
   const send = (context: Context, part: string) =>
     program.pay({
       id: `${visitIn(context, step)}/${part}`,
@@ -76,7 +76,7 @@ export const withPolicies = (state: State, work: Handler): Handler => {
     handler = handler.catch(
       program.function(step, function* (context) {
         if (step.voucher && !step.undo) yield send(context, "voucher")
-        return step.catch === "next" ? state.leave(context, "caught", []) : refuse(context)
+        return step.catch === "next" ? state.transition(context, "caught", []) : refuse(context)
       })
     )
   const reminding = (part: string) =>
@@ -89,7 +89,10 @@ export const withPolicies = (state: State, work: Handler): Handler => {
   return handler.after(step.laterTimer ? "4 seconds" : "2 seconds", reminding("reminder"))
 }
 
-/** `Tip` pays and stores, `Move` changes the account of later payments, and `Halt` rolls the order back. */
+/**
+ * `Tip` makes a payment and records it in the store, `Move` changes the account for later payments, and `Halt` rolls
+ * the order back.
+ */
 export const sharedSignals = (program: Program) => {
   const { diary, world } = program.business
   return {

@@ -1,25 +1,27 @@
-/** The code of a program, and what a deploy changes in it. */
+/** Describes one version of the simulated application, and how each kind of deploy changes it. */
 import type { Act, Life, Step } from "../life/Life.ts"
 
 export interface Release {
   readonly steps: ReadonlyArray<Step>
   readonly version: number
-  /** Whether payloads, and rows, have a further field. */
+  /** `field` adds a field to payloads, and `rowField` adds one to table rows. */
   readonly field?: true
   readonly rowField?: true
-  /** What a price of 1 in the first release is now: in the input, in payloads and in the store. */
+  /**
+   * The factor by which prices have been scaled since the first release, in the input, in payloads and in the store.
+   */
   readonly unit?: number
-  /** Whether coins in the store have a further, optional field. */
+  /** Whether each `Coin` in the store has an extra, optional field. */
   readonly stamp?: true
-  /** Whether the field of the signal `Move` has another name, and is optional. */
+  /** Whether the `account` field of the `Move` signal has been renamed to `iban` and made optional. */
   readonly iban?: true
   /** Whether a deploy has switched to `Workflow.durable` and `.undo`. */
   readonly isSwitched?: true
-  /** Last release with another version. */
+  /** The most recent release with a lower version. */
   readonly before?: Release
 }
 
-/** Whether a release still has `define` and a hand-built refund key, which a later deploy replaces. */
+/** Whether the release still uses `Workflow.define` and a hand-built refund key, which a later deploy will replace. */
 export const awaitsSwitch = ({ durable }: Life, { isSwitched }: Release): boolean => durable === "later" && !isSwitched
 
 export const isDurable = (life: Life, release: Release): boolean =>
@@ -31,21 +33,21 @@ const edit = (steps: ReadonlyArray<Step>, id: string, change: (step: Step) => St
     return step.child ? { ...step, child: { ...step.child, steps: edit(step.child.steps, id, change) } } : step
   })
 
-/** Returns the next release. A change of the root's definition gets a version. */
+/** Returns the release that results from a change. Changing the root workflow's definition increments the version. */
 export const nextRelease = (release: Release, change: Act["change"], id = ""): Release => {
   const { steps } = release
   const edited = (change: (step: Step) => Step) => ({ ...release, steps: edit(steps, id, change) })
   const versioned = (next: Release) => ({ ...next, version: release.version + 1, before: release })
-  const ofRoot = steps.find((step) => step.id === id)
+  const rootStep = steps.find((step) => step.id === id)
   switch (change) {
     case undefined:
       return release
     case "rename":
-      return ofRoot ? versioned(edited((step) => ({ ...step, renamed: `${step.renamed ?? ""}_` }))) : release
+      return rootStep ? versioned(edited((step) => ({ ...step, renamed: `${step.renamed ?? ""}_` }))) : release
     case "remove":
-      // The way of a run through a step that branches would be the choice of the migration.
-      return ofRoot && steps.length > 1 && !ofRoot.back && !ofRoot.skip
-        ? versioned({ ...release, steps: steps.filter((step) => step !== ofRoot) })
+      // Don't remove a step with several targets, because the migration would have to choose the run's path.
+      return rootStep && steps.length > 1 && !rootStep.back && !rootStep.skip
+        ? versioned({ ...release, steps: steps.filter((step) => step !== rootStep) })
         : release
     case "unit":
       return versioned({ ...release, unit: 10 * (release.unit ?? 1) })

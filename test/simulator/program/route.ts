@@ -1,9 +1,9 @@
-/** The graph of a workflow, and its dates. `undefined` in place of a step is the exit `Done`. */
+/** Computes the transitions and dates of a generated workflow. An `undefined` step stands for the exit `Done`. */
 import type { Step } from "../life/Life.ts"
 
 export const nameOf = (step: Step | undefined): string => (step === undefined ? "Done" : step.id + (step.renamed ?? ""))
 
-/** Returns the step with an id, or the next one if a deploy has removed it. */
+/** Returns the step with the given id, or the following step if a deploy has removed it. */
 export const stepFrom = (steps: ReadonlyArray<Step>, id: string): Step | undefined =>
   steps.find((step) => step.id >= id)
 
@@ -16,7 +16,10 @@ export const targetsOf = (steps: ReadonlyArray<Step>, step: Step): ReadonlyArray
   return [...new Set([next, ...others].map(nameOf))]
 }
 
-/** Chooses the next step. A step that may skip does so only in every second round, so that both ways are taken. */
+/**
+ * Chooses the next step. A step with `skip` only skips on every second loop iteration, so that both paths are
+ * exercised.
+ */
 export const choose = (
   steps: ReadonlyArray<Step>,
   step: Step,
@@ -28,10 +31,16 @@ export const choose = (
   return { next: step.skip === outcome && looped.length % 2 === 0 ? stepAfter(steps, next) : next, looped }
 }
 
-/** All times are milliseconds since the epoch, where each life begins. */
+/**
+ * When a delayed run starts. Like all times here, it is in milliseconds since the epoch, which is when every scenario
+ * begins.
+ */
 export const plannedStart = 100_000
 
-/** The steps of a child have dates shortly after that of the step that calls it. */
+/**
+ * Returns the date of a delayed transition into the step. A child's steps have dates shortly after the date of the
+ * calling step.
+ */
 export const dateOf = ({ id }: Step): number => 45_000 * (Number(id[1]) + 1) + 9000 * (id.length - 2)
 
 export const deadlineOf = (step: Step): number => dateOf(step) + 60_000

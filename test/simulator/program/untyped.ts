@@ -1,4 +1,7 @@
-/** The API for workflows that are made at run time, and so have no static type. The type tests cover the types. */
+/**
+ * A loosely typed view of Sluice's API. The simulator generates workflows at run time, so they have no static types.
+ * The type tests cover the real types.
+ */
 import type { DateTime, Effect, Layer, Stream } from "effect"
 import * as Sluice from "sluice"
 import * as DurableApi from "sluice/durable"
@@ -12,16 +15,16 @@ export interface Row {
 
 export interface Payload {
   path: string
-  /** Steps that have gone back. */
+  /** The ids of the steps that have already looped back. */
   readonly looped: ReadonlyArray<string>
   readonly rows: ReadonlyArray<Row>
-  /** A whole number, or the schema refuses the payload. */
+  /** Must be an integer. Steps set a fraction to make schema validation fail. */
   readonly fee: number
   readonly receipt?: string
   readonly price?: number
 }
 
-/** What a tip leaves in the store. */
+/** The record that the `Tip` signal handler adds to the store. */
 export interface Coin {
   readonly tip: string
   readonly worth: number
@@ -38,7 +41,7 @@ interface Transition {
   reply(value: string): unknown
 }
 
-/** Value of a branch: a receipt, the outcome of a child, or an approval. */
+/** A branch's result: a receipt, a catch handler's fallback, a child's outcome, or an approval. */
 export type Value =
   | { readonly receipt: string }
   | { readonly caughtKey: string; readonly part: string }
@@ -51,7 +54,7 @@ export interface Result {
   readonly value: Value
 }
 
-/** All that any context has. */
+/** The properties of all kinds of handler context, merged into one type. */
 export interface Context {
   readonly input: Payload
   readonly payload: Payload
@@ -126,7 +129,7 @@ export interface StepToUndo {
   readonly name: string
 }
 
-/** The services that these need are provided at run time. */
+/** These types omit the required services, which are provided at run time. */
 export type Call<A = unknown> = Effect.Effect<A, { readonly _tag: string; readonly message?: string }>
 export type AnyLayer = Layer.Layer<never, unknown>
 

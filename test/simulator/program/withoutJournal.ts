@@ -1,4 +1,7 @@
-/** The functions of `Durable` for runs without a journal, so that the same operator and the same oracle serve both. */
+/**
+ * Implements the `Durable` functions for in-memory runs, so that the same operator and checks work with and without a
+ * journal.
+ */
 import { Effect, Scope } from "effect"
 import { type Call, type Definition, Durable, type Run } from "./untyped.ts"
 
@@ -23,7 +26,7 @@ export const withoutJournal = (): typeof Durable => {
       ),
     signal: (Order: Definition & Service, id: string, { payload, signal }: Record<"signal" | "payload", string>) =>
       Order.signal(id, signal, payload),
-    // `interrupt` says nothing of a run that has ended meanwhile.
+    // `interrupt` does not report that the run had already ended, so check the status afterwards.
     cancel: (_: Definition, id: string) =>
       Effect.flatMap(find(id), ({ interrupt, snapshot }) =>
         Effect.flatMap(Effect.andThen(interrupt, snapshot), ({ status }) =>
@@ -33,6 +36,7 @@ export const withoutJournal = (): typeof Durable => {
     get: (_: Definition, id: string) => Effect.flatMap(find(id), ({ snapshot }) => snapshot),
     toUndo: () => Effect.succeed([])
   }
-  // The callers pass these arguments. A life without a journal has no act that needs another function.
+  // The cast is safe because callers pass exactly these arguments, and scenarios without a journal call no other
+  // `Durable` function.
   return { ...Durable, ...(functions as unknown as Partial<typeof Durable>) }
 }

@@ -1,4 +1,7 @@
-/** The work of a state without branches: a task, a call, a wait, a poll, or SQL by `Durable.once`. */
+/**
+ * Builds the handler of a state without branches: a task, a child call, a wait, a poll, or a `Durable.once`
+ * transaction.
+ */
 import { Effect } from "effect"
 import { enter } from "../world/Books.ts"
 import { branches } from "./branches.ts"
@@ -8,7 +11,7 @@ import { deadlineOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { type Context, Durable, type Handler, Workflow } from "./untyped.ts"
 
-/** Makes a function that pays one part, and then continues. */
+/** Creates a handler that makes one payment and then calls `then`. */
 const paying = (
   state: State,
   partOf: (context: Context) => string,
@@ -30,7 +33,7 @@ const task = (state: State): Handler =>
     paying(
       state,
       () => "x",
-      (context, part, receipt) => state.leave(context, "paid", [part], receipt)
+      (context, part, receipt) => state.transition(context, "paid", [part], receipt)
     )
   )
 
@@ -38,21 +41,21 @@ const call = (state: State): Handler =>
   state.definition.task(
     state.name,
     Workflow.call(state.child, (context: Context) => state.inputOf(context, "x"), {
-      Done: (context: Context) => state.leave(context, "paid", ["x"]),
+      Done: (context: Context) => state.transition(context, "paid", ["x"]),
       Refused: refuse
     })
   )
 
-/** Each approval is an order to pay, so it is part of the business id. */
+/** Each approval signal authorizes its own payment, so the signal's payload is part of the payment's business id. */
 const wait = (state: State): Handler => {
   const { definition, name, program, step } = state
   const { diary, world } = program.business
-  const hear = ({ signal }: Context) => {
+  const recordSignal = ({ signal }: Context) => {
     diary.heard.set(signal, world.now)
     return signal
   }
-  const approved = paying(state, hear, (context, part) => {
-    const transition = state.leave(context, "paid", [part])
+  const approved = paying(state, recordSignal, (context, part) => {
+    const transition = state.transition(context, "paid", [part])
     return step.request ? transition.reply("ok") : transition
   })
   const waiting = definition.wait(name, { [`Ok${step.id}`]: approved })
@@ -64,7 +67,9 @@ const wait = (state: State): Handler => {
   })
 }
 
-/** Each call repeats the payment under its key. The bank has settled it after 8 s. */
+/**
+ * Each poll repeats the payment request with the same idempotency key, until the bank has settled it after 8 seconds.
+ */
 const poll = (state: State): Handler => {
   const { bank, world } = state.program.business
   const ask = paying(
@@ -72,8 +77,8 @@ const poll = (state: State): Handler => {
     () => "x",
     (context, part, receipt) => {
       const payment = bank.find(receipt)!
-      if (world.now >= payment.at + 8000) return state.leave(context, "paid", [part])
-      // This answer does not complete the work.
+      if (world.now >= payment.at + 8000) return state.transition(context, "paid", [part])
+      // The poll is still pending, so this response must not count as a completed payment.
       payment.answers.pop()
       return context.pending
     }
@@ -83,20 +88,21 @@ const poll = (state: State): Handler => {
 
 const once = (state: State): Handler => {
   const { definition, name, program, step } = state
-  // A row says whether the work has had its effect, so a compensation needs no `unfinished`. A child in memory does not read it after a crash.
+  // A committed row proves that the work took effect, so the payment must be refunded even without `unfinished`. The
+  // exception is an in-memory child, which does not read that row after a crash.
   const undo = step.undo && !state.isInMemory ? "unfinished" : undoOf(step)
   const debit = Effect.fnUntraced(function* (context: Context) {
     const id = `${program.begin(step, context)}/x`
     yield* say(context, begins)
     const line = yield* asEffect(state.addLine(context))
     if (line !== undefined && step.guard !== "hedge") program.business.books.unbooked.add(line)
-    yield* program.business.bank.hesitate(id, "pay")
+    yield* program.business.bank.simulateLatency(id, "pay")
     yield* enter({
       line,
       debit: { id, key: context.run.idempotencyKey, account: "books", undo },
       at: program.business.world.now
     })
-    const transition = state.leave(context, "paid", ["x"])
+    const transition = state.transition(context, "paid", ["x"])
     yield* say(context, describeResult(context, transition))
     return transition
   })

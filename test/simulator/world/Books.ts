@@ -1,4 +1,7 @@
-/** The program's own database, for `Durable.once`. Each committed row is a payment or a refund: no key protects it. */
+/**
+ * The application's own database, used by `Durable.once` steps. Each committed row becomes a payment or a refund, with
+ * no idempotency key to prevent duplicates.
+ */
 import { DatabaseSync, type SQLInputValue } from "node:sqlite"
 import { Effect, Layer, Stream } from "effect"
 import * as Reactivity from "effect/reactivity/Reactivity"
@@ -14,18 +17,18 @@ export const enter = (entry: Entry): Effect.Effect<unknown, SqlError.SqlError, S
   SqlClient.SqlClient.use((sql) => sql`insert into entries (entry) values (${JSON.stringify(entry)})`)
 
 export class Books {
-  /** Lines of the store whose `once` has not committed. */
+  /** Lines added to the store by a `Durable.once` step whose transaction has not committed. */
   readonly unbooked = new Set<string | undefined>()
   private readonly bank: Bank
   private opened: DatabaseSync | undefined
-  /** Process that has the only connection. */
+  /** The process that currently holds the only connection. */
   private holder: Process | undefined
 
   constructor(bank: Bank) {
     this.bank = bank
   }
 
-  /** Returns the client of a process. A commit takes effect at once, and its answer takes 100 ms. */
+  /** Returns the SQL client for a process. A commit takes effect immediately, but its response takes 100 ms. */
   layer(process: Process): Layer.Layer<SqlClient.SqlClient> {
     const execute = (sql: string, values: ReadonlyArray<unknown>) =>
       sql === "COMMIT" ? this.commit(process) : this.execute(sql, values)
@@ -55,7 +58,7 @@ export class Books {
     return this.opened
   }
 
-  /** The transaction of a dead process is rolled back. */
+  /** Waits for the only connection. If its holder has died, rolls back that process's open transaction. */
   private lock(process: Process) {
     return Effect.gen({ self: this }, function* () {
       while (this.holder?.isAlive) yield* Effect.sleep(50)
@@ -76,7 +79,7 @@ export class Books {
 
   private execute(sql: string, values: ReadonlyArray<unknown>) {
     return Effect.try({
-      // The statements have only texts, numbers and `null`.
+      // The statements only bind strings, numbers and `null`.
       try: () => this.db.prepare(sql).all(...(values as ReadonlyArray<SQLInputValue>)),
       catch: (cause) =>
         new SqlError.SqlError({ reason: SqlError.classifySqliteError(cause, { message: String(cause) }) })

@@ -1,4 +1,7 @@
-/** The way from each process to its journal. Queries are real. Latency, outages and notifications are simulated, in virtual time. */
+/**
+ * The simulated network between each process and the journal. Queries are real, but latency, outages and notifications
+ * are simulated in virtual time.
+ */
 import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Schedule, Scope, Semaphore } from "effect"
 import * as Durable from "sluice/durable"
 import { clientSlot, type Journal, type Storage } from "./storages.ts"
@@ -7,7 +10,9 @@ import type { Process, World } from "./World.ts"
 type Method = (...args: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknown>
 type Change = Parameters<Journal["commit"]>[0]
 
-/** Callers of `own` in a process, and the scope of its real ownership. */
+/**
+ * The callers of `Journal.own` in one process, and the scope that holds the process's ownership in the real journal.
+ */
 interface Membership {
   readonly owners: Set<{ readonly changed: (blocked?: number) => void; readonly lost: (() => void) | undefined }>
   scope: Scope.Closeable
@@ -16,14 +21,14 @@ interface Membership {
 const writes = new Set(["create", "commit", "revise", "send", "withdraw"])
 export const endedStatuses: ReadonlySet<string> = new Set(["done", "undone", "failed", "cancelled"])
 
-/** Time after which the others declare a silent process dead, in milliseconds. */
-const lease = 10_000
+/** How long a process can be unreachable before the others take over its runs, in milliseconds. */
+const leaseMillis = 10_000
 
 export class Network {
   private readonly world: World
   private readonly storage: Storage
   private readonly members = new Map<Process, Membership>()
-  /** A database gets one query at a time, so that each play of a life has the same order. */
+  /** Sends the database one query at a time, so that a scenario is deterministic. */
   private readonly turn = Semaphore.makeUnsafe(1)
   private readonly oneTransaction = Semaphore.makeUnsafe(1)
   private readonly ending = Latch.makeUnsafe()
@@ -35,12 +40,12 @@ export class Network {
     this.storage = storage
   }
 
-  /** Time from which a process that ends now may not have written what it knows. */
+  /** If a process died now, anything it learned since this time might be missing from the journal. */
   get unwrittenSince(): number {
     return this.isRecovering ? this.outage.from : this.world.now - 1000
   }
 
-  /** Returns the journal as a process sees it. Without a process, it is one that no outage hits. */
+  /** Returns the journal as seen by a process. If no process is given, the connection is immune to outages. */
   connect(process?: Process): Layer.Layer<Journal> {
     const real = this.storage.journals[process?.slot ?? clientSlot]!
     const { address: _, inTransaction: __, within, ...members } = real
@@ -48,25 +53,26 @@ export class Network {
       if (Effect.isEffect(member)) return this.read(process, member as Effect.Effect<unknown>)
       if (typeof member !== "function") return Record.map(member as Record<string, unknown>, wrap)
       const wrapped = (...args: ReadonlyArray<unknown>) => {
-        // The members of a journal are Effects without services, functions that return one, or records of these.
+        // Every journal member is an Effect that needs no services, a function that returns one, or a record of such
+        // members.
         const call = (member as Method)(...args)
         if (name === "replaceNote" && String(args[0]).includes(`Jobs${this.world.suffix}`))
-          return this.read(process, Effect.tap(call, this.noteJob))
+          return this.read(process, Effect.tap(call, this.recordJobStored))
         return writes.has(name) ? this.write(process, name, args[0], call) : this.read(process, call)
       }
       return Object.assign(wrapped, member)
     }
     return Layer.succeed(Durable.Journal, {
-      // Each member has the arguments and the result of the real one.
+      // Each wrapper has the same parameters and result as the real member.
       ...(Record.map<string, unknown, unknown>(members, wrap) as unknown as Journal),
-      // It only surrounds other members, which pass through the network.
+      // `within` needs no wrapper, because it only encloses calls to other members, which are wrapped.
       ...(within && { within }),
       awaitEnd: (run) => this.awaitEnd(real, run),
       own: (changed, lost) => this.own(process!, { changed, lost })
     })
   }
 
-  /** Frees the runs of a process, as a server does when the connection ends. */
+  /** Releases a process's runs, as a database server does when the connection closes. */
   release(process: Process): Effect.Effect<void> {
     return Effect.suspend(() => {
       const member = this.members.get(process)
@@ -77,12 +83,12 @@ export class Network {
     })
   }
 
-  /** Frees all runs, and waits for the end of an open transaction. */
+  /** Waits for any open transaction to end, and then releases all runs. */
   readonly releaseAll = this.oneTransaction.withPermits(1)(
     Effect.suspend(() => Effect.forEach([...this.members.keys()], (process) => this.release(process)))
   )
 
-  /** No process reaches the journal for some time. All keep their runs. */
+  /** Makes the journal unreachable for all processes for a while. No process loses its runs. */
   fail(millis: number): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const { now } = this.world
@@ -92,27 +98,34 @@ export class Network {
     })
   }
 
-  /** One process loses the journal for longer than its lease. Its functions continue while others take its runs. */
+  /**
+   * Disconnects one process from the journal for longer than its lease. Its handlers keep running while other processes
+   * take over its runs.
+   */
   cutOff(process: Process): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const member = this.members.get(process)
       if (member === undefined || process.isCutOff) return
       process.isCutOff = true
-      process.losses.push({ from: this.unwrittenSince, to: this.world.now + 2 * lease })
-      yield* Effect.sleep(lease)
+      process.losses.push({ from: this.unwrittenSince, to: this.world.now + 2 * leaseMillis })
+      yield* Effect.sleep(leaseMillis)
       process.isOut = true
       yield* this.leave(member)
-      yield* Effect.sleep(lease)
+      yield* Effect.sleep(leaseMillis)
       const isMember = () => process.isAlive && this.members.get(process) === member
       if (isMember()) for (const { lost } of member.owners) lost?.()
-      // A process that was stopping has left by now. Its membership would outlast its life.
+      // Check again, because a process that was shutting down has now left. Rejoining would leave a dead process
+      // registered as an owner.
       if (isMember()) yield* this.join(process, member)
       process.isCutOff = process.isOut = false
       this.notify()
     })
   }
 
-  /** Makes a call in a transaction of the program, which stays open for 700 ms. Returns `undefined` if the journal has none. */
+  /**
+   * Makes a call inside an application transaction that stays open for 700 ms. Returns `undefined` if the journal has
+   * no database.
+   */
   transaction<A, E>(
     call: (journal: Layer.Layer<Journal>) => Effect.Effect<A, E>,
     end: "commit" | "rollback"
@@ -143,12 +156,12 @@ export class Network {
     )
   }
 
-  /** After an outage, a write waits up to a second for its retry. */
+  /** Whether writes may still be pending from an outage. A failed write waits up to a second before it is retried. */
   private get isRecovering(): boolean {
     return this.world.now < this.outage.to + 2000
   }
 
-  /** Executes a query that ends even if its caller dies. */
+  /** Executes a query, which completes even if the calling process dies. */
   private query<A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
     const { time } = this.world
     if (this.storage.database === undefined) return Effect.andThen(Effect.yieldNow, Effect.uninterruptible(effect))
@@ -164,7 +177,8 @@ export class Network {
   }
 
   private read(process: Process | undefined, call: Effect.Effect<unknown, unknown>) {
-    // After a failed read, `Durable.once` pauses in real time, for which virtual time does not wait. So its read hangs instead.
+    // After a failed read, `Durable.once` pauses in real time, which virtual time would not wait for. So make its read
+    // wait out the outage instead of failing.
     const hanging = () => Fiber.join(this.world.fork(Effect.retry(this.reach(process), Schedule.spaced(500))))
     const reached = Effect.catchIf(this.reach(process), () => process!.isBooking, hanging)
     return Effect.andThen(
@@ -173,11 +187,11 @@ export class Network {
     )
   }
 
-  private readonly noteJob = Effect.sync(() => {
+  private readonly recordJobStored = Effect.sync(() => {
     this.world.jobStoredAt ??= this.world.now
   })
 
-  /** Takes the time in which the answer to a read travels. */
+  /** Simulates the latency of a read's response. */
   private answer(process: Process | undefined): Effect.Effect<void> {
     const { lag, slowReads } = this.world.life
     if (process === undefined || process.isBooking) return Effect.void
@@ -192,7 +206,7 @@ export class Network {
     const { world } = this
     const isByWorker = process !== undefined && process.slot !== clientSlot
     const lag = world.life.lag ? Effect.sleep(world.life.lag) : Effect.yieldNow
-    // The first argument of these two is a change.
+    // The first argument of `commit` and `revise` is a `Change`.
     const change = name === "commit" || name === "revise" ? (argument as Change) : undefined
     const settle = (name === "revise" && this.storage.database?.settle) || Effect.void
     const written = Effect.sync(() => this.notify(process, change))
@@ -235,7 +249,7 @@ export class Network {
   private join({ slot }: Process, member: Membership): Effect.Effect<void> {
     member.scope = Scope.makeUnsafe()
     const owning = this.storage.journals[slot]!.own(() => {})
-    // Finalizers have the scheduler of the fiber that has added them, which must outlive the process.
+    // Finalizers run on the scheduler of the fiber that added them, so use a fiber that outlives the process.
     return Effect.orDie(Fiber.join(this.world.fork(this.query(Scope.provide(owning, member.scope)))))
   }
 

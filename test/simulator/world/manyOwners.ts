@@ -1,13 +1,16 @@
-/** Lets several processes own runs at once in a journal that has one owner at a time, as they do in PostgreSQL. */
+/**
+ * Wraps a journal that allows only one owner at a time, so that several processes can own runs concurrently, as they
+ * can with PostgreSQL.
+ */
 import { Clock, Effect, Exit, Scope } from "effect"
 import type { Journal } from "./storages.ts"
 
-/** Returns a function that makes the journal of one process. The real journal takes all of them for one. */
+/** Returns a factory for per-process journals. The real journal sees all the processes as a single owner. */
 export const manyOwners = (real: Journal): (() => Journal) => {
-  /** The present membership of each owner. */
+  /** A token for each current owner, which changes whenever the process rejoins. */
   const owners = new Map<Journal, symbol>()
   const holders = new Map<number, Journal>()
-  /** Recoveries that the real journal has not counted, by run. */
+  /** For each run, the number of recoveries that the real journal does not know about. */
   const recoveries = new Map<number, number>()
   let ownership = Scope.makeUnsafe()
 
@@ -50,7 +53,8 @@ export const manyOwners = (real: Journal): (() => Journal) => {
           return runs.map((run) => ({ ...run, recoveries: run.recoveries + (recoveries.get(run.key) ?? 0) }))
         }),
       commit: (change) => {
-        // A write that is repeated after the process has joined again is lost, even if the process has taken the run again.
+        // A write that is retried after the process has rejoined must report `Lost`, even if the process has claimed
+        // the run again.
         const membership = owners.get(process)
         return Effect.gen(function* () {
           const { next, parts = [], run, settled = [], standing } = change

@@ -1,4 +1,4 @@
-/** Where the runs of a life are kept. A database is opened for the first life that needs it, and serves all later ones. */
+/** Provides the journals for scenarios. Each database is opened on first use and shared by all later scenarios. */
 import { join } from "node:path"
 import { PgClient } from "@effect/sql-pg"
 import { Clock, Context, Effect, Layer, Redacted, Scope } from "effect"
@@ -17,11 +17,11 @@ export interface Storage {
   /** One journal for each of two workers, and one for clients. */
   readonly journals: ReadonlyArray<Journal>
   readonly database?: {
-    /** Client whose transactions the journal of the clients takes part in. */
+    /** The SQL client whose transactions the clients' journal joins. */
     readonly sql: SqlClient.SqlClient
-    /** Whether an open transaction keeps all other processes from writing. */
+    /** Whether an open transaction blocks writes from all other processes. */
     readonly isExclusive: boolean
-    /** Completes what the server does in real time after a write of a client. */
+    /** Finishes the follow-up work that a client's write would trigger in real time. */
     readonly settle: Effect.Effect<void>
   }
 }
@@ -29,7 +29,7 @@ export interface Storage {
 export const clientSlot = 2
 const slots = [0, 1, clientSlot]
 
-/** Real time never ends a lease, however busy the machine is. */
+/** Long enough that a real lease never expires, however busy the machine is. */
 const lease = "1 hour"
 
 const build = <A, E>(layer: Layer.Layer<A, E>) => Effect.orDie(Layer.build(layer))
@@ -54,9 +54,10 @@ const postgres = Effect.gen(function* () {
   const sql = Context.get(client, SqlClient.SqlClient)
   const open = () => build(Layer.provide(PostgresJournal.layer({ lease }), Layer.succeedContext(client)))
   const journals = (yield* Effect.forEach(slots, open)).map(Context.get(Durable.Journal))
-  // Workers would call this function when a notification arrives, and virtual time does not wait for that.
+  // Workers normally call this SQL function when a notification arrives, but virtual time does not wait for
+  // notifications.
   const look = sql<{ is_left: boolean }>`select sluice.sluice_look() as is_left`
-  // `repeat` sleeps, and virtual time stands during a query.
+  // Use the real clock, because this loop sleeps and virtual time is frozen during a query.
   const settle = Effect.repeat(Effect.delay(look, 10), { while: ([row]) => row!.is_left, times: 500 }).pipe(
     Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
   )
