@@ -9,8 +9,8 @@ import { isSensitiveFieldName, redactSecrets } from "../../core/base/secrets.ts"
 import { isOrdinaryObject, isPlainObject } from "../../core/graph/jsonDataLoss.ts"
 
 /**
- * Returns a copy of `failure` in which each nested error is reduced to the fields that we store for undeclared errors.
- * Returns `failure` itself if it has no nested errors. `found` is called with each one.
+ * Returns a copy of `failure` whose nested errors keep only the fields that we store for undeclared errors. Calls
+ * `found` with each nested error. If there are none, returns `failure` itself.
  */
 export const withStoredErrors = (
   schema: Schema.Top,

@@ -24,8 +24,8 @@ export const nestedObjects = (value: unknown, depth: number): ReadonlyArray<obje
     : []
 
 /**
- * Records in `copies` which object in `copy` corresponds to each object in `value`, and returns `copy`. If `known`
- * finds an existing copy of an object, that existing copy replaces the new one.
+ * Maps each object in `value` to its counterpart in `copy`, adds the pairs to `copies`, and returns `copy`. If `known`
+ * returns an earlier copy of an object, the earlier copy is used instead.
  */
 export const pairWithCopy = (
   value: unknown,
