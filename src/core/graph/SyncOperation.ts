@@ -7,8 +7,8 @@ import { Cause, Effectable, Exit, Function } from "effect"
 type AnyExit = Exit.Exit<unknown, unknown>
 
 /**
- * The call of a user's function during which a store or `emit` operation was created. It is tracked only until we know
- * whether that function returns an Effect or a Promise.
+ * When a user's function creates a store or `emit` operation, the current call of that function owns the operation. We
+ * track the owner only until we know whether the function returns an Effect or a Promise.
  */
 export interface OperationOwner {
   /** Called just before an awaited operation runs, to report that the user's function is async. */
@@ -35,8 +35,8 @@ export class SyncOperation extends Effectable.Class<unknown, unknown> {
   /** Executes the operation now and caches the result, so that yielding or awaiting it later does not run it again. */
   settle(): AnyExit {
     const exit = this.tryExecute()
-    // Avoid a function literal here: V8 would treat it as long-lived, and keep `exit` in memory until a full garbage
-    // collection.
+    // Don't write `() => exit` here. V8 would treat that closure as long-lived, and keep `exit` in memory until a full
+    // garbage collection.
     this.execute = Function.constant(exit)
     return exit
   }

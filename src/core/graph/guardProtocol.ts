@@ -15,8 +15,8 @@ export interface QueuedCall {
 }
 
 /**
- * Runs `wait`, in which a call queues at the rate limiter for `service`. The durable run counts as idle until `wait`
- * ends.
+ * Marks the durable run as idle while a call is queued at the rate limiter for `service`. The limiter passes in `wait`,
+ * which does the actual waiting.
  */
 export type Queueing = (service: string, wait: (call: QueuedCall) => Effect.Effect<void>) => Effect.Effect<void>
 
@@ -24,14 +24,14 @@ export type Queueing = (service: string, wait: (call: QueuedCall) => Effect.Effe
  * Built-in guards, such as rate limiters, have a factory function under this symbol. The factory creates a version of
  * the guard that marks the run as idle while a call is queued.
  *
- * A user's function that wraps such a guard lacks the symbol. That is intended, because the function may do other work
- * while the call is queued.
+ * If a user wraps such a guard in a function, the wrapper lacks the symbol, so the run is not marked as idle. This is
+ * intended, because the wrapper may be doing other work.
  */
 export const WithQueueing: unique symbol = Symbol.for("sluice/WithQueueing")
 
 /**
- * How far a branch got before its run restarted: `"stored"` if its result is in the journal, or `"begun"` if it had
- * failed or started a durable child.
+ * How far a branch got before its run restarted. `"stored"`: its result is in the journal. `"begun"`: the branch had
+ * started a durable child, or had failed.
  */
 export type Progress = "stored" | "begun"
 

@@ -72,8 +72,8 @@ const prototypeMembers = Function.memoize(
 )
 
 /**
- * Reads an object's inherited getters, keeping only primitive results. Following object results might never end, as in
- * `money.negated.negated`.
+ * Reads an object's inherited getters. Ignores getters that return objects, because recursing into those might never
+ * end, as in `money.negated.negated`.
  */
 export const readPrimitiveGetters = (value: object): Properties =>
   Object.fromEntries(

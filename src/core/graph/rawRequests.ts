@@ -4,7 +4,7 @@
  */
 import { Predicate, Result } from "effect"
 
-/** Keyed by the decoded input. Both values are saved as JSON, because user code may mutate the originals later. */
+/** Maps each decoded input to JSON snapshots of the request and the input, because user code may mutate both later. */
 const requests = new WeakMap<object, { readonly request: string; readonly input: string }>()
 
 export const rememberRawRequest = <A>(request: unknown, input: A): A => {

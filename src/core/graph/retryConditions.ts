@@ -2,8 +2,8 @@ import { Effect, Schedule } from "effect"
 import type { RetryOptions } from "./HandlerSpec.ts"
 
 /**
- * Folds a retry's `times`, `while` and `until` into its schedule, so that the schedule only advances if another attempt
- * will follow.
+ * Returns a retry's schedule, extended to stop when `times`, `while` or `until` rules out another attempt. The schedule
+ * therefore yields a delay only if a retry will follow.
  */
 export const scheduleWithConditions = ({
   schedule = Schedule.forever,

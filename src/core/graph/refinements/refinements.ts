@@ -20,8 +20,8 @@ type Check = SchemaAST.Check<unknown>
 const descriptiveSchemas = new WeakSet<AST>()
 
 /**
- * Marks a schema that was rebuilt from another application's published definition. The checks in such a schema only
- * describe the original's checks, so they don't count as refinements.
+ * Marks a schema that was rebuilt from another application's published definition. Its checks come from that
+ * description and never call user code, so they don't count as refinements.
  */
 export const markAsDescriptive = (schema: Schema.Top): Schema.Top => {
   descriptiveSchemas.add(schema.ast)

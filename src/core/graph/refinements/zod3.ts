@@ -9,8 +9,8 @@ export const relaxZod3 = (schema: ForeignSchema): ForeignSchema | undefined =>
   isNode(schema) && containsRefinement(schema) ? relax(schema) : undefined
 
 /**
- * `z.custom` does not count, although Zod 3 implements it as a refinement of `z.any()`, because removing it would leave
- * no validation at all.
+ * Zod 3 implements `z.custom` as a refinement of `z.any()`. We return false for `z.custom`, because removing that
+ * refinement would leave no validation at all.
  */
 const isRefinement = ({ effect, schema }: Definition): boolean =>
   effect?.type === "refinement" && schema?._def.typeName !== "ZodAny"

@@ -21,8 +21,8 @@ const sourceKey = "sluice/standard"
 const relaxedKey = "sluice/relaxed"
 
 /**
- * The name of a parse option that holds an extra check for JSON input. The HTTP API passes its check this way, so that
- * applications without HTTP don't bundle it.
+ * The name of a parse option that holds an extra check for JSON input. The HTTP API passes its check as an option, so
+ * that applications without HTTP don't bundle the check.
  */
 export const requestCheckKey = "sluice/requestCheck"
 
@@ -55,7 +55,7 @@ export const convertTagSchema = <S>(schema: S): S => {
         () => issue
       )
     )
-  // The cast is safe because the workflow builder's public types already treat a tag's Standard Schema as an Effect
+  // The cast is safe because the workflow builder's public types already treat this Standard Schema as an Effect
   // schema.
   return makeCodec(schema, readOrParse) as S
 }
@@ -72,9 +72,9 @@ type StripRefinements = (schema: ForeignSchema) => ForeignSchema | undefined
 type GetRelaxedAst = (strip: StripRefinements) => SchemaAST.AST | undefined
 
 /**
- * If the AST was converted from a Standard Schema, returns a getter for the same schema without refinements. The getter
- * returns `undefined` if the schema has no refinements. The caller supplies the function that strips them, so that
- * applications with only in-memory workflows don't bundle it.
+ * If the AST came from a Standard Schema, returns a function that gives the AST without refinements, or `undefined` if
+ * there are none to remove. That function takes `strip` as an argument, so that applications with only in-memory
+ * workflows don't bundle the stripping code.
  */
 export const getRelaxedVariant = ({ annotations }: SchemaAST.AST): GetRelaxedAst | undefined =>
   // The cast is safe because only `makeCodec` writes this annotation.

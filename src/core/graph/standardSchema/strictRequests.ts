@@ -139,8 +139,8 @@ const checkType = (node: Node, json: unknown): string | undefined => {
 const dateTime = /^(\d{4}-\d\d-\d\d)([T ]([01]\d|2[0-3]):\d\d(:\d\d(\.\d+)?)? ?(Z|UTC|[+-]\d\d(:?\d\d)?))?$/i
 
 /**
- * Checks a string that represents a Date or a bigint. A date-time schema with a `pattern` is one of Zod's string
- * formats, which Zod checks itself.
+ * Checks a string that represents a Date or a bigint. We skip a date-time schema that has a `pattern`, because it is a
+ * Zod string format, which Zod checks itself.
  */
 const checkString = ({ format, pattern }: Node, json: unknown): string | undefined => {
   if (!Predicate.isString(json)) return undefined
