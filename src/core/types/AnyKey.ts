@@ -2,8 +2,8 @@
  * Constraints for type parameters that hold state or event names. They keep an editor's "find references" and "rename"
  * working.
  *
- * An editor links `to.Paid` to the key `Paid` in `.places({ ... })` only if the type parameter is constrained by a
- * `keyof`. Any other string is accepted too, because a state declared with `.state("Paid")` has no such key.
+ * An editor links `to.Paid` to the key `Paid` in `.places({ ... })` only if the constraint is a `keyof` type. However,
+ * a state declared with `.state("Paid")` has no such key, so the constraints also accept any other string.
  */
 import type { AnyDefinition, DefinitionTypes } from "./Table.ts"
 

@@ -12,7 +12,8 @@ type Properties = Readonly<Record<string, unknown>>
  * Removes the properties that `type` does not declare. For a union, a property stays if any matching member declares
  * it.
  *
- * Objects of unknown structure are left unchanged. Objects declared as `unknown` are collected in `untyped`.
+ * An object is left unchanged if the schema does not describe its structure, as after a transform. If the object's
+ * declared type is `unknown`, the object is also added to `untyped`.
  */
 export const stripUndeclared = (type: OutputType, value: unknown, untyped: Set<unknown>): unknown => {
   if (typeof value !== "object" || value === null) return value
@@ -57,8 +58,8 @@ const typesAt = (objects: ReadonlyArray<ObjectType>, key: string): ReadonlyArray
 }
 
 /**
- * Returns an object's properties, including the values of getters that the schema names. Returns `undefined` if we
- * cannot tell what data the object holds: it may have private fields, and the schema names no properties.
+ * Returns an object's properties, including the values of getters that the schema names. Returns `undefined` if the
+ * object may hide its data in private fields and the schema names no properties to read.
  */
 const propertiesOf = (objects: ReadonlyArray<ObjectType>, value: Properties): Properties | undefined => {
   if (isPlainObject(value)) return value

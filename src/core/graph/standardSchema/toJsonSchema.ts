@@ -38,7 +38,7 @@ const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
   arktype: { fallback: ({ base }: { base: Node }) => base }
 }
 
-/** Returns the JSON Schema that the library generates, or `undefined` if it cannot generate one. */
+/** Asks the schema's library, such as Zod, for a JSON Schema. Returns `undefined` if it cannot generate one. */
 export const generateJsonSchema = ({ "~standard": standard }: ForeignSchema, options?: object): Node | undefined =>
   Result.getOrUndefined(
     Result.try(() =>
@@ -72,9 +72,9 @@ export const resolveReference = (root: Node, reference: string): unknown => {
 const maxInlinedReferences = 1000
 
 /**
- * Returns a self-contained JSON Schema that can be embedded in another document. It also serves as the schema's
- * fingerprint, so it omits what may vary: defaults, which can be computed, and format patterns, which change between
- * library versions.
+ * Returns a self-contained JSON Schema that can be embedded in another document. The result is also used to detect
+ * schema changes, so it must be stable. It therefore omits defaults, which may be computed, and format patterns, which
+ * differ between library versions.
  */
 export const toJsonSchema = (schema: ForeignSchema): Node => {
   const stripUnstable = ({ default: _, ...node }: Node): Node =>
@@ -82,7 +82,7 @@ export const toJsonSchema = (schema: ForeignSchema): Node => {
   return stripUnstable(withoutReferences(schema))
 }
 
-/** Returns the library's JSON Schema with every `$ref` inlined. A recursive reference becomes "any value". */
+/** Generates a JSON Schema and inlines every `$ref`. A recursive reference becomes "any value". */
 export const withoutReferences = (schema: ForeignSchema, options?: object): Node => {
   const root = generateJsonSchema(schema, options) ?? {}
   let inlinedCount = 0

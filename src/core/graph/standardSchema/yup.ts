@@ -1,9 +1,9 @@
 /**
  * Validates with Yup synchronously.
  *
- * Neither public API works for us. Yup's Standard Schema always returns a Promise. `validateSync` ignores the Promise
- * of an async test, so a rejection would crash the process. We call the internal `_validate`, which handles such
- * rejections, and calls back immediately if no test is async.
+ * Neither of Yup's public APIs works for us. `~standard.validate` always returns a Promise. `validateSync` ignores the
+ * Promise of an async test, so a rejection would crash the process. Instead we call the internal `_validate`, which
+ * handles such rejections. If no test is async, `_validate` calls its callback immediately.
  */
 import { Function, Predicate, type StandardSchema } from "effect"
 

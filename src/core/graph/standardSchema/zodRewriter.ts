@@ -30,8 +30,8 @@ interface Node {
 }
 
 /**
- * Returns a function that copies a schema, merging the result of `change` into the definition of each nested schema.
- * The returned function gives `undefined` if nothing changed.
+ * Creates a rewriter: a function that copies a schema, or returns `undefined` if there is nothing to change. The
+ * rewriter calls `change` on each nested schema's definition, and merges the result into the copy.
  */
 export const zodRewriter = (
   change: (definition: ZodDefinition) => Partial<ZodDefinition> | undefined
