@@ -8,8 +8,8 @@ export class OwnershipTransfers {
   inFlight = 0
   readonly settled: Latch.Latch = Latch.makeUnsafe(true)
   /**
-   * The lowest number of a message that could not be delivered while runs were being claimed, because its run was not
-   * executing here yet.
+   * A message cannot be delivered to a run that is still being claimed. This is the lowest number of any message that
+   * may have been missed that way.
    */
   private firstMissedMessage = Number.POSITIVE_INFINITY
   private readonly readAgain: (first: number) => void

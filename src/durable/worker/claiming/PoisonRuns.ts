@@ -8,7 +8,7 @@ import { hasToQueue } from "../../journal/runStatus.ts"
 
 const crashesUntilSuspect = 2
 
-/** A run that is suspected of causing crashes is assumed to be harmless once it has run for this long without one. */
+/** A suspected run counts as harmless once it has run for this long without crashing the process. */
 const trialMillis = 10_000
 
 export const describePoison = ({ recoveries, visit }: LoadedRun): string =>
@@ -65,8 +65,9 @@ export class PoisonRuns {
   }
 
   /**
-   * Returns how many more suspected runs may start. We test one at first, and then as many at a time as have survived
-   * for `trialMillis`. So if steps are long, 1 run starts immediately, 1 after 10 seconds, 2 after 20, and 4 after 30.
+   * Returns how many more suspected runs may start. We test one run at first. Once N active suspects have survived for
+   * `trialMillis`, we test N more at a time. With long steps, 1 run starts immediately, 1 after 10 seconds, 2 after 20,
+   * and 4 after 30.
    */
   private capacityAt(now: number): number {
     const onTrial = [...this.active.values()].filter((startedAt) => now - startedAt < trialMillis).length

@@ -40,8 +40,8 @@ export class SlotReservations {
   }
 
   /**
-   * Whether the worker is executing more runs than it has slots. If the worker is only over its limit because of
-   * reserved slots, first waits for the reservations to end. Most are for polls that find no runs.
+   * Whether the worker is executing more runs than it has slots. If only reserved slots put the worker over its limit,
+   * we wait for their release before answering, because most are reserved by polls that find no runs.
    */
   get isOverbooked(): Effect.Effect<boolean> {
     return Effect.suspend(() =>
