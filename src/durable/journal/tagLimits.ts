@@ -30,7 +30,7 @@ export interface Rate {
 }
 
 /**
- * The default if the journal has no stored limits. Releases that do not store limits only support one run at a time.
+ * The default if the journal has no stored limits. Older releases stored none, and allowed one active run per queue.
  */
 const oneAtATime: QueueLimits = { tags: [], concurrency: 1 }
 
@@ -95,7 +95,7 @@ export interface Queue {
    * then counts as begun.
    */
   readonly admit: (run: number) => void
-  /** Makes a run due at `until`, when it will check the limits again. */
+  /** Postpones a run until the time `until`, when the limits are checked again. */
   readonly putOff: (run: number, until: number) => void
   /** Sets the status `queued` on all due, unclaimed runs that now have to wait for a slot. */
   readonly queueDue: () => void
@@ -108,9 +108,9 @@ export interface Queue {
 export const maxDateMillis = 8.64e15
 
 /**
- * Gives slots to the next runs in a queue, as far as the limits allow. If the queue is then full, its remaining due
- * runs are all marked `queued`. If they stayed due, a worker would have to claim each one before it reached other
- * queues' runs.
+ * Gives slots to the next runs in a queue, as far as the limits allow. If the queue is then full, marks its other runs
+ * that are due to start as `queued`. Otherwise a worker would have to claim all those runs before it reached another
+ * queue.
  */
 export const admitQueuedRuns = ({ concurrency, rate }: QueueLimits, queue: Queue, now: number): void => {
   // Skip counting runs if the queue is too short to reach the limit. The factor is 2 because a rate limit can count a

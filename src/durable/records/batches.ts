@@ -5,9 +5,8 @@
 import type { Batch, StreamEnd } from "../journal/Journal.ts"
 
 /**
- * Either an event with its payload, or the decision to keep or discard a group of events. `part` is only set if a
- * branch's events are discarded while its result is kept for a `retry`. It is the number of the row that stores that
- * result.
+ * Either an event with its payload, or the decision to keep or discard a group of events. If a branch's events are
+ * discarded but a `retry` can still reuse its result, `part` is the number of the row that stores the result.
  */
 export type StoredEntry =
   | readonly [group: number, event: string, payload: unknown]
@@ -17,9 +16,8 @@ export type StoredEntry =
 export type GroupLink = readonly [group: number, part: number]
 
 /**
- * Tells the next process that executes the run which groups of events may still have to be kept or discarded. To avoid
- * rewriting a full list for every `forEach` item, only the oldest undecided group and this batch's new `GroupLink`s are
- * stored.
+ * Tells the run's next process which groups of events may not have been kept or discarded yet. A full list would have
+ * to be rewritten for every `forEach` item. So we store only the oldest such group and this batch's new `GroupLink`s.
  */
 export type OpenGroups = readonly [] | readonly [oldest: number, ...links: ReadonlyArray<GroupLink>]
 

@@ -28,15 +28,14 @@ export type DepartureKind = "aside" | "moved"
 const departureEntry = declareOwnEntry<[seq: number, how: DepartureKind, to?: number]>(departureEntryName)
 
 /**
- * Records that a `catch`, an operator or the like chose the transition out of visit `seq` (one execution of a state).
- * If an operator moved the run back, the work from visit number `to` onwards may be meant to be repeated.
+ * Records that something other than the state's main handler ended visit `seq` (one execution of a state). If an
+ * operator moved the run back to redo earlier steps, `to` is the visit number of the first such step.
  */
 export const writeDeparture = (run: number, seq: number, how: DepartureKind, to?: number): Entries =>
   to === undefined ? departureEntry.write(run, seq, how) : departureEntry.write(run, seq, how, to)
 
 /**
- * Reads whether a `catch`, an operator or the like moved the run out of visit `seq`. `cells` must be the store as of
- * the start of the next visit.
+ * Reads what `writeDeparture` recorded for visit `seq`. `cells` must be the store as of the start of the next visit.
  */
 export const readDeparture = (
   key: number,
@@ -103,9 +102,9 @@ export const transitionSignalsEntry = declareEntry<TransitionSignals | undefined
 export const rewoundSignalsEntry = declareEntry<Readonly<Record<number, boolean>>>(rewoundSignalsEntryName, {})
 
 /**
- * Store values that a newer definition `version` has written. They are kept apart from the store until the run's next
- * transition, because the run's old version could not read them. A store key that is in `keys` but not in `cells` has
- * been removed.
+ * Store values written by a newer definition `version`. Until the run's next transition, a process with the old version
+ * may still pick up the run. It could not read these values, so they are stored separately. A key that is in `keys` but
+ * not in `cells` has been removed.
  */
 export interface SeparateStore {
   readonly version: number
@@ -113,8 +112,8 @@ export interface SeparateStore {
   readonly keys: ReadonlyArray<string>
   readonly cells: Readonly<Record<string, string>>
   /**
-   * The definition version of the run's input. Set if a process moved the run back to a step from an older version, and
-   * had no migration to convert that step.
+   * The definition version of the run's input. Set if the run was moved back to a step from an older version, while its
+   * input stayed in the newer format.
    */
   readonly inputVersion?: number | undefined
 }
@@ -130,8 +129,8 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   /** How often the state and each of its branches were undone and restarted. Each restart has a new idempotency key. */
   readonly lives?: EndedGenerations | undefined
   /**
-   * Whether the state's handler finished and chose the transition, or the state still had a step to undo when the run
-   * ended. Only set together with `lives`.
+   * If the run left the state: whether the state's main handler chose the transition. If the run ended in the state:
+   * whether a step was still left to undo. Only set together with `lives`.
    */
   readonly isComplete?: boolean
   /** Which units of work (the state itself, or its branches) a later rollback has undone, by name. */
@@ -166,9 +165,9 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
 export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
   readonly work: EarlierWork
   /**
-   * Set if a new execution of this state may be different work even with the same payload. This happens in three cases:
-   * the saved execution belonged to a child run with a different input, it was blocked partway through, or an operator
-   * asked for it to be redone.
+   * Set if an equal payload does not prove that a new execution of the state repeats this one. That is the case if this
+   * execution belonged to a child run with a different input, was blocked partway through, or was rewound by an
+   * operator.
    */
   readonly isOther?: true
 }
