@@ -126,8 +126,8 @@ export class DryRun {
 }
 
 /**
- * Returns the property of `GraphWork.kept` that holds a branch's schema. For a `forEach` item this is the empty string.
- * Older run formats store an item as a branch named after its index.
+ * Returns the key of a branch's schema in `GraphWork.kept`. The key for a `forEach` item is the empty string. Older
+ * runs store items as branches with numeric names, so those get the empty string too.
  */
 export const branchSchemaKey = ({ kind, name }: Part, { origin }: LoadedRun): string =>
   kind === "item" || (!detectFormat(origin).storesItems && /^\d+$/.test(name)) ? "" : name

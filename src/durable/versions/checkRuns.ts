@@ -194,7 +194,8 @@ class RunsCheck {
     })
     const deployed = findWorkflowFor(this.served, run.workflow, run.version)
     if (deployed === undefined) return steps.length === 0 ? undefined : childProblem(exportHandlersAdvice)
-    // A rollback decodes a child run even if it has no steps to undo, unless its exit is final.
+    // A rollback skips a child that ended in a `final` exit. It decodes any other child, even one with no steps to
+    // undo.
     if (deployed.graph.places.some(({ final, name }) => final && name === run.visit.place)) return undefined
     if (isEncoded(run.input) || isEncoded(run.visit.payload)) return childProblem(encodedDataProblem)
     const obstacle = deployed.dryRun.findObstacle(run, steps)

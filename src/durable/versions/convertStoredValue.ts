@@ -59,8 +59,8 @@ export const convertStoredValue = (
 }
 
 /**
- * Whether a value that looks decoded may still be in its stored form, such as cents instead of euros. We suspect this
- * if some fields have the same type before and after decoding, and decoding changed none of them.
+ * Whether the old schema may have left a value in its stored form, such as cents instead of euros. We suspect this if
+ * `encoded` and `read` have fields of the same type, and all those fields are equal.
  */
 const mayLackCodec = (encoded: unknown, read: unknown): boolean =>
   !differsWithinType(encoded, read) && hasSameTypedLeaf(encoded, read)
@@ -89,8 +89,9 @@ const shouldKeepOriginalJson = (from: ValueCodec, to: ValueCodec, text: string, 
   )
   rejectDoubleEncoding(sameTypeChanges, to, written, from.decode(text))
   if (suspectChanges.every(isDropped) && !decodesAllFields(() => to, text)) return false
-  // Give up if the fields conflict. Some fields need the new schema to decode their stored JSON, while another field
-  // has a new transformation that must not be applied to stored JSON.
+  // We cannot convert the value if its fields need opposite treatment. Suspect fields must be decoded with the new
+  // schema. However, a field whose transformation is new must not be, because it was stored without that
+  // transformation.
   if (
     changes.some((change) => !isDropped(change) && !hasPlaceholder(from.ast, change.path)) &&
     suspectChanges.length < changes.length
@@ -119,9 +120,9 @@ const findLeafChanges = (text: string, written: string): ReadonlyArray<LeafChang
 const isDropped = ({ now }: LeafChange): boolean => now === undefined
 
 /**
- * Returns the changed fields whose transformation may be missing from the old schema. A schema from a published
- * definition file has placeholders for missing transformations. Standard Schemas get no placeholders, so every change
- * may be suspect.
+ * Returns the changes that are suspect, meaning that the old schema may lack the field's transformation. A published
+ * definition file marks such fields with placeholders. However, it has none for a Standard Schema, so any field can be
+ * suspect if the new schema is a Standard Schema.
  */
 const findSuspectChanges = (
   changes: ReadonlyArray<LeafChange>,
@@ -141,9 +142,8 @@ const valueAt = (value: unknown, path: ReadonlyArray<string>): unknown =>
   path.reduce((child, key) => (Predicate.hasProperty(child, key) ? child[key] : undefined), value)
 
 /**
- * Throws if a stored field might be encoded twice, as when 100 cents are mistaken for euros and stored as 10000.
- * Encoding the field would only be right if the old schema had no such transformation, and we cannot tell whether it
- * had.
+ * Throws if a stored field might be encoded twice, as when 100 cents are mistaken for euros and stored as 10000. We
+ * cannot tell whether the old schema had already encoded the field.
  */
 const rejectDoubleEncoding = (
   changes: ReadonlyArray<LeafChange>,
@@ -154,8 +154,8 @@ const rejectDoubleEncoding = (
   const sameTypeChanges = changes.filter(({ before, now }) => typeof before === typeof now)
   if (sameTypeChanges.length === 0) return
   const value = to.decode(written)
-  // A schema that only normalizes a value, for example by trimming it, is harmless. In that case, decoding leaves the
-  // newly encoded value unchanged.
+  // Ignore a schema that only normalizes the value, for example by trimming it. We can recognize such a schema because
+  // decoding does not reverse the change.
   const recoded = sameTypeChanges.find(
     ({ before, now, path }) => valueAt(sourceValue, path) === before && valueAt(value, path) !== now
   )

@@ -1,6 +1,6 @@
 /**
- * Records where a payload uses Effect's built-in transformations. JSON Schema describes a date only as a string, so a
- * tool without the definition needs this extra information to reject a string that is not a date.
+ * Records where a payload uses Effect's built-in transformations. JSON Schema describes a date only as a string. The
+ * CLI may not have the workflow's definition, so it needs this record to reject a string that is not a date.
  */
 import { Predicate, Record, Schema, type SchemaAST } from "effect"
 

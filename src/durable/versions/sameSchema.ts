@@ -20,8 +20,8 @@ export const isSameSchema = (before: unknown, now: unknown): boolean => {
   if (Equal.equals(before, now)) return true
   if (!Predicate.isObject(before) || !Predicate.isObject(now)) return false
   const [normalizeBefore, normalizeNow] = [makeNormalizer(before.definitions), makeNormalizer(now.definitions)]
-  // A pair of schema nodes that we meet again is either still being compared (a recursive schema) or already known to
-  // be equal.
+  // A pair of nodes that we meet again counts as equal. Either it has already passed, or the schema is recursive and
+  // the pair is still being compared.
   const visitedPairs = new Map<unknown, Set<unknown>>()
   const same = (left: unknown, right: unknown): boolean => {
     if (Array.isArray(left) && Array.isArray(right))
@@ -68,8 +68,8 @@ const resolveReference = (definitions: unknown, reference: unknown): unknown => 
 }
 
 /**
- * Merges an `allOf` member into its parent node, unless both have the same keyword. Effect generates an `allOf` even if
- * the only shared keyword is an annotation, and annotations must not make two schemas differ.
+ * Merges an `allOf` member into its parent node, unless they share a keyword. Effect generates an `allOf` even if they
+ * only share an annotation. Without merging, an annotation could therefore make two schemas differ.
  */
 const mergeNodes = (node: Node, part: Node): Node =>
   Object.keys(part).some((key) => key in node)
