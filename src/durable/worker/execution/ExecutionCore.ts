@@ -22,8 +22,7 @@ export interface ExecutionCore extends RunJournal {
   readonly run: Run
   readonly visit: CurrentVisit
   /**
-   * The states that the run or its parent executed before `Durable.retry` sent it back. The run may now be repeating
-   * their work.
+   * The states that the run or its parent executed before a `Durable.retry`. The run may now be repeating those states.
    */
   readonly earlier: EarlierVisits | undefined
   readonly cells: StoreBuffer

@@ -50,8 +50,8 @@ export class StopController {
    */
   release(reason: "suspended" | "lost"): void {
     if (this.reason !== "lost") this.reason = reason
-    // Interrupt the run before opening the latch, which aborts compensations. If the run were still going, it would
-    // start and abort each remaining compensation in turn.
+    // Opening the latch aborts compensations, so interrupt the run first. Otherwise the run would start and abort each
+    // remaining compensation in turn.
     this.fiber?.interruptUnsafe()
     this.releasedLatch?.openUnsafe()
   }
