@@ -147,7 +147,7 @@ describe("exploring a workflow without exits", () => {
   it("the search fails, saying that it checked nothing, if the run never waits", async () => {
     const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill()) })
     expect((await explore(plan)).answer).toBe(
-      "The search has checked nothing, because no run came to an end or to a rest. It has not looked at what a run does after 20 steps"
+      "The search has checked nothing, because no run ended or became idle. It has not looked at what a run does after 20 steps"
     )
   })
 })

@@ -24,7 +24,7 @@ export const makeServiceAccessor = (
         [...context.mapUnsafe.keys()].some((key) => stripUniqueSuffix(key) === stripUniqueSuffix(tag.key))
       )
         throw new Error(
-          `Service not found: ${tag.key}. The Layer of '${graph.name}' belongs to another definition with this name, or to another copy of Sluice. After a hot reload, build the Layer again. With two bundles, let both import one module with the definition. ${loadOnceAdvice}`
+          `Service not found: ${tag.key}. The Layer of '${graph.name}' belongs to another definition with this name, or to another copy of Sluice. After a hot reload, build the Layer again. With two bundles, import the definition from one shared module. ${loadOnceAdvice}`
         )
       return use(service ?? Context.getUnsafe(context, tag))
     })

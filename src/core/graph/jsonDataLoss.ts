@@ -106,7 +106,7 @@ export const explainSerializationError = (value: unknown, error: unknown): DataL
   const path = Result.getOrUndefined(Result.try(() => findCycle(value, new Set(), new Set())))
   return path === undefined
     ? { message: `JSON cannot contain the value: ${error}`, path: [] }
-    : { message: "JSON cannot contain the value: it contains itself here, so pass an id in its place", path }
+    : { message: "JSON cannot contain the value: it has a circular reference here, so pass an id instead", path }
 }
 
 const findCycle = (value: unknown, ancestors: Set<unknown>, seen: Set<unknown>): DataLoss["path"] | undefined => {

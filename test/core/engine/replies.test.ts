@@ -225,7 +225,9 @@ describe("resending a rejected request with the same `id`", () => {
         yield* TestClock.adjust("90 seconds")
         const answers = [yield* Fiber.join(first), yield* webhook, yield* webhook]
         expect([bank.size, answers]).toEqual([1, given.answers])
-        expect(warnings).toEqual(Array(given.warnings).fill(expect.stringContaining("is refused for its `id`")))
+        expect(warnings).toEqual(
+          Array(given.warnings).fill(expect.stringContaining("was rejected because its `id` was already used"))
+        )
       }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])))
     }
   )

@@ -155,7 +155,9 @@ describe.each([
           yield* until(Durable.get(Payment, "p"), isWaiting)
           expect([yield* webhook, keys.size]).toEqual(["refused", 1])
           expect(warnings).toEqual([
-            expect.stringContaining("Request 'Settled' to run 'p' of workflow 'Payment' is refused for its `id`")
+            expect.stringContaining(
+              "Request 'Settled' to run 'p' of workflow 'Payment' was rejected because its `id` was already used"
+            )
           ])
           expect(yield* Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-2" })).toBe(100)
         })

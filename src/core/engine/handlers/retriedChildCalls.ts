@@ -106,5 +106,5 @@ export const findChildRepeatedByRetry = ({ frame, named, runtime: { keys } }: Vi
 
 const makeRefusalError = ({ state, workflow }: Run, childId: string): Error =>
   new Error(
-    `State '${state}' of workflow '${workflow}' does not repeat its call: the child workflow '${childId}' has final steps, which a new run would execute again. Catch the failure, or retry only the work that has failed: within the child workflow, or in its own branch`
+    `State '${state}' of workflow '${workflow}' does not repeat its call: the child workflow '${childId}' has final steps, which a new run would execute again. Catch the failure, or retry only the failed work, inside the child or in its own branch`
   )
