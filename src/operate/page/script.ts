@@ -3,19 +3,19 @@
  * sections that differ. It is a string so that bundlers have no file to locate.
  */
 
-export const script = `const state = document.getElementById("state")
+export const script = `const statusLine = document.getElementById("state")
 
-/** Last version from the server of each part that can change. */
-const parts = new Map()
-for (const part of document.querySelectorAll("[data-live]")) parts.set(part.id, part.cloneNode(true))
+/** The server's latest copy of each live section, by element id. */
+const sections = new Map()
+for (const section of document.querySelectorAll("[data-live]")) sections.set(section.id, section.cloneNode(true))
 
-/** A part is not replaced while the user types in it, or has a question open. */
-const isBusy = (part) =>
-  (part.contains(document.activeElement) && document.activeElement.matches("input, select, textarea")) ||
-  part.querySelector(":popover-open") !== null
+/** Replacing a section would discard what the user is typing in it, or close its open dialog. */
+const isBusy = (section) =>
+  (section.contains(document.activeElement) && document.activeElement.matches("input, select, textarea")) ||
+  section.querySelector(":popover-open") !== null
 
-/** The browser parses the page itself, so no text becomes markup here. */
-const load = () =>
+/** Uses XMLHttpRequest because it returns a parsed document, so this script never turns a string into HTML. */
+const loadPage = () =>
   new Promise((resolve, reject) => {
     const request = new XMLHttpRequest()
     request.open("GET", location.href)
@@ -25,80 +25,82 @@ const load = () =>
     request.send()
   })
 
-const replace = (part, next) => {
-  const open = new Set([...part.querySelectorAll("details[open]")].map(({ id }) => id))
-  const focused = part.contains(document.activeElement) ? document.activeElement.id : ""
-  const { scrollLeft, scrollTop } = part
-  const isNew = document.importNode(next, true)
-  for (const details of isNew.querySelectorAll("details")) if (open.has(details.id)) details.open = true
-  part.replaceWith(isNew)
-  isNew.scrollTo(scrollLeft, scrollTop)
+const replaceSection = (section, next) => {
+  const open = new Set([...section.querySelectorAll("details[open]")].map(({ id }) => id))
+  const focused = section.contains(document.activeElement) ? document.activeElement.id : ""
+  const { scrollLeft, scrollTop } = section
+  const replacement = document.importNode(next, true)
+  for (const details of replacement.querySelectorAll("details")) if (open.has(details.id)) details.open = true
+  section.replaceWith(replacement)
+  replacement.scrollTo(scrollLeft, scrollTop)
   if (focused !== "") document.getElementById(focused)?.focus({ preventScroll: true })
 }
 
 let { version } = document.body.dataset
 let latest = document
 const update = async () => {
-  latest = await load()
+  latest = await loadPage()
   version = latest.body.dataset.version
   document.title = latest.title
 }
 
-/** Each load gives the forms new ids, which is no change. */
-const withoutIds = (part) => {
-  const copy = part.cloneNode(true)
+/** The server generates new form ids for every response, so comparisons must ignore them. */
+const withoutFormIds = (section) => {
+  const copy = section.cloneNode(true)
   for (const field of copy.querySelectorAll("[name=once]")) field.remove()
   return copy
 }
 
-const show = () => {
-  for (const [id, last] of parts) {
-    const part = document.getElementById(id)
+const applyChanges = () => {
+  for (const [id, last] of sections) {
+    const section = document.getElementById(id)
     const next = latest.getElementById(id)
-    if (latest === document || part === null || next === null || isBusy(part)) continue
-    if (withoutIds(next).isEqualNode(withoutIds(last))) continue
-    parts.set(id, next)
-    replace(part, next)
+    if (latest === document || section === null || next === null || isBusy(section)) continue
+    if (withoutFormIds(next).isEqualNode(withoutFormIds(last))) continue
+    sections.set(id, next)
+    replaceSection(section, next)
   }
 }
 
-/** A screen reader does not get the same message twice. */
-const say = (text) => { if (state.textContent !== text) state.textContent = text }
+/** Skips an unchanged message, because a screen reader would announce it again. */
+const showStatus = (text) => {
+  if (statusLine.textContent !== text) statusLine.textContent = text
+}
 
 let events
-let lost
-let again
+let warningTimer
+let reconnectTimer
 let isLoading = false
-const listen = () => {
+const connect = () => {
   events = new EventSource(location.href)
   events.onopen = () => {
-    clearTimeout(lost)
-    lost = undefined
-    say("Live")
+    clearTimeout(warningTimer)
+    warningTimer = undefined
+    showStatus("Live")
   }
-  // The server ends each connection after some time, and takes the next one at once.
+  // The server closes each connection periodically, so only report an error if reconnecting takes a while.
   events.onerror = () => {
-    lost ??= setTimeout(say, 3000, "Reconnecting")
-    // An EventSource gives up at an answer such as 502, which a proxy sends while the server restarts.
-    if (events.readyState === EventSource.CLOSED) again = setTimeout(listen, 2000)
+    warningTimer ??= setTimeout(showStatus, 3000, "Reconnecting")
+    // EventSource stops reconnecting after an HTTP error, such as a proxy's 502 during a server restart.
+    if (events.readyState === EventSource.CLOSED) reconnectTimer = setTimeout(connect, 2000)
   }
   events.onmessage = async ({ data }) => {
     if (data !== version && !isLoading) {
       isLoading = true
-      await update().catch(() => say("Not up to date"))
+      await update().catch(() => showStatus("Not up to date"))
       isLoading = false
     }
-    show()
+    applyChanges()
   }
 }
-const stop = () => {
-  clearTimeout(again)
+const disconnect = () => {
+  clearTimeout(reconnectTimer)
   events?.close()
 }
 
-// A hidden page sends no requests.
+// Disconnect while the tab is hidden, so that it causes no load on the server.
 if (version !== undefined) {
-  document.addEventListener("visibilitychange", () => (document.hidden ? stop() : listen()))
-  if (!document.hidden) listen()
+  document.addEventListener("visibilitychange", () => (document.hidden ? disconnect() : connect()))
+  if (!document.hidden) connect()
 }
 `
