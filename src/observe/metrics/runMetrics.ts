@@ -22,7 +22,7 @@ export const stateDuration = Metric.histogram("workflow.state.duration", {
 export const attempts = counter("workflow.attempts", "Attempts of states")
 
 /** Retries of a state's work, by workflow and state. */
-export const retries = counter("workflow.retries", "Attempts by a retry")
+export const retries = counter("workflow.retries", "Retries of a state's work")
 
 /**
  * Ended branches, by workflow, state, branch and status (`succeeded`, `failed`, `interrupted`). The items of a forEach
@@ -40,7 +40,7 @@ export const recoveries = counter("workflow.recoveries", "Durable runs that cont
  * Counts how often the results of parallel branches were joined, by workflow, state, join rule (`strategy`) and status
  * (`proceeded`, `failed`).
  */
-export const joins = counter("workflow.joins", "Decided joins")
+export const joins = counter("workflow.joins", "Joins that proceeded or failed")
 
 /** Ended compensations, by workflow, state and status (`completed`, `failed`). */
 export const compensations = counter("workflow.compensations", "Ended compensations")

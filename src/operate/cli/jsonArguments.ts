@@ -11,7 +11,7 @@ export const validateJson = (text: string): Option.Option<string> =>
   Option.as(Option.liftThrowable((text: string): unknown => JSON.parse(text))(text), text)
 
 export const invalidJsonMessage = (text: string): string =>
-  `Expected JSON, such as '"a text"' or '{"sum":3}', not ${escapeControlChars(text)}`
+  `Expected JSON, such as '"hello"' or '{"sum":3}', not ${escapeControlChars(text)}`
 
 /** Decodes JSON as the payload of the named state or exit, which must exist. Throws if it does not match the schema. */
 export const decodePayload = ({ places }: Graph, place: string, json: string): unknown =>

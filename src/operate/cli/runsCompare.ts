@@ -26,7 +26,7 @@ export const compare = Command.make(
     ...moduleArguments,
     location: journalFlags,
     last: Flag.Int("last").pipe(
-      Flag.withDescription("Number of ended runs to compare for each workflow, the newest first. Default: 1000"),
+      Flag.withDescription("Number of ended runs to compare for each workflow, newest first. Default: 1000"),
       Flag.filter(
         (last) => last > 0,
         (last) => `Expected a number above 0, not ${last}`
@@ -34,7 +34,7 @@ export const compare = Command.make(
       Flag.withDefault(1000)
     ),
     showsPayloads: Flag.Boolean("show").pipe(
-      Flag.withDescription("Writes the stored payloads of the first differences, too"),
+      Flag.withDescription("Also prints the stored payloads of the first few differences"),
       Flag.withDefault(false)
     )
   },
@@ -56,7 +56,7 @@ export const compare = Command.make(
     if (unchecked.length === implementedWorkflows.length) return yield* cliErrors.checkIncomplete(unchecked)
   }, withUserErrors)
 ).pipe(
-  Command.withDescription("Repeats past decisions with the code of a module, and lists those that would differ"),
+  Command.withDescription("Replays past decisions with a module's code, and lists those that would differ"),
   Command.withExamples([{ command: "sluice runs compare src/orders.ts --db orders.db --last 1000" }])
 )
 
@@ -65,8 +65,8 @@ const hasComparedAny = ({ replayed, differences, nondeterministic }: DecisionCom
 
 const explainNothingCompared = ({ runs }: DecisionComparison): string =>
   runs === 0
-    ? "the journal has no ended run of it"
-    : "none could be compared. Keep a decision apart from the work, in a state that only chooses or in a join"
+    ? "the journal has no ended runs of this workflow"
+    : "none could be compared. Separate decisions from side effects: put them in a join, or in a state that only chooses a transition"
 
 export const formatComparison = (workflow: string, decisions: DecisionComparison, showsPayloads: boolean): string => {
   const { replayed, differences, notReplayable, skippedAsUnsafe, nondeterministic, runs } = decisions

@@ -22,7 +22,9 @@ export const testRun = Command.make(
     location: journalFlags,
     workflow: workflowFlag,
     withTexts: Flag.Boolean("with-texts").pipe(
-      Flag.withDescription("Writes texts of the run that the failure needs. They may be personal data"),
+      Flag.withDescription(
+        "Includes the run's real strings where the failure depends on them. They may contain personal data"
+      ),
       Flag.withDefault(false)
     )
   },
@@ -57,7 +59,7 @@ export const testRun = Command.make(
         `// Run ${escapeControlChars(id)} failed in state ${escapeControlChars(state)}: ${escapeControlChars(error)}`,
         realStringPaths.length === 0
           ? "// Its payload has only what the failure needs."
-          : `// It has texts of the run, which may be personal data: ${escapeControlChars(realStringPaths.join(", "))}`,
+          : `// These strings come from the real run and may contain personal data: ${escapeControlChars(realStringPaths.join(", "))}`,
         `it.effect(${JSON.stringify(`${state}, as in ${id}`)}, () =>`,
         `  ${name}.step(${JSON.stringify(state)}, ${JSON.stringify(payload)}${options}))`
       ].join("\n")

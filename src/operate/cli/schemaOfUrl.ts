@@ -30,11 +30,11 @@ export const disambiguateSchema = Effect.fnUntraced(function* (
       : requestedSchema
   if (resolvedSchema !== requestedSchema)
     yield* Console.error(
-      `Using schema 'sluice', as a service with this URL does. For a journal in '${requestedSchema}', write \`sluice_schema=${requestedSchema}\` in the URL`
+      `Using schema 'sluice', which a service with this URL also uses. For a journal in '${requestedSchema}', add \`sluice_schema=${requestedSchema}\` to the URL`
     )
   else if (hasDefaultJournal && (looksLikePrisma || !hasJournal))
     yield* Console.error(
-      `Using schema '${requestedSchema}', but a service with this URL uses the journal in 'sluice', unless it has the option \`schema\`. Choose one for both by \`sluice_schema=NAME\` in the URL`
+      `Using schema '${requestedSchema}', but a service with this URL uses the journal in 'sluice', unless it sets the \`schema\` option. To make both use the same schema, add \`sluice_schema=NAME\` to the URL`
     )
   return resolvedSchema
 })

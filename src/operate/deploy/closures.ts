@@ -35,7 +35,7 @@ const readWithInspector = (session: Session, fn: object, names: ReadonlySet<stri
     session.post(method, parameters, (_, result) => {
       response = result
     })
-    if (response === undefined || "exceptionDetails" in response) throw new Error(`The inspector has refused ${method}`)
+    if (response === undefined || "exceptionDetails" in response) throw new Error(`The inspector rejected ${method}`)
     // The cast is safe because the inspector protocol defines each method's response type.
     return response as A
   }

@@ -34,11 +34,11 @@ const asProblem = <E extends Error>(
 }
 
 export const RunNotFound = asProblem(Errors.RunNotFound, 404, "The run does not exist")
-export const VisitNotFound = asProblem(durable.VisitNotFound, 404, "The run has no step of this number")
-export const RunIdInUse = asProblem(Errors.RunIdInUse, 409, "A run with another input has this id")
+export const VisitNotFound = asProblem(durable.VisitNotFound, 404, "The run has no step with this number")
+export const RunIdInUse = asProblem(Errors.RunIdInUse, 409, "A run with this id already exists, with a different input")
 export const RunNotReady = asProblem(durable.RunNotReady, 409, "The status of the run does not allow this")
-export const NotWaiting = asProblem(Errors.NotWaiting, 409, "The run does not wait for this signal now")
-export const InboxFull = asProblem(durable.InboxFull, 429, "Too many signals wait for the run")
+export const NotWaiting = asProblem(Errors.NotWaiting, 409, "The run is not currently waiting for this signal")
+export const InboxFull = asProblem(durable.InboxFull, 429, "The run has too many pending signals")
 export const JournalUnavailable = asProblem(
   Unavailable,
   503,

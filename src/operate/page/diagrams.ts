@@ -52,7 +52,7 @@ export const drawTimeline = (
 ): Html => {
   const marks = actions.map((action) => ({ time: DateTime.toEpochMillis(action.at), label: describeAction(action) }))
   const timeline = makeTimeline(readHistory(run, now), true, marks)
-  const draw = (width: number, id: string) => inlineSvg(writeSvg(timeline, width, id), "The run over time")
+  const draw = (width: number, id: string) => inlineSvg(writeSvg(timeline, width, id), "Timeline of the run")
   return html`<div class="wide">${draw(840, "time")}</div><div class="narrow">${draw(324, "narrow-time")}</div>`
 }
 

@@ -70,7 +70,7 @@ it.effect("Label, as in p-17", () =>
     code: 1,
     stdout: "",
     stderr:
-      "\nERROR\n  The payload alone does not make state 'Send' fail: run 'p-18' failed in an Effect, or by a signal or a time, which this command does not repeat\n"
+      "\nERROR\n  The payload alone does not make state 'Send' fail: run 'p-18' failed in an Effect, or in a signal or timer handler, which this command does not replay\n"
   })
 })
 

@@ -84,13 +84,13 @@ it("commands that replay decisions skip every handler that might have side effec
     })
   )
   const named = [...Object.keys(acting), "Items", "Joined"].map((state) => `${state} (1 decision)`)
-  const line = `  not looked at, since a call of their functions might do real work: ${named.join(", ")}\n`
+  const line = `  not looked at, because calling their handlers might have side effects: ${named.join(", ")}\n`
   expect((await sluice("runs", "compare", "order.ts", "--db", database)).stdout).toBe(
     `Order: 1 run, 0 would now take a different transition, but 17 states not looked at\n  3 decisions repeated\n${line}`
   )
   expect(await sluice("runs", "test", "order.ts", "o-1", "--db", database)).toMatchObject({
     code: 3,
-    stderr: expect.stringContaining("Run 'o-1' was not looked at: a call of the function of state 'Last'")
+    stderr: expect.stringContaining("Run 'o-1' was not looked at: calling the handler of state 'Last'")
   })
   await sluice("publish", "order.ts")
   const published = join(old.file, "../order.published.ts")
