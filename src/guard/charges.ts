@@ -69,7 +69,7 @@ const computeCharges = (limits: Limits, tenant: string): ReadonlyArray<Charge> =
         : [`\`${name}.tokens\` must be a finite number of at least 0, not ${tokens}`]),
       ...periodProblems(`\`${name}.window\``, window),
       ...(tokens > limit
-        ? [`a call takes ${tokens} tokens of '${name}', whose limit is ${limit}: divide the call`]
+        ? [`a call takes ${tokens} tokens of '${name}', whose limit is ${limit}: split it into smaller calls`]
         : [])
     ]
     if (problems.length > 0) throw new InvalidOptions({ of: "Guard.sharedRate", problems })

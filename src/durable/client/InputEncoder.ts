@@ -39,7 +39,8 @@ export class InputEncoder {
   checkId(id: string): void {
     const invalid = (problem: string): InvalidOptions => new InvalidOptions({ of: "a run", problems: [problem] })
     // No database stores a lone surrogate unchanged, so two different ids could collide.
-    if (/\p{Surrogate}/u.test(id)) throw invalid("`id` has half of an emoji: cut texts between characters")
+    if (/\p{Surrogate}/u.test(id))
+      throw invalid("`id` has half of an emoji: truncate strings only between whole characters")
     if (id === "")
       this.rejection ??= {
         error: invalid("`id` is empty, and cannot be part of a URL: leave it out, or give it a prefix")

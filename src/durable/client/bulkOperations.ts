@@ -119,7 +119,7 @@ export const removeSelected = (
     const explainIfNotDeleted = Effect.fnUntraced(function* ({ id, key, status, workflow }: (typeof ended)[number]) {
       if (!removableKeys.has(key)) {
         const hasStepsToUndo = status === "failed" && (yield* journal.toUndo(key, undefined, 1)).length > 0
-        return [{ workflow, id, why: hasStepsToUndo ? "it has steps to undo" : "it counts for a rate limit" }]
+        return [{ workflow, id, why: hasStepsToUndo ? "it has steps to undo" : "it still counts towards a rate limit" }]
       }
       const run = yield* journal.find(workflow, id, true)
       if (run?.key !== key) return []

@@ -31,6 +31,6 @@ export const withOwnWrites = <A, E>(
 export const rejectTransactionOption = (operation: string, options: unknown): void => {
   if (Predicate.hasProperty(options, "transaction") && options.transaction !== undefined)
     throw invalidTransactionError(
-      `is not for ${operation}: only \`start\`, \`signal\` and \`cancel\` of \`sluice/durable\` or of \`open\` can be part of one`
+      `is not for ${operation}: only \`start\`, \`signal\` and \`cancel\` from \`sluice/durable\` or \`open\` can join a transaction`
     )
 }

@@ -230,7 +230,7 @@ const classOf = (value: unknown): unknown => (Predicate.isObject(value) ? localP
 
 const misreadLoss: DataLoss = {
   message:
-    "The stored value would be read by an earlier member of the union: give the members tags, or pass `null` for `undefined`",
+    "The stored value would be decoded as an earlier member of the union: give the members tags, or pass `null` instead of `undefined`",
   path: []
 }
 

@@ -43,4 +43,6 @@ export class EndWaiters {
 }
 
 const journalClosedError = (): JournalUnavailable =>
-  new JournalUnavailable({ reason: "It was closed during a wait for a run: wait while its Layer is open" })
+  new JournalUnavailable({
+    reason: "It was closed while you were waiting for a run: keep its Layer open until the wait ends"
+  })

@@ -53,7 +53,7 @@ export class InboxFull extends JournalUnavailable.extend<InboxFull>("InboxFull")
  */
 export class NotDurable extends Data.TaggedError("NotDurable")<{ readonly workflow: string }> {
   override get message(): string {
-    return `The runs of workflow '${this.workflow}' are in memory: provide it by \`Durable.layer\` or \`Durable.client\``
+    return `The runs of workflow '${this.workflow}' are in memory: provide the workflow with \`Durable.layer\` or \`Durable.client\``
   }
 }
 
@@ -121,7 +121,7 @@ export class StepsNotKept extends Data.TaggedError("StepsNotKept")<{
   readonly callee: string
 }> {
   override get message(): string {
-    return `Durable workflow '${this.workflow}' calls '${this.callee}', whose steps to undo cannot outlast the state that calls it: provide '${this.callee}' by \`Durable.layer\`, too`
+    return `Durable workflow '${this.workflow}' calls the in-memory workflow '${this.callee}', whose steps could not be undone once the parent leaves the calling state: provide '${this.callee}' with \`Durable.layer\` too`
   }
 }
 

@@ -24,7 +24,7 @@ export const backlogLength = Metric.gauge("workflow.backlog", {
 
 /** How long the oldest unclaimed run has been due, in seconds. */
 export const backlogAge = Metric.gauge("workflow.backlog.age", {
-  description: "Time for which the first run of the backlog has been due",
+  description: "How long the oldest run in the backlog has been due",
   attributes: { unit: "s" }
 })
 

@@ -12,7 +12,7 @@ import { readLimits, sameQueueFilter, waitsForSlot } from "../journal/tagLimits.
 import { workflowOf } from "./parts.ts"
 
 export const deadlockExplanation =
-  "callers have all places within the `concurrency` of a tag, and wait for called runs that need one of these places. Cancel a caller, and give called runs another value of the tag"
+  "parent runs hold every slot of a tag's `concurrency`, and are waiting for child runs that need one of those slots. Cancel a parent, and give the children a different value for the tag"
 
 const maxRunsPerQueue = 1000
 

@@ -41,7 +41,7 @@ export class LostSignal extends Error {
   constructor({ part: { kind, name, state }, signal }: TakenSignal) {
     const branch = kind === "item" ? "An item" : `Branch '${name}'`
     super(
-      `${branch} of state '${state}' has taken the signal '${signal}', which would be lost: keep the branch until its runs have left the state`
+      `${branch} of state '${state}' has consumed the signal '${signal}', which would be lost: keep the branch until its runs have left the state`
     )
   }
 }

@@ -224,7 +224,7 @@ class RunsCheck {
           child.visit
         )
         if (obstacle !== undefined)
-          return `it awaits an ended run of '${child.workflow}': ${describeDecodeError(obstacle.error)}`
+          return `it cannot read the outcome of its ended child run of '${child.workflow}': ${describeDecodeError(obstacle.error)}`
       }
       return undefined
     })

@@ -28,7 +28,7 @@ export const readToConvert = (from: ValueCodec, text: string): unknown => {
 
 const missingCodecError = (): Error =>
   new UnknownCodec(
-    "The published definition lacks a codec of yours, so the migration would take an encoded value for a decoded one. Give `Durable.migrate` a copy of the old definition that has its codecs"
+    "The published definition lacks a codec that your schema uses, so the migration would mistake an encoded value for a decoded one. Give `Durable.migrate` a copy of the old definition that includes its codecs"
   )
 
 /** Encodes the `value` that a migration function returned for the stored JSON `text`. */
@@ -164,7 +164,7 @@ const rejectDoubleEncoding = (
 
 const ambiguousEncodingError = ({ path }: LeafChange): Error =>
   new UnknownCodec(
-    `The new schema has a codec for ${path.length === 0 ? "a value" : `'${path.join(".")}'`}, which may be encoded already. Give \`Durable.migrate\` the old definition with its codecs, in the new schema's library`
+    `The new schema has a codec for ${path.length === 0 ? "a value" : `'${path.join(".")}'`}, which may be encoded already. Give \`Durable.migrate\` the old definition with its codecs, written with the same schema library as the new one`
   )
 
 /** Whether the codec exists and can decode `text` without dropping any field. */

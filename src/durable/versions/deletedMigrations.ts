@@ -64,7 +64,7 @@ export const loadMissingMigrationCheck = Effect.fnUntraced(function* (
     const place = step.kind === "target" ? step.name : step.state
     return isConverted(converted, [version, currentVersion], { states: [place], cells: [] })
       ? new Error(
-          `A step of state '${step.state}' has the payload of '${place}' in version ${version}, which has to be converted: restore the migration from that version`
+          `A step of state '${step.state}' stored the payload of '${place}' in version ${version}, and that payload must be converted: restore the migration from that version`
         )
       : undefined
   }

@@ -84,7 +84,7 @@ export class AbandonedFunctions {
       `${run} keeps its slot until an aborted function of state ${states} has ended, for up to ${maxHoldMillis / 1000} seconds: pass \`abortSignal\` to what that function awaits`
     )
     const givingUp = Effect.logWarning(
-      `${run} gives up its slot, although an aborted function of state ${states} has not ended. The next run may work beside that function: pass \`abortSignal\` to what it awaits`
+      `${run} gives up its slot, although an aborted function of state ${states} has not ended. The next run may overlap with that function: pass \`abortSignal\` to what it awaits`
     )
     const remainingMillis = last.until - this.now()
     return remainingMillis <= warnAfterMillis

@@ -59,7 +59,7 @@ export class WriteLock {
       if (this.isHeld) return write()
       if (this.isClosed)
         return Effect.fail(
-          new JournalUnavailable({ reason: `The Layer of '${this.itemName}' is closed: build it again` })
+          new JournalUnavailable({ reason: `The Layer for '${this.itemName}' is closed: build it again` })
         )
       return Effect.callback<A, JournalUnavailable>((resume) => {
         const queuedWrite: QueuedWrite = () => {

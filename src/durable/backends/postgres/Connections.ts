@@ -106,7 +106,7 @@ export class Connections {
   failIfAbandoned<A, R>(effect: Effect.Effect<A, SqlError, R>): Effect.Effect<A, SqlError, R> {
     return Effect.contextWith((context: Context.Context<R>) =>
       Effect.callback<A, SqlError>((resume) => {
-        const fail = () => resume(Effect.fail(connectionLost("The address leads to another server now")))
+        const fail = () => resume(Effect.fail(connectionLost("The database address now points to a different server")))
         if (this.isAbandoned) return fail()
         const fiber = Effect.runForkWith(context)(effect)
         const abort = () => {

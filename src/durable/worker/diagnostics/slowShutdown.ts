@@ -40,7 +40,7 @@ const abandon = (execution: Execution): Effect.Effect<void> => {
     ? `a Promise of state '${state}' has not settled`
     : `an Effect of state '${state}' is still in its \`grace\``
   const warning = Effect.logWarning(
-    `Run '${id}' of workflow '${workflow}' is left to the next process, although ${pending}. Compensated work stays in \`toUndo\` until a repetition succeeds`
+    `Run '${id}' of workflow '${workflow}' is left to the next process, although ${pending}. If the work has a compensation, it stays in \`toUndo\` until a later attempt succeeds`
   )
   // Interrupt work that is still in its grace period, so that it does not outlive the Layer's services.
   const cutOff = Effect.forEach(open, (work) => work.cutOff, { concurrency: "unbounded", discard: true })
@@ -49,7 +49,7 @@ const abandon = (execution: Execution): Effect.Effect<void> => {
 
 const warnOfDelay = ({ run: { id, state, workflow } }: Execution): Effect.Effect<void> =>
   Effect.logWarning(
-    `Workflow '${workflow}' cannot stop yet: run '${id}' is in a finalizer, a write or an uninterruptible Effect of state '${state}'. It stops when that has ended`
+    `Workflow '${workflow}' cannot stop yet: run '${id}' is in a finalizer, a write or an uninterruptible Effect of state '${state}'. Shutdown will continue when that finishes`
   )
 
 /**

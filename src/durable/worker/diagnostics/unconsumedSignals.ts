@@ -50,5 +50,5 @@ const reportUnjoined = (host: WorkerHost, { id, key, workflow }: LoadedRun): Eff
 
 export const warnOfRemovedSignals = ({ id, workflow }: LoadedRun, signalCount: number): Effect.Effect<void> =>
   Effect.logWarning(
-    `Run '${escapeControlChars(id)}' of workflow '${workflow}' has dropped ${count(signalCount, "signal")} that it had accepted: a migration has removed their name. Check what their senders still expect`
+    `Run '${escapeControlChars(id)}' of workflow '${workflow}' has dropped ${count(signalCount, "signal")} that it had accepted: a migration removed those signals from the definition. Check whether the senders still expect them to be handled`
   )

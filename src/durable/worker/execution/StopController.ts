@@ -9,7 +9,7 @@ import type { AnyEffect } from "../../../core/graph/HandlerSpec.ts"
 const reasonByCommand = { cancel: "cancelled", terminate: "terminated", pause: "paused" } as const
 
 const rollbackEndedMessage =
-  "An operator has ended the rollback: continue it by `undoAgain`, or undo by hand and call `resolve`"
+  "An operator has ended the rollback: continue it with `undoAgain`, or undo the remaining steps by hand and call `resolve`"
 
 export class StopController {
   /**

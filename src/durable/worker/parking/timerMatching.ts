@@ -188,4 +188,4 @@ const changesFirstCallKey = (
   !progressOf(checkpoint, former)?.calls
 
 export const describeMovedTimer = (state: string): string =>
-  `an \`.after\` of state '${state}' has been called, and a deploy has moved or replaced it, so it may be called again under a new idempotency key. Deploy the former timers of the state again, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
+  `an \`.after\` of state '${state}' has been called, and a deploy has moved or replaced it, so it may be called again under a new idempotency key. Restore the state's previous timers, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``

@@ -85,7 +85,7 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
     const descriptions = new Set(steps.flatMap((step) => this.recoveredDescriptions.get(stepName(step)) ?? []))
     const warn = (description: string) =>
       Effect.logWarning(
-        `Run '${id}' of workflow '${workflow}' undoes ${description}, which a child in memory of state '${state}' has not repeated after a restart. If the child has taken that work for done, repeat what is undone, and make the child durable`
+        `Run '${id}' of workflow '${workflow}' undoes ${description}, which a child in memory of state '${state}' has not repeated after a restart. If the child skipped that work because it was already done, redo it by hand, and make the child durable`
       )
     return Effect.forEach(descriptions, warn, { discard: true })
   }

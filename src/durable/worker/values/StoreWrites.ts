@@ -68,4 +68,4 @@ export const warnAboutBranch = ({ id, state, workflow }: Run, problem: string): 
   Effect.logWarning(`A branch of state '${state}' of run '${id}' (workflow '${workflow}') ${problem}`)
 
 export const describeStoreConflict = (key: string): string =>
-  `has read and set store key '${key}', which unfinished work beside it has changed. After a crash, that change would count twice. Use \`store.update\` in the branch`
+  `has read and set store key '${key}', which unfinished concurrent work has also changed. After a crash, that change would be applied twice. Use \`store.update\` in the branch`

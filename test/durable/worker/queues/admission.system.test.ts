@@ -308,9 +308,10 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
       (places) =>
         Effect.gen(function* () {
           const { logged, stalled } = yield* calling(places, places, "s-1")
-          for (const reason of stalled) expect(reason).toContain("wait for called runs that need one of these places")
+          for (const reason of stalled)
+            expect(reason).toContain("are waiting for child runs that need one of those slots")
           yield* until(Effect.void, () =>
-            String(logged).includes("of workflow 'Tree' is stalled: callers have all places")
+            String(logged).includes("of workflow 'Tree' is stalled: parent runs hold every slot")
           )
         })
     )
