@@ -8,10 +8,10 @@ export type Literal<N extends string> = string extends N ? NonLiteralNameMessage
 /**
  * Evaluates to `N` if it is a string literal that no state or exit uses yet, otherwise to an error message.
  *
- * If an earlier name had the type `string`, every name would look like a duplicate. That mistake was already reported,
- * so we accept `N`.
+ * If an earlier name had the type `string`, every name would look like a duplicate. The earlier name already has an
+ * error, so we accept `N`.
  *
- * This type repeats the logic of `Literal` and `Twice`, because using them would slow down compilation for every state.
+ * Reusing `Literal` and `Twice` here would make every state slower to compile.
  */
 export type NewPlace<N extends string, Places extends string> = N extends Places
   ? string extends Places
@@ -44,7 +44,8 @@ export type ReservedName<N extends string> = N extends string
 export type NameOf<Key> = Key extends number ? `${Key}` : Key
 
 /**
- * `Function` if all objects inherit a member named `N`, such as `constructor`, otherwise `never`. Add this to the type
- * of an optional handler named `N`. Without it, the compiler would mistake the inherited member for an invalid handler.
+ * `Function` if all objects inherit a member named `N`, such as `constructor`, otherwise `never`. An optional handler
+ * named `N` must also allow this type. Otherwise, if the handler is omitted, the compiler mistakes the inherited member
+ * for an invalid handler.
  */
 export type Inherited<N> = N extends keyof Object ? Function : never

@@ -21,8 +21,8 @@ export type OneSignal<D extends AnyDefinition, S extends string> = OneName<
 >
 
 /**
- * Rejects a union of `Names` whose payloads differ. `Any` is the union of their payloads, and `Takes` is a union with
- * one function per name, which takes that name's payload.
+ * Rejects a union of `Names` whose payloads differ. For names with payloads `A` and `B`, pass `A | B` as `Any`, and
+ * `((payload: A) => void) | ((payload: B) => void)` as `Takes`.
  */
 export type OneName<Names, Any, Takes> = [Fine<Differing<Any, Takes>>] extends [never]
   ? Problem<readonly ["these names have different payloads: pass one name, not a union", Names]>

@@ -19,10 +19,10 @@ export interface Problem<out Message> {
 export type Unchecked = any
 
 /**
- * For an object of callbacks: if a key is misspelt (not in `Known`), types its callback's parameter as `any`. The user
- * then sees one error about the key, and no further errors about untyped parameters.
+ * Prevents follow-up errors in an object of callbacks. If a key is misspelt (not in `Known`), its callback's parameter
+ * gets the type `any`. The user then sees only the error about the key.
  *
- * The keys in `Known` must be listed explicitly, or valid callbacks in generic code would get `any` too.
+ * Pass the valid keys as `Known`. Otherwise, in generic code, valid callbacks would get `any` too.
  */
 export type Misnamed<Known extends PropertyKey = never> = {
   readonly [K in Known | AnyKey]?: string extends K ? UncheckedHandler : K extends Known ? unknown : UncheckedHandler
@@ -42,8 +42,8 @@ export type CheckedOptions<O, Options> = {
 }
 
 /**
- * The compile error for a misspelt key, such as an unknown state name. The key type `string` causes no error, because
- * the user did not write it: it comes from the index signature of `Misnamed`.
+ * The compile error for a misspelt key, such as an unknown state name. `Key` can also be plain `string`, because
+ * `Misnamed` adds an index signature. The user did not write that key, so we report no error for it.
  */
 export type MisnamedProblem<Key, Message> = string extends Key ? unknown : Problem<Message>
 

@@ -1,6 +1,6 @@
 /**
- * Types for generating random test scenarios with fast-check. A generated failure is normally checked against the
- * workflow's errors. To inject an error that a handler catches itself, users pass that handler to `failing`.
+ * Types for generating random test scenarios with fast-check. A generated failure must normally be one of the
+ * workflow's errors. To generate an error that a handler catches itself, users pass that handler to `failing`.
  */
 import type { InMemory } from "./Place.ts"
 import type { Stub } from "./Stubs.ts"

@@ -12,8 +12,8 @@ export type ShortestPath<Edges extends EdgeMap, Sources extends string, Goals ex
     : never
 
 /**
- * A breadth-first search. Returns a tuple: one of the nearest goals, then the nodes visited at each earlier depth,
- * ending with the starting nodes.
+ * A breadth-first search. If the nearest goal is two edges away, the result is
+ * `[goal, nodes at depth 1, starting nodes]`. `TraceBack` builds the path from these levels.
  */
 type SearchLevels<
   Edges extends EdgeMap,
