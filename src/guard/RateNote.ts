@@ -7,7 +7,8 @@
  * The first entry also holds the time at which the record was written. Sluice 0.3.0 neither writes nor reads that time.
  *
  * A process whose clock is ahead would always be the first to see a limit become free, and would starve the other
- * processes. To prevent this, each process uses the time of writing to catch up with the clock that is furthest ahead.
+ * processes. So if a process reads a write time that is in its future, it adds the difference to its own clock
+ * readings.
  */
 import { Clock, Effect } from "effect"
 import type { Journal } from "../durable/journal/Journal.ts"
@@ -121,8 +122,8 @@ export class RateNote {
   close({ burstMillis, name }: Charge, millis: number): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const reopensAt = (yield* Clock.currentTimeMillis) + this.skewMillis + millis
-      // To allow bursts, a call may start `burstMillis` before `usedUntil`. Compensate for this, so that no call starts
-      // before `reopensAt`.
+      // A call may start up to `burstMillis` before `usedUntil`. Add `burstMillis`, so that no call starts before
+      // `reopensAt`.
       const usedUntil = reopensAt + burstMillis
       if (reopensAt > (this.closed.get(name)?.reopensAt ?? 0)) this.closed.set(name, { reopensAt, usedUntil })
       while (true) {

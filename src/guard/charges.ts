@@ -78,8 +78,8 @@ const computeCharges = (limits: Limits, tenant: string): ReadonlyArray<Charge> =
     return {
       // Hash the name, because it may contain a tenant's name, and the journal does not encrypt the rate limit record.
       name: hash(JSON.stringify(perTenant ? [name, tenant] : [name])),
-      // Calls may start up to `burstMillis` early. Spreading them over a window that is `burstMillis` longer keeps them
-      // within the limit.
+      // Calls may start up to `burstMillis` early, which would fit extra calls into a window. To stay within the limit,
+      // space the calls as if the window were `burstMillis` longer.
       millis: ((windowMillis + burstMillis) * tokens) / limit,
       burstMillis,
       isCommon: !perTenant,

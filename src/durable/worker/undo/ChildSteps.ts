@@ -77,8 +77,8 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   }
 
   /**
-   * Warns that an in-memory child did not repeat some steps after a restart, so they will be undone. That may be wrong:
-   * the child may have skipped them because it found the work already done.
+   * Warns that some steps will be undone because an in-memory child did not repeat them after a restart. Undoing them
+   * is a mistake if the child skipped them because they were already done.
    */
   warnOfUnrepeated(steps: ReadonlyArray<CompletedStep>): Effect.Effect<void> {
     const { id, state, workflow } = this.execution.run
@@ -116,12 +116,12 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
     const workId = undo.kind === "run" ? run.keys.childId(generation) : workKey
     const name = this.partName(undo.kind, workId, branch)
     const key = this.execution.parts.takeOver(name)
-    // If this work was completed before a restart, do not record it as unfinished while it is repeated. Its stored step
-    // already provides the undo.
+    // A step that was completed before a restart already has a journal row for its undo. While the step is repeated, do
+    // not add a second row that lists it as unfinished.
     if (undo.kind === "unfinished" && key === undefined && this.wasCompletedEarlier(workId, branch)) return false
     this.tracked.set(step, { run, path, workKey, work: run.keys.toChildWorkId(seq, generation), name, key })
-    // Skip the write if this step has finished once and is only being repeated. Every write resets the crash count, so
-    // writing the step each time would hide a run that keeps crashing.
+    // Skip the write if this step has finished before and is only being repeated. Every write resets the run's count of
+    // consecutive crashes, so we would never detect a run that keeps crashing.
     if (key === undefined && !execution.cells.metadata.has(finishedStepMarker(execution.seq, name)))
       this.ensurePartKey(step)
     return true

@@ -25,15 +25,12 @@ export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAt
   readonly mayBeRepeated: boolean = this.host.code.compensates || isChildRun(this.execution.loaded)
   /** The run's step number when it last entered a final state. Earlier steps cannot be undone. */
   since: number = readLastFinalVisit(this.execution.loaded)
-  /**
-   * The run's step number, if the run was loaded in a final state or exit state. In other states, no obsolete undo
-   * records can be left over.
-   */
+  /** The run's step number, if it was loaded in a final or exit state. Only then can `overdueSteps` find anything. */
   private readonly loadedAtFinal = this.execution.run.node.isFinal ? this.execution.seq : undefined
 
   /**
-   * Loads the list of children whose steps can no longer be undone. This cannot happen in the constructor, because it
-   * needs `execution.finality` to be set.
+   * Loads the list of children whose steps can no longer be undone. `addIrreversibleCall` uses `execution.finality`,
+   * which is not yet set while the constructor runs.
    */
   recover(loaded: LoadedRun): void {
     for (const id of readFinalCalls(loaded)) {
@@ -62,17 +59,14 @@ export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAt
     return this.readSteps(this.execution.visit.seq + 1, true)
   }
 
-  /**
-   * If the run was loaded in a final state, reads the steps that the journal still lists for undo although they should
-   * be permanent by now.
-   */
+  /** If the run was loaded in a final state, reads the earlier steps whose undo records have not been deleted yet. */
   get overdueSteps(): Effect.Effect<FinalizedSteps> | undefined {
     const { seq } = this.execution.visit
     return seq === this.loadedAtFinal && this.since < seq ? this.readSteps(seq, !this.hasEntered) : undefined
   }
 
   /**
-   * Whether the transition into the current state has taken effect. A delayed transition counts if its delay ended
+   * Whether the run has entered the current state. After a delayed transition, this is also true if the delay ended
    * before the run was cancelled or timed out.
    */
   get hasEntered(): boolean {
@@ -83,7 +77,7 @@ export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAt
     return visit.hasBegun || (startsAt !== undefined && ends.length > 0 && startsAt <= Math.min(...ends))
   }
 
-  /** Deletes the undo records that should already be gone. Called before a state's work or a rollback starts. */
+  /** Deletes the undo records of `overdueSteps`. Called before a state's handler or a rollback starts. */
   get finalizeOverdue(): Effect.Effect<void> | undefined {
     const { execution, overdueSteps } = this
     return overdueSteps && Effect.flatMap(overdueSteps, (finalized) => execution.write({ finalized }))

@@ -1,6 +1,6 @@
 /**
- * Holds the completed branches and unfinished steps that earlier processes recorded in a run's current state. When the
- * restarted state reaches the same work again, it reuses the record. Work that it never reaches is undone.
+ * Holds the completed branches and interrupted steps that earlier processes recorded in a run's current state. If the
+ * restarted state reaches the same branch or step again, the record is reused. Otherwise the branch or step is undone.
  */
 
 import { firstGeneration, type Named, type WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
@@ -79,8 +79,8 @@ export class RecoveredParts {
   }
 
   /**
-   * Removes and returns the recovered step for a branch whose result failed validation (`branch`), or for work that
-   * chose a transition that was never written (`target`).
+   * Removes and returns a step from before the restart. A `branch` step is a branch whose result failed validation. A
+   * `target` step is a handler whose transition was never written.
    */
   takeResult(kind: "branch" | "target", generation: WorkId | undefined): CompletedStep | undefined {
     return this.started.size === 0 ? undefined : this.takeByName(`${kind} ${workIdName(generation)}`)
@@ -139,7 +139,7 @@ export class RecoveredParts {
     return [...this.doneBranches, ...startedBranches]
   }
 
-  /** The steps from before the restart that have not been repeated, and therefore have to be undone. */
+  /** The steps that began before the restart, but that the restarted state did not repeat. They must be undone. */
   get abandoned(): ReadonlyArray<CompletedStep> {
     return [...this.started].filter(
       ({ generation, undo }) => undo.kind !== "unfinished" || !this.restarted.has(workIdName(generation))

@@ -42,8 +42,8 @@ export class StoreWrites extends ExecutionHelper<{ inbox: Inbox }> {
       const json = Result.try(() => (Option.isSome(value) ? encoder.encodeStoreValue(name, value.value) : null))
       if (Result.isSuccess(json)) encoded[name] = json.success
       else {
-        // Only warn about a value that cannot be encoded, because the join may still overwrite it. If nothing does, the
-        // run fails at its next transition.
+        // The value cannot be encoded. Only warn, because the join may still overwrite it. If the value is never
+        // overwritten, the run fails at its next transition.
         values.delete(name)
         problems.push(
           `cannot store its change of store key '${name}', which a crash would lose: ${formatErrorLine(json.failure)}`

@@ -1,7 +1,7 @@
 /**
- * Links each copy of a store object to the original that it descends from, because comparing contents cannot tell two
- * equal list elements apart. The link is a private field, which user code cannot see or copy. Using a WeakMap for all
- * objects would double the time that an update takes.
+ * Records which store object each copy was made from, so that two list elements with equal contents can be told apart.
+ * A copy holds its original in a private field, which user code cannot see or copy. Using a WeakMap for all copies
+ * instead would make updates twice as slow.
  */
 import { PrivateFieldCarrier } from "../../../core/engine/userCode/PrivateFieldCarrier.ts"
 
