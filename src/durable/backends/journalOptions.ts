@@ -21,9 +21,11 @@ export interface PostgresOptions {
    */
   readonly schema?: string | undefined
   /**
-   * How long a process keeps its runs while it sends no heartbeat, for example because it is suspended, its event loop
-   * is blocked or the network is down. Must be finite and at least a millisecond. Default: 10 seconds. If a process
-   * dies, its runs are recovered immediately, unless `sessions` is `false`.
+   * How long a process can go without a heartbeat before it loses its runs. Must be finite and at least a millisecond.
+   * Default: 10 seconds.
+   *
+   * Heartbeats stop while a process is suspended, its event loop is blocked or the network is down. If a process dies,
+   * its runs are recovered immediately, unless `sessions` is `false`.
    */
   readonly lease?: Duration.Input | undefined
   /**
@@ -45,10 +47,12 @@ export interface SqliteOptions {
   /** The path of the database file. The file is created if it is missing, but its folder is not. */
   readonly filename: string
   /**
-   * How long the process that executes the runs can go without a heartbeat before another process takes over.
-   * Heartbeats stop while a process is suspended or its event loop is blocked. Must be finite and at least a
-   * millisecond. Default: 10 seconds. A process that is suspended during a write keeps the file locked until it resumes
-   * or crashes. If a process crashes, its runs are recovered immediately.
+   * How long the process that executes the runs can go without a heartbeat before another process takes over. Must be
+   * finite and at least a millisecond. Default: 10 seconds.
+   *
+   * Heartbeats stop while a process is suspended or its event loop is blocked. However, a process that is suspended
+   * during a write keeps the file locked until it resumes or crashes. If a process crashes, its runs are recovered
+   * immediately.
    */
   readonly lease?: Duration.Input | undefined
   /**

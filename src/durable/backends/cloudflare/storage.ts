@@ -98,8 +98,8 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
     own: (changed, lost) => {
       const owner = { changed, lost }
       const acquire = database.write(() => {
-        // Recording a new owner of the runs costs billed row writes, so only do it if a crashed instance has left runs
-        // to recover.
+        // `changeOwner` writes rows, which Cloudflare bills. So only call it if a crashed instance has left runs to
+        // recover.
         if (ownerState.held === undefined && db.prepare("select 1 from sluice_run where held = 1 limit 1").get())
           ownership.changeOwner(tables.epoch(), tables.epoch() + 1)
         database.afterCommit(() => {
