@@ -1,6 +1,6 @@
 /**
- * A structured record of what runs did, built from their events and used to draw diagrams and timelines. A visit is one
- * stay in a state. Anything missing has either not happened yet or was not stored.
+ * A structured record of what runs did, built from their events and used to draw diagrams and timelines. The record can
+ * be incomplete, because a run may be in progress or some events may not have been stored.
  */
 import type { Cause } from "effect"
 import type { BranchStarted, Caller, Joined, RunParked, Waiting } from "../../core/types/Event.ts"
@@ -18,8 +18,8 @@ export interface History {
 export interface Period {
   start: number
   /**
-   * The time of the event that reported the start, unless that event is missing. A run that is unloaded from memory
-   * reports the start again when it resumes, which overwrites this time.
+   * The time of the start event, such as `AttemptStarted`, if we have that event. A run that was unloaded from memory
+   * emits a new start event when it resumes, which overwrites this time.
    */
   reportedAt?: number
   end?: number | undefined
@@ -92,8 +92,8 @@ export interface RecordedBranch extends Period {
 export type Hold = "blocked" | "paused" | "queued"
 
 /**
- * An event saying that a run is blocked, paused or queued. The engine emits no event when a run is paused or queued, so
- * the dashboard creates one from the journal.
+ * An event saying that a run is blocked, paused or queued. The dashboard builds these events from the journal, because
+ * the engine has no event for a paused or queued run.
  */
 export interface RunHeld extends RunParked {
   readonly hold: Hold
@@ -129,7 +129,7 @@ export const runKeyOf = ({ runId, workflow }: { readonly runId: string; readonly
 export const visitsOf = ({ steps }: RecordedRun): ReadonlyArray<RecordedVisit> =>
   steps.filter((step) => step.kind === "visit")
 
-/** Returns whether the run is blocked, paused or queued at the end of its history. */
+/** Returns the run's status at the end of its history, if that status is `blocked`, `paused` or `queued`. */
 export const currentHold = (run: RecordedRun): Hold | undefined => {
   const wait = visitsOf(run).at(-1)?.waits.at(-1)
   if (wait === undefined || wait.end !== undefined) return undefined

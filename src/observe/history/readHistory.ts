@@ -19,8 +19,8 @@ import {
 } from "./History.ts"
 
 /**
- * Each run's events must be in order, but events of different runs may be interleaved. Anything unfinished lasts until
- * `now`, or until the last event if that is later.
+ * Each run's events must be in order, but events of different runs may be interleaved. If a run is still in progress,
+ * the history ends at `now` or at the last event, whichever is later.
  */
 export const readHistory = (events: ReadonlyArray<RunEvent>, now = Number.NEGATIVE_INFINITY): History => {
   const recorder = new Recorder()
@@ -44,7 +44,10 @@ class Recorder {
   private readonly runs: Array<RecordedRun> = []
   /** All runs with each id, oldest first. A parent may reuse a child's id for another call. */
   private readonly byId = new Map<string, Array<RecordedRun>>()
-  /** Completed steps and branches by `stepId`, oldest first. In a loop, the same step succeeds several times. */
+  /**
+   * Completed steps and branches by `stepId`, oldest first. One id can have several entries, because a loop repeats
+   * steps.
+   */
   private readonly completed = new Map<string, Array<Undoable>>()
   /** Compensations in progress, by `stepId`. */
   private readonly undoings = new Map<string, RecordedUndo>()
@@ -56,8 +59,7 @@ class Recorder {
     const event = correctClock(rawEvent, clock, existingRun && this.findReportedStart(existingRun, rawEvent))
     this.end = Math.max(this.end, event.time)
     const run = existingRun ?? this.addRun(event, clock)
-    // If the run's first events are missing, estimate its start: the run began no later than this event's time minus
-    // its duration.
+    // If `RunStarted` is missing, estimate the run's start from the earliest time that any of its events covers.
     if (run.entry === undefined) run.start = Math.min(run.start, startTimeOf(event))
     switch (event._tag) {
       case "RunStarted":
@@ -173,8 +175,8 @@ class Recorder {
   }
 
   /**
-   * If `event` reports the end of something, such as an attempt, returns the time of the event that reported its start,
-   * if there was one.
+   * Given an end event such as `AttemptFailed`, returns the time of the matching start event (`AttemptStarted`), if
+   * any.
    */
   private findReportedStart(run: RecordedRun, event: RunEvent): number | undefined {
     const visit = run.steps.findLast(isVisit)
@@ -280,12 +282,11 @@ const findUnfinishedWork = (run: RecordedRun, { branch, state }: UndoEvent): Und
 const clockToleranceMillis = 1000
 
 /**
- * Corrects an event's time as if the system clock had never been set back. There are two signs that the clock was set
- * back:
+ * Corrects an event's time as if the system clock had never been set back. `beginning` is the time of the matching
+ * start event, if any. We know that the clock was set back if the event's time is earlier than either of these:
  *
- * - The event is earlier than the previous event.
- * - The event is earlier than `beginning` (when its work started) plus its duration. Durations are reliable, because
- *   they come from a monotonic clock.
+ * - The previous event's time.
+ * - `beginning + event.duration`. Durations are reliable, because they come from a monotonic clock.
  */
 const correctClock = (event: RunEvent, clock: EventClock, beginning: number | undefined): RunEvent => {
   const time = event.time + clock.setBackMillis
@@ -360,8 +361,8 @@ const recordJoin = (run: RecordedRun, event: EventOf<"Joined">): void => {
 
 const recordWait = (run: RecordedRun, event: EventOf<"Waiting">): void => {
   const last = run.steps.findLast(isVisit)
-  // A delayed transition emits `TransitionTaken` before `Waiting`. So the wait may belong to the step that has just
-  // ended, which we reopen.
+  // A delayed transition emits `TransitionTaken`, which ends the step, and only then `Waiting`. The wait still belongs
+  // to that step, so we reopen the step.
   const visit = last?.state === event.state ? last : getOrAddVisit(run, event)
   endWait(visit, event.time)
   visit.end = undefined
@@ -374,7 +375,7 @@ const recordHold = (run: RecordedRun, event: EventOf<"RunParked"> | RunHeld): vo
   if (hold === undefined) return
   const { state, time } = event
   const last = run.steps.findLast(isVisit)
-  // A run can be blocked before it enters its state, for example after a deploy.
+  // A run can be blocked before it enters its state, for example after a deploy. In that case, we add the step here.
   const visit = last?.state === state && last.target === undefined ? last : addVisit(run, state, time)
   endWait(visit, time)
   visit.waits.push({ for: hold, signals: [], until: undefined, start: time })
@@ -403,8 +404,8 @@ const recordEnd = (run: RecordedRun, event: EventOf<"RunFinished">): void => {
 }
 
 /**
- * Ends the run's last step if that step chose no transition. The step ends when its last attempt did, so that its
- * duration does not include the rollback.
+ * Ends the step that was in progress when the run ended. We use the end time of the step's last attempt, so that the
+ * step's duration does not include the rollback.
  */
 const endLastVisit = (visit: RecordedVisit, run: RecordedRun, time: number): void => {
   const attempt = visit.attempts.at(-1)

@@ -29,7 +29,7 @@ export interface Lane {
   /** Extra lines for the lane's tooltip. */
   readonly details: ReadonlyArray<string>
   readonly lanes: ReadonlyArray<Lane>
-  /** The word under which this lane is counted when lanes are collapsed, as in "12 failed". */
+  /** The word that a summary row uses for this lane if it is hidden, such as "failed" in "12 failed". */
   readonly countedAs: string
 }
 

@@ -70,8 +70,8 @@ const childUndoLanes = (run: RecordedRun, now: OpenEnd): ReadonlyArray<Lane> =>
   ])
 
 /**
- * Shortens a run id for display. A UUID keeps its last 8 characters, because its first ones may be a timestamp. A child
- * run's id is omitted if it only repeats the parent's id and state.
+ * Shortens a run id for display. We show only the last 8 characters of a UUID, because it may start with a timestamp. A
+ * child run's id is omitted if it only repeats the parent's id and state.
  */
 const shortId = ({ caller, runId }: RecordedRun): string => {
   if (caller !== undefined && runId === `${caller.runId}/${caller.state}`) return ""
@@ -118,7 +118,7 @@ const laneOfVisit = (visit: RecordedVisit, now: OpenEnd): Lane => {
   }
 }
 
-/** Returns an attempt's lane, including the child runs that started before the next attempt. */
+/** Returns an attempt's lane. A child run is shown under the latest attempt that had started when the child did. */
 const laneOfAttempt = (visit: RecordedVisit, index: number, now: OpenEnd): Lane => {
   const attempt = visit.attempts[index]!
   const lane = makeLane("attempt", `attempt ${attempt.number}`, attempt, now)

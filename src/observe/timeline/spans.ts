@@ -6,7 +6,7 @@ import type { Span, SpanKind } from "./Lane.ts"
 export interface OpenEnd {
   /** The last known time, used to compute durations. */
   readonly known: number
-  /** A slightly later time, up to which the bar is drawn to show that it continues. */
+  /** Slightly later than `known`. A bar is drawn up to this time to show that it has not ended. */
   readonly drawn: number
 }
 
@@ -34,7 +34,7 @@ const workSpans = (visit: RecordedVisit, now: OpenEnd): ReadonlyArray<Span> => {
   const spans: Array<Span> = []
   let time = visit.start
   for (const attempt of visit.attempts) {
-    // Gaps between attempts still count as running, because a rate limiter or a `catch` handler may be at work in them.
+    // Draw the gap before an attempt as running time, because a rate limiter or a `catch` handler may be running then.
     if (attempt.start > time) spans.push({ kind: "ran", start: time, end: attempt.start })
     time = Math.max(time, attempt.start, attempt.end ?? end)
     spans.push({ kind: spanKindOf(attempt), start: attempt.start, end: time })
@@ -57,7 +57,7 @@ const withWaits = (
       result.push(waitSpan(wait, now))
       time = Math.max(time, wait.end ?? now.drawn)
     }
-    // Keep the span of an attempt that failed during a wait, even if it is empty, so that the failure is visible.
+    // If an attempt fails while waiting, no time is left after the wait. Add an empty span anyway, to show the failure.
     if (time < end || time === start || kind !== "ran") result.push({ kind, start: Math.min(time, end), end })
   }
   return mergeAdjacent(result.concat(waits.slice(next).map((wait) => waitSpan(wait, now))))

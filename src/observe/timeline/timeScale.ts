@@ -47,9 +47,8 @@ export interface Bar {
 const rank: Readonly<Record<SpanKind, number>> = { failed: 2, interrupted: 1, undone: 1, ran: 0, waited: 0 }
 
 /**
- * Converts periods of work or waiting (spans) into bars. Each span gets at least one column, unless it shares that
- * column with a span of higher `rank`, such as a failure. If the ranks are equal, the span that covers more of the
- * column is shown.
+ * Converts periods of work or waiting (spans) into bars. Even a very short span takes up a column. If several spans
+ * fall in one column, the highest `rank` wins. In a tie, the span that covers more of the column wins.
  */
 export const layOutBars = (spans: ReadonlyArray<Span>, { columns, position }: Scale): ReadonlyArray<Bar> => {
   const shown: Array<{ readonly span: Span; readonly share: number } | undefined> = Array.from({ length: columns })
