@@ -10,16 +10,16 @@ export class MutationSnapshot {
   /** Recorded values in batches, such as the elements of one array. `before[i]` is a shallow copy of `values[i]`. */
   private groups: Array<{ readonly values: ReadonlyArray<unknown>; readonly before: ReadonlyArray<unknown> }> = []
   /**
-   * Avoids recording an object twice. Objects with only primitive fields are normally not added, because copying them
-   * again is cheaper than a lookup.
+   * The objects that are already recorded. We normally leave out objects with only primitive fields, because copying
+   * such an object twice is cheaper than looking it up here.
    */
   private readonly visited = new Set<object>()
   private recordCount = 0
 
   /** Records every object reachable from `value`. Class instances are skipped unless `isData` returns true for them. */
   record(value: unknown, isData?: (instance: object) => boolean): void {
-    // Many calls to `record` suggest a loop that updates the same objects each time. In that case, check every object
-    // against `visited`, so that copies do not pile up.
+    // If `record` is called many times, a loop is probably updating the same objects. To avoid copying them on every
+    // call, we then track all objects in `visited`, even those with only primitive fields.
     const isLoop = ++this.recordCount > loopThreshold
     const pending: Array<ReadonlyArray<unknown>> = [[value]]
     for (const values of pending) {

@@ -1,4 +1,4 @@
-/** A recursive schema that creates new nodes at every level is an infinite graph, so the search needs a limit. */
+/** The search needs a limit because a graph can be infinite: a recursive schema may create new nodes at every level. */
 const maxNodes = 10_000
 
 /**

@@ -7,7 +7,8 @@ type Level = "info" | "warn" | "error"
 type Fields = Record<string, unknown>
 
 /**
- * pino expects the fields before the message and winston after it, so we prefer `child(fields)`, which both support.
+ * pino takes `info(fields, message)`, but winston takes `info(message, fields)`. So we prefer `child(fields)`, which
+ * both support.
  */
 type ApplicationLogger =
   | { readonly child: (fields: Fields) => Readonly<Record<Level, (message: string) => unknown>> }

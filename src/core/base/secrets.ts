@@ -8,7 +8,7 @@ export const redactedPlaceholder = "<redacted>"
 const secretKeywords =
   "token|secret|passw(?:or)?d|passphrase|credential|authorization|cookie|signature|(?:api|access|private)[-_]?key"
 
-/** In each pattern, the first group captures the text before the secret, which is kept. */
+/** In each pattern, the first group captures the text before the secret. That text is not redacted. */
 const secretPatterns: ReadonlyArray<RegExp> = [
   // The user info of a URL. A password may contain `/` and `@`.
   /(:\/\/)(?:[^\s"/:]*:(?!\d+\/)[^\s"]*|[^\s"/]+)(?=@)/g,
@@ -23,8 +23,8 @@ const secretPatterns: ReadonlyArray<RegExp> = [
 ]
 
 /**
- * A quick pre-check: every secret pattern needs one of these strings, so extend it when you add a pattern. Most
- * messages contain none, and speed matters because the error of every failed durable branch is redacted.
+ * A quick check that lets most messages skip `secretPatterns`. Speed matters, because we redact the error of every
+ * failed durable branch. When you add a pattern, make sure that this check matches everything the pattern does.
  */
 const mayHaveSecret = /[="']|:\/\/|bearer |basic |authorization:|cookie:|x-api-key:/i
 
@@ -43,7 +43,7 @@ const secretName = new RegExp(
   `${secretKeywords}|bearer|jwt|(?:^| )(?:auth|pass|pwd|pin|otp|cv[cv]|session)(?: |$)|(?<!idempotency) key$`
 )
 
-/** Matches the last word of a field name that suggests request or response content, as in `responseBody`. */
+/** Matches field names such as `responseBody`, whose last word suggests that they hold request or response content. */
 const contentName =
   /(?:^| )(?:request|response|headers?|body|data|payload|content|raw|params|query|sql|cmd|(?<!status )text)$/
 

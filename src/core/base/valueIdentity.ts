@@ -10,7 +10,10 @@ import { isError } from "./formatErrorLine.ts"
 import { hash, StringHasher } from "./hash.ts"
 import { isMap, isSet, isUint8Array, localPrototypeOf } from "./realms.ts"
 
-/** Caches each object's identity string. An object that is still being traversed maps to `""`, which ends cycles. */
+/**
+ * Caches each object's identity string. While we traverse an object, it maps to `""`, so that cycles do not loop
+ * forever.
+ */
 type IdentityCache = WeakMap<object, string>
 
 /** Traversal throws beyond these limits. `size` counts nested values and string characters. */
@@ -23,8 +26,8 @@ interface Limits {
 const defaultLimits: Limits = { depth: 250_000, size: Number.POSITIVE_INFINITY }
 
 /**
- * Sluice 0.1.0c could not hash deeper values, and stored the steps of an in-memory child workflow without a hash in
- * that case. We keep the same depth limit, so that we still recognize those stored steps.
+ * Sluice 0.1.0c could not hash values nested more than 5000 levels deep. It stored an in-memory child workflow's steps
+ * without a hash in that case. We use the same limit, so that we still recognize those steps.
  */
 const inMemoryChildLimits: Limits = { ...defaultLimits, depth: 5000 }
 
@@ -37,8 +40,8 @@ const smallValueLimits: Limits = { ...defaultLimits, size: 8192 }
 export const identityOf = (value: unknown): string => computeIdentity(defaultLimits, value)
 
 /**
- * Hashes a value's content to a number. Pass `cache` only when hashing for an in-memory child workflow, because passing
- * it also lowers the depth limit. Children called from the same step share a cache.
+ * Hashes a value's content to a number. `cache` is only for in-memory child workflows, which share one cache per
+ * calling step. Passing `cache` also selects their lower depth limit.
  */
 export const fingerprintOf = (value: unknown, cache?: IdentityCache): number =>
   fingerprintOfIdentity(computeIdentity(cache === undefined ? defaultLimits : inMemoryChildLimits, value, cache))
@@ -140,7 +143,7 @@ const bufferIdentity = (bytes: Uint8Array): string => {
   return hash(hash(`string "data":${data.digest},string "type":string "Buffer"`))
 }
 
-/** A Uint8Array is hashed like an object with its indexes as keys, so they are sorted as strings: 0, 1, 10, 11, 2. */
+/** Hashes a Uint8Array like an object whose keys are the indexes. Keys are sorted as strings: 0, 1, 10, 11, 2. */
 const uint8ArrayIdentity = (bytes: Uint8Array): string => {
   const hasher = new StringHasher()
   const add = (index: number, key: string): void => {
