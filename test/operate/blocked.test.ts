@@ -11,7 +11,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import * as Http from "sluice/http"
 import * as Page from "sluice/page"
 import { newFile } from "../durable/files.ts"
-import { makeShop, Order } from "../durable/worker/blocks/orders.ts"
+import { makeShop, Order } from "../durable/worker/blockedRuns/orders.ts"
 import { runHere } from "./cli/project.ts"
 import { send, served } from "./http/shop.ts"
 

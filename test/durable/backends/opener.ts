@@ -1,4 +1,4 @@
-/** A child process for `opening.slow.test.ts`. It opens a new SQLite file as soon as it receives the filename. */
+/** A child process for `sqlite-opening.slow.test.ts`. It opens a new SQLite file as soon as it receives the filename. */
 import { existsSync } from "node:fs"
 import { Cause, Console, Effect, Exit, Layer, Schema } from "effect"
 import { SqlClient } from "effect/sql"

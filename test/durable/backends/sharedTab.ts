@@ -1,5 +1,5 @@
 /**
- * The script of a page that shares its storage with other tabs, bundled by `tabs.system.test.ts`. The URL's query
+ * The script of a page that shares its storage with other tabs, bundled by `browserTabs.system.test.ts`. The URL's query
  * string selects the storage.
  */
 import { Effect, Latch, Layer, Logger, ManagedRuntime } from "effect"

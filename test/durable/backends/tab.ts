@@ -1,4 +1,4 @@
-/** The script of a page that shows a form and keeps its run in `localStorage`, bundled by `stored.system.test.ts`. */
+/** The script of a page that shows a form and keeps its run in `localStorage`, bundled by `browserStorage.system.test.ts`. */
 import { Effect, Layer, Stream } from "effect"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"

@@ -8,7 +8,7 @@ import * as Http from "sluice/http"
 import { open } from "sluice/promise"
 import { afterAll, expect, it } from "vitest"
 import { z } from "zod"
-import { makeShop, Order } from "../../durable/worker/blocks/orders.ts"
+import { makeShop, Order } from "../../durable/worker/blockedRuns/orders.ts"
 
 class Chat extends Workflow.define("Chat")
   .event("Token", z.string(), { keep: "all" })

@@ -5,7 +5,7 @@
 import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import { open } from "sluice/promise"
-import { makeShop, Order } from "../../worker/blocks/orders.ts"
+import { makeShop, Order } from "../../worker/blockedRuns/orders.ts"
 
 const { calls, carrier, order } = makeShop()
 

@@ -7,7 +7,7 @@ import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import { open } from "sluice/promise"
 import { z } from "zod"
-import { makeShop, Order } from "../../worker/durable/shop.ts"
+import { makeShop, Order } from "../../worker/durableDefinitions/shop.ts"
 
 const { bank, order } = makeShop()
 

@@ -5,7 +5,7 @@ import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { logsOf } from "../../setups/logs.ts"
+import { logsOf } from "../../environments/logs.ts"
 import { newFile } from "../files.ts"
 
 class Job extends Workflow.define("Job").state("Work", Schema.Void, ["Done"]).exit("Done").start("Work") {}

@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Logger } from "effect"
 import * as Testing from "sluice/testing"
 import type { CrashOptions } from "sluice/types"
-import { makeShop, type Order } from "../durable/worker/blocks/orders.ts"
+import { makeShop, type Order } from "../durable/worker/blockedRuns/orders.ts"
 
 type Options = Pick<CrashOptions<typeof Order, never, never, never, never, never>, "onBlocked" | "signals" | "timeout">
 

@@ -8,7 +8,7 @@ import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { logsOf } from "../../setups/logs.ts"
+import { logsOf } from "../../environments/logs.ts"
 
 class Job extends Workflow.define("Job")
   .signal("Go", Schema.String)
