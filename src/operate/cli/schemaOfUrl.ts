@@ -9,8 +9,9 @@ import type { SqlError } from "effect/sql/SqlError"
 import { quoteIdentifier } from "../../durable/backends/postgres/quoting.ts"
 
 /**
- * Returns the database schema to use for the journal. This is normally `requestedSchema`. If that schema seems to be
- * Prisma's and holds no journal that is in use, returns the default, `sluice`.
+ * Returns the database schema to use for the journal, normally `requestedSchema`. However, `requestedSchema` may look
+ * like Prisma's schema. We then return the default, `sluice`, if `requestedSchema` has no journal, or if its journal
+ * was never used and `sluice` has a journal too.
  */
 export const disambiguateSchema = Effect.fnUntraced(function* (
   sql: PgClient,

@@ -21,8 +21,8 @@ export const findDeployedWorkflows = ({
       )
   )
   return Effect.forEach(deployed, ({ graph, shared, specs }) => {
-    // A module may export an old version alongside the new one. The old version keeps executing its own runs, so leave
-    // out migrations to later versions.
+    // A module may export both version 1 and version 2 of a workflow. Version 1 then keeps executing its own runs, so
+    // it must not get the migration to version 2.
     const applicableMigrations = migrations.filter(({ to }) => to.name === graph.name && to.version <= graph.version)
     const problems = migrationProblems(graph, applicableMigrations)
     return problems.length > 0

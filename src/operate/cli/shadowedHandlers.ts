@@ -17,8 +17,8 @@ export const getWorkflowParts = (value: unknown): Option.Option<WorkflowParts> =
   Predicate.hasProperty(value, PartsKey) ? Option.some(value[PartsKey] as WorkflowParts) : Option.none()
 
 /**
- * Returns a problem for each state that has several exported handlers, if any of those handlers is not used by a
- * workflow in the module.
+ * Reports each state for which the module exports several handlers, unless the module's workflows use all of those
+ * handlers.
  */
 export const findShadowedHandlers = (
   graph: Graph,

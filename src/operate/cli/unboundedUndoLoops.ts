@@ -1,13 +1,13 @@
 /**
- * Finds loops in which a run accumulates compensations without limit. If each round of a loop completes a step that can
- * be undone, and no state in the loop is marked `final`, then one failure rolls back every round since the start of the
- * run.
+ * Finds loops in which a run accumulates compensations without limit. Entering a state marked `final` makes all earlier
+ * steps permanent. If a loop has no such state, and each round completes an undoable step, then one failure rolls back
+ * every round.
  */
 import { type Graph, type GraphPlace, type GraphPolicy, targetsOf } from "../../core/graph/Graph.ts"
 
 /**
- * Returns the state names of each loop that contains a step with a compensation, but no state marked `final`. A child
- * workflow that is missing from `knownGraphs` is assumed to have no compensations.
+ * Finds the loops that contain an undoable step but no `final` state. Each loop is returned as a list of state names. A
+ * child workflow that is missing from `knownGraphs` is assumed to have no compensations.
  */
 export const findUnboundedUndoLoops = (
   graph: Graph,
@@ -25,8 +25,8 @@ export const findUnboundedUndoLoops = (
 }
 
 /**
- * Returns the states and exits that are reachable from `from` in one or more transitions, without entering one that is
- * marked `final`.
+ * Returns the states and exits that are reachable from `from` in one or more transitions. The search never enters a
+ * `final` state or exit.
  */
 const findReachable = (graph: Graph, from: GraphPlace): ReadonlySet<GraphPlace> => {
   const successors = (place: GraphPlace) => {

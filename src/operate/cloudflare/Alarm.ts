@@ -38,8 +38,8 @@ export class Alarm {
   }
 
   /**
-   * Tells the object that new work may be due. Only the first call sets the alarm, because setting it again would
-   * postpone it.
+   * Makes the object look for due runs. If the object is already going to look, the alarm is not set again, because
+   * that would postpone it.
    */
   wake(): void {
     if (!this.hasPendingWrites && this.workLoop === undefined) void this.storage.setAlarm(Date.now())
@@ -47,11 +47,11 @@ export class Alarm {
   }
 
   /**
-   * Handles an alarm. If the object crashes during an alarm, Cloudflare retries the alarm only six times. Sluice allows
-   * more crashes than that (`maxRecoveries`) before it blocks the run that causes them.
+   * Handles an alarm. If the object crashes during an alarm, Cloudflare retries the alarm only six times. However, a
+   * run may crash more often than that (`maxRecoveries`) before Sluice stops executing it.
    *
-   * So each retry first sets a new alarm, to keep the object's runs from stopping once Cloudflare gives up. The first
-   * attempt sets no such alarm, because setting one costs money.
+   * So each retry starts by setting a new alarm, which wakes the object even if Cloudflare gives up. The first attempt
+   * skips this, because setting an alarm costs money.
    */
   async handleAlarm(isRetry: boolean): Promise<void> {
     if (this.isDeleted()) return

@@ -1,7 +1,7 @@
 /**
- * Types for the Durable Object class. They use Cloudflare's own types if the application has them installed, and fall
- * back to minimal ones otherwise. The `ts-ignore` directives are doc comments because only those survive into the
- * declaration file.
+ * Types for the Durable Object class. They use Cloudflare's own types if the application has them installed, and
+ * minimal types otherwise. The `ts-ignore` directives below are written as doc comments, because TypeScript strips
+ * ordinary comments from the declaration file.
  */
 
 // biome-ignore-all lint/suspicious/noTsIgnore: there is no error where the types of Cloudflare are installed.
@@ -13,8 +13,8 @@ type PlatformState = DurableObjectState
 type PlatformEnv = Cloudflare.Env
 
 /**
- * Resolves to `Platform` if Cloudflare's types are installed, and to `Otherwise` if not. A missing type acts like
- * `any`, which we detect because its keys include `symbol`.
+ * Resolves to `Platform` if Cloudflare's types are installed, and to `Otherwise` if not. Without those types,
+ * `Platform` acts like `any`, and `keyof any` includes `symbol`.
  */
 type IfKnown<Platform, Otherwise> = symbol extends keyof Platform ? Otherwise : Platform
 
@@ -34,8 +34,8 @@ declare class WithContext<Env> {
 }
 
 /**
- * A Durable Object that contains a journal. Its methods are called by Cloudflare and by `layer`, not by your code. A
- * subclass can use `this.ctx` and `this.env`.
+ * A Durable Object that contains a journal. Its methods are called by Cloudflare and by `ObjectJournal.layer`, not by
+ * your code. A subclass can use `this.ctx` and `this.env`.
  */
 export interface JournalObject<Env> extends WithContext<Env> {
   /** The brand by which Cloudflare's types recognize a Durable Object class. */

@@ -70,8 +70,8 @@ export class Tenant {
   }
 
   /**
-   * Opens the storage on first use. If the constructor did this, callers would mistake any error for a failure of
-   * Cloudflare itself.
+   * Opens the storage on first use. We avoid doing this in the constructor, because an error thrown there would look to
+   * clients like a failure of Cloudflare itself.
    */
   private open(): OpenStorage {
     if (this.openedStorage !== undefined) return this.openedStorage

@@ -21,8 +21,8 @@ export const astOf = (payload: PayloadSchema): SchemaAST.AST => {
 const refinement = placeholderCheck()
 
 /**
- * We cannot inspect the refinements of a schema from another library, such as Zod, so we probe with sample values. If
- * the schema rejects a value of the right shape, a placeholder check records that a refinement exists.
+ * A schema from a library such as Zod may have refinements that we cannot inspect. To detect them, we give the schema
+ * sample values of the right shape. If it rejects a sample, we add a placeholder check to the AST.
  */
 const inferInputAst = Function.memoize((source: ForeignSchema): SchemaAST.AST => {
   const shape = inputShapeOf(source)
