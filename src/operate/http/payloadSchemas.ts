@@ -31,7 +31,9 @@ const payloadSchemasByPlace = Function.memoize(({ name: workflow, places }: Grap
   return new Map(payloads)
 })
 
-/** Returns a schema that masks `Redacted` values. If it differs from the original, it gets its own OpenAPI name. */
+/**
+ * Returns a schema that masks `Redacted` values. If masking changes the schema, the result gets its own OpenAPI name.
+ */
 const toResponseSchema = (schema: Schema.Top): Schema.Top => {
   const masked = maskRedacted(schema)
   const name = SchemaAST.resolveIdentifier(schema.ast)

@@ -1,8 +1,8 @@
 /**
- * Checks schema refinements, such as "the date is in the future", on incoming payloads. The endpoints' own schemas skip
- * refinements for two reasons:
- * - Responses use the same schemas, and may contain a date that has since passed.
- * - A client that resends a request must get the original run back, even after the date has passed.
+ * Checks schema refinements on incoming payloads. The endpoints' own schemas skip refinements. To see why, take the
+ * refinement "the date is in the future", once that date has passed:
+ * - Responses use the same schemas, and must still be able to include the date.
+ * - A client that resends its request must still get the original run back.
  */
 
 import { Effect, Function, Predicate, Result, Schema, SchemaIssue } from "effect"
@@ -23,9 +23,9 @@ interface RequestValue {
 }
 
 /**
- * Validates a value from a request and passes it to `use`. Even an invalid value is passed on, because the request may
- * repeat one that was valid earlier. If the request is not a repeat, `use` dies with a schema error, which becomes a
- * validation error response.
+ * Validates a value from a request and passes it to `use`. We call `use` even for an invalid value, because the client
+ * may be resending a request that was accepted earlier. If the request is new, `use` dies with a schema error, and we
+ * respond with a validation error.
  */
 export const withValidatedValue = <A, E, R>(
   { key, request, schema, value }: RequestValue,
@@ -36,8 +36,8 @@ export const withValidatedValue = <A, E, R>(
     const json = key === undefined ? body : Predicate.hasProperty(body, key) ? body[key] : null
     if (!Schema.isSchema(schema) || !hasRefinements(schema)) return use(rememberRawRequest(json, value))
     const decoded = decodeExactly(schema, json)
-    // Use the newly decoded value rather than `value`. The endpoint's schema ignores refinements, so it may have picked
-    // the wrong member of a union.
+    // Do not use `value`, which was decoded without refinements. If the members of a union differ only in their
+    // refinements, `value` may come from the wrong member.
     if (Result.isSuccess(decoded)) return use(rememberRawRequest(json, decoded.success))
     const { issue } = decoded.failure
     const cause = new Schema.SchemaError(key === undefined ? issue : new SchemaIssue.Pointer([key], issue))

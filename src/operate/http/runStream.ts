@@ -35,14 +35,14 @@ export const respondWithStream = (
       const entries = Stream.unwrap(
         Effect.map(loadRun, (run) => streamEntries(client, run, { ...options, unlessBlocked }))
       )
-      // A browser's `EventSource` sends at least one of these headers. Effect's typed HTTP client sends neither, and
-      // always expects a stream.
+      // Detect a browser's `EventSource`, which sends `Last-Event-ID` or `Accept: text/event-stream`. Effect's typed
+      // HTTP client sends neither, and must never get a 204.
       const isEventSource = lastEventId !== undefined || accept?.includes("text/event-stream")
       const hasSeenEverything = Effect.flatMap(loadRun, ({ status }) =>
         isEnded(status) && isEventSource ? Effect.map(Stream.runHead(entries), Option.isNone) : Effect.succeed(false)
       )
-      // Status 204 tells the browser to stop reconnecting. An error status would stop the browser too, so during a
-      // temporary outage we open the stream anyway.
+      // Status 204 tells the browser to stop reconnecting. If the check fails temporarily, open the stream anyway,
+      // because the browser would not reconnect after an error status either.
       if (yield* Effect.catchTag(hasSeenEverything, ["JournalUnavailable", "RunNotReady"], () => Effect.succeed(false)))
         return HttpServerResponse.empty({ status: 204 })
       const write = makeEntryWriter(definition.graph)
@@ -63,7 +63,7 @@ export const respondWithStream = (
 
 /**
  * Tells the client which run is blocked, but not why, since the reason may quote private data. Browsers get a `blocked`
- * event. Effect's typed HTTP client gets an SSE comment, because it decodes every event as one that the run emitted.
+ * event. Effect's typed HTTP client would mistake that event for output of the run, so it gets an SSE comment instead.
  */
 const formatBlockedEvent = ({ runId, workflow }: RunNotReady, isBrowser: boolean | undefined): string => {
   const data = JSON.stringify({ workflow, runId })
@@ -71,9 +71,9 @@ const formatBlockedEvent = ({ runId, workflow }: RunNotReady, isBrowser: boolean
 }
 
 /**
- * Sends an event id without data to a browser that is still waiting for its first event, so that a reconnecting browser
- * resumes from that id. Without the id, the browser would repeat its `from` query parameter, which might by then refer
- * to a newer run with the same run id.
+ * Sends an event id without data to a browser that is still waiting for its first event. If the browser reconnects, it
+ * resumes from that id. Otherwise it would resume from the step number in `from`. By then a newer run may have reused
+ * the run id, and the browser would read the wrong run.
  */
 const initialPosition = ({ stream, visit }: LoadedRun, { after, from = 0 }: StreamOptions): Stream.Stream<string> =>
   after === undefined && stream !== undefined && stream.next > 0 && stream.seq < from && from <= visit.seq

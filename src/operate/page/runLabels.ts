@@ -28,7 +28,7 @@ export const awaitedSignals = ({ drawable }: DashboardWorkflow, run: Run<AnyDefi
   return waitsFor.filter((signal) => signals.includes(signal))
 }
 
-/** Draws a phrase such as "Waiting for Approval in Approve" or "Done at Shipped". */
+/** Draws a run's status and its state or exit, such as "Waiting for Payment in Checkout" or "Done at Shipped". */
 export const drawStatusPhrase = (workflow: DashboardWorkflow, run: Run<AnyDefinition>, place: Content): Html => {
   const awaited = run.callee === undefined ? awaitedSignals(workflow, run).join(" or ") : "a child workflow"
   const isAwaiting = run.status === "waiting" && awaited !== ""

@@ -29,8 +29,8 @@ export const rootOrigin = ({ caller, id, origin = id }: LoadedRun): string =>
   caller === undefined ? origin : (possibleRootIds(id)[0] ?? id)
 
 /**
- * Groups runs, newest first, into at most `maxFamilies` groups of a top-level run and its descendants. `taken` lists
- * the runs that were included.
+ * Groups runs into at most `maxFamilies` families, newest first. A family is a top-level run and its descendants.
+ * `taken` lists the runs that were included.
  */
 export const groupIntoFamilies = (
   runs: ReadonlyArray<ListEntry>,
