@@ -11,14 +11,17 @@ interface Interval {
 }
 
 /**
- * If the clock is set back by up to this much, the job skips the scheduled times that it has already run. After a
- * larger jump, it repeats them, because skipping them would leave the job idle for too long.
+ * If the clock is set back by up to this much, the job does not repeat any runs. After a larger jump, the job does
+ * repeat runs, because it would otherwise be idle for too long.
  */
 const maxSkipMillis = 3_600_000
 
 export class Ticks {
   private readonly timetable: Timetable
-  /** The time ranges whose ticks have been processed. Setting the clock back can start a new range. */
+  /**
+   * The periods whose ticks have been processed. A new period starts if the clock is set back to before `currentRange`,
+   * or by more than `maxSkipMillis`.
+   */
   private processedRanges: ReadonlyArray<Interval>
   private currentRange: Interval
   private lastNow: number

@@ -61,8 +61,8 @@ export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, o
   const mayStartNext = isFree || overdue <= now
   const places =
     (overlap === "cancel" || overlap === "skip" ? Number(mayStartNext) : queueOf(overlap) + immediatePlaces) - triggered
-  // If a late run takes longer than the job's interval, the job will never catch up on its missed runs. In that case,
-  // give up on the missed runs, and let newer runs replace older ones.
+  // Detect a run that started late and has taken longer than the job's interval. At that pace the job would never catch
+  // up, so we stop catching up on missed runs and let newer runs replace older runs.
   const isReplacing =
     overdue <= now &&
     now - overdue < missedAfterMillis &&
@@ -134,8 +134,8 @@ export const beginTick = (job: JobSetup, state: JobState, scheduled: number, now
 }
 
 /**
- * With `overlap: "cancel"`, returns the due time of the queued run that should cancel earlier runs. While the job is
- * catching up on missed runs, returns `undefined` until the current run has had at least one full interval to finish.
+ * With `overlap: "cancel"`, a queued run replaces any runs that were due before it. Returns that queued run's due time.
+ * While the job is catching up on missed runs, returns `undefined` until the current run is overdue (see `overdueAt`).
  */
 export const findSupersedingTick = (job: JobSetup, state: JobState): number | undefined => {
   if (job.options.overlap !== "cancel") return undefined
@@ -144,8 +144,8 @@ export const findSupersedingTick = (job: JobSetup, state: JobState): number | un
 }
 
 /**
- * Returns the time from which the current run may be cancelled to make way for a missed run. This is the second
- * scheduled time after the current run started, which gives that run at least one full interval.
+ * Returns when the current run becomes overdue, and so may be cancelled to let a missed run start. The run gets at
+ * least one full interval: in an hourly job, a run that started at 9:40 is overdue at 11:00.
  */
 const overdueAt = ({ options, timetable }: JobSetup, { run }: JobState): number => {
   const nextTick =
