@@ -41,8 +41,8 @@ export class Checkpoint implements VisitCheckpoint {
   calling: string | undefined
   readonly durations: Set<string>
   /**
-   * The work's latest deadline, in epoch milliseconds. Unlike `limits`, it survives an interruption, so that a restart
-   * keeps the deadline.
+   * A copy of the deadline in `limits` for layer 0, in epoch milliseconds. An interruption clears `limits`, but a
+   * restart still needs the deadline.
    */
   private deadline: number | undefined
   /**

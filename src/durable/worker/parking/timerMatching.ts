@@ -31,8 +31,8 @@ import { pendingTimerOf } from "../../records/legacyCheckpoints.ts"
 type State = Pick<Node, "timers" | "isWait">
 
 /**
- * Rewrites a checkpoint to match the state's current timers. If a timer's handler may already have run, and would now
- * get a different idempotency key, sets `isAmbiguous` and leaves the stored timers unchanged.
+ * Rewrites a checkpoint to match the state's current timers. A timer's handler may already have run. If that handler
+ * would now get a different idempotency key, we set `isAmbiguous` and leave the stored timers unchanged.
  */
 export const matchStoredTimers = (
   checkpoint: CheckpointData,
@@ -92,8 +92,8 @@ export const matchStoredTimers = (
 }
 
 /**
- * Whether a deploy rescaled the timers: the longest duration changed, but their number and their order by duration did
- * not. Such timers match by position. If [3, 7] days becomes [1, 3], the old 3 is the new 1.
+ * Whether a deploy rescaled the timers: the longest duration changed, but there are as many timers as before, in the
+ * same order of duration. Such timers match by position. If [3, 7] days becomes [1, 3], the old 3 becomes 1.
  */
 const areRescaled = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray<TimerIdentity>): boolean => {
   const limitsOf = (timers: ReadonlyArray<TimerIdentity>) => timers.map(({ limit }) => Number.parseFloat(limit))
@@ -105,8 +105,8 @@ const areRescaled = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArra
 }
 
 /**
- * Returns the matching stored timer for each current timer. Timers that share a duration, or whose duration is
- * computed, match only if the deploy kept their number the same.
+ * Returns the matching stored timer for each current timer. Timers with the same duration match in order, but only if
+ * there are as many of them as before. All computed durations count as the same.
  */
 const pairTimers = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray<TimerIdentity>) => {
   const withSameLimit = (timers: ReadonlyArray<TimerIdentity>, { limit }: TimerIdentity) =>
@@ -129,15 +129,16 @@ const inferLegacyTimers = (checkpoint: CheckpointData, { timers, isWait }: State
   const current = timers.flatMap(({ name }) => (name === waitDeadlineName ? [] : name))
   const isSameNumber = stored.length === current.length
   const removed = Array.difference(stored, current)
-  // JavaScript sorts numeric object keys, so this pairs the shortest new duration with the shortest removed one.
+  // Sort the new durations by using them as object keys, which JavaScript orders numerically. The shortest new duration
+  // then pairs with the shortest removed one.
   const added = Object.keys(Object.fromEntries(Array.difference(current, stored).map((name) => [name, name])))
   const names = isSameNumber ? current.map((name) => removed[added.indexOf(name)] ?? name) : stored
   const afterTimers = names.map((name) => ({ name, limit: baseTimerName(name) }))
   const mayBeComputed = !isSameNumber && stored.includes(computedTimerName) && timers[0]?.limit === computedTimerName
   const deadline = { name: waitDeadlineName, limit: mayBeComputed ? computedTimerName : "" }
   const hasStoredDeadline = isWait && (progressOf(checkpoint, deadline) !== undefined || checkpoint.isExpiring === true)
-  // A checkpoint written between two attempts holds no deadline for receiving a signal. Assume that the old code had
-  // this deadline if the current code does.
+  // A checkpoint written between two attempts does not show whether the state had a deadline for receiving a signal. If
+  // the current code has one, assume that the old code did too.
   const isPresumed = isSameNumber && stored.length > 0 && timers.length > current.length
   return hasStoredDeadline || isPresumed ? [deadline, ...afterTimers] : afterTimers
 }
@@ -172,9 +173,8 @@ const mayHaveActed = (checkpoint: CheckpointData, timer: TimerIdentity): boolean
   progressOf(checkpoint, timer)?.isPlain ? pendingTimerOf(checkpoint) === timer.name : wasCalled(checkpoint, timer)
 
 /**
- * Whether a deploy changed the idempotency key of a timer's first call while that call was in progress. The deadline
- * for receiving a signal uses the state's own key and an ordinary timer does not, so turning one into the other changes
- * the key.
+ * Whether a deploy changed a timer's idempotency key during the timer's first call. This happens if the deadline for
+ * receiving a signal becomes an ordinary timer, or the reverse, because only the deadline uses the state's own key.
  */
 const changesFirstCallKey = (
   checkpoint: CheckpointData,

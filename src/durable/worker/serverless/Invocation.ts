@@ -12,7 +12,7 @@ export interface InvocationWorker {
   /** Completes when the worker may have become idle. Check `isIdle` afterwards. */
   readonly whenIdle: Effect.Effect<void>
   readonly stop: Effect.Effect<void>
-  /** Deletes a batch of the runs and visits whose retention has expired. */
+  /** Deletes a batch of the runs and history entries whose retention has expired. */
   readonly cleanUp: Effect.Effect<CleanupResult, JournalUnavailable>
   /** When the worker's next run is due, in epoch milliseconds, or `Infinity` if there is none. */
   readonly nextDue: Effect.Effect<number, JournalUnavailable>
