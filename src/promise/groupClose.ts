@@ -7,8 +7,8 @@
 let currentGroup: Array<Promise<void>> | undefined
 
 /**
- * Waits for `stopped`, which resolves once this workflow's workers have stopped. Also waits for the workers of every
- * other workflow that was closed in the same tick.
+ * Waits for `stopped`, which resolves once this workflow's workers have stopped. If other workflows were closed at the
+ * same time, with no `await` in between, also waits for their workers.
  */
 export const waitForCloseGroup = async (stopped: Promise<void>): Promise<void> => {
   currentGroup ??= []

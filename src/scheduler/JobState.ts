@@ -1,5 +1,5 @@
 /**
- * The state of a scheduled job, and pure functions that update it. For a durable job, it is stored as JSON and shared
+ * The state of a scheduled job, and pure functions that update it. A durable job's state is stored as JSON and shared
  * by all processes, so the field names must not change. Times are in epoch milliseconds.
  */
 import { Cause, Exit } from "effect"
@@ -100,7 +100,7 @@ interface RunResult {
   readonly delay: number
   /** The job stops after this many consecutive failures. */
   readonly trip: number | undefined
-  /** Whether other processes run this job too, in which case ended run ids must be remembered. */
+  /** Whether other processes run this job too. If so, we remember ended runs, so that no process starts them again. */
   readonly isShared: boolean
 }
 

@@ -56,7 +56,7 @@ export class RunQueue {
     return this.shared.isTicking() && this.shared.state.queued !== undefined
   }
 
-  /** How many manually triggered runs are queued here and have not started yet. */
+  /** How many manually triggered runs are queued in this process and have not started yet. */
   get pendingTriggerCount(): number {
     return [...this.waiting, ...(this.running ? [this.running] : [])].filter(
       ({ id, isStartedElsewhere, triggered }) => triggered && !isStartedElsewhere && !this.hasBegun(id)
@@ -98,8 +98,8 @@ export class RunQueue {
   }
 
   /**
-   * Drops the queued scheduled runs that a manually triggered run is about to replace. Nothing is dropped while the job
-   * is catching up on missed runs.
+   * Drops the queued scheduled runs if a manual trigger replaces them. That happens with `overlap: "cancel"`, and with
+   * `"skip"` during a backoff, but never while the job is catching up on missed runs.
    */
   readonly beforeTrigger: JobChange = (state, skips) => {
     const { overlap = "skip" } = this.job.options
@@ -119,7 +119,9 @@ export class RunQueue {
     return true
   }
 
-  /** Requeues a manually triggered run that could not start because another process changed the job first. */
+  /**
+   * Requeues a manually triggered run that could not start, for example because another process started a run first.
+   */
   putBack(due: DueRun): void {
     const hasRoom = this.offer(due)
     Deferred.doneUnsafe(due.accepted, Exit.succeed(hasRoom))
@@ -127,8 +129,8 @@ export class RunQueue {
   }
 
   /**
-   * With `overlap: "cancel"`, cancels or drops the runs that were due before a queued scheduled run, which replaces
-   * them.
+   * With `overlap: "cancel"`, a queued scheduled run replaces all runs that were due earlier. This method cancels or
+   * drops those earlier runs.
    */
   cancelSuperseded(): void {
     const tick = findSupersedingTick(this.job, this.shared.state)
