@@ -98,7 +98,8 @@ class Comparison {
     const [had = [], has = []] = [before.encoding, now.encoding]
     const isSame = had.length === has.length && has.every((link, n) => link.transformation === had[n]!.transformation)
     const last = had.at(-1)
-    // The new schema has no transformation, so it reads the old schema's encoded values directly.
+    // Only the old schema has a transformation. The new schema reads the stored JSON as it is, so compare it with the
+    // old schema's encoded side.
     if (last !== undefined && has.length === 0) return this.attributeTo(before, this.compare(last.to, now, depth))
     if (!isSame || before._tag !== now._tag) return [{ depth, narrowed: before }]
     return [
@@ -219,8 +220,7 @@ class Comparison {
         : [...before.elements.slice(now.elements.length), ...before.rest].flatMap((type) =>
             this.compare(type, rest, depth).map((incompatibility) => ({
               ...incompatibility,
-              // Require a first element of the possibly incompatible type, so that every generated sample array
-              // contains such an element.
+              // Make every sample array start with an element that the new schema might reject.
               narrowed: new SchemaAST.Arrays(false, [incompatibility.narrowed], before.rest, undefined, before.checks)
             }))
           ))
@@ -228,8 +228,8 @@ class Comparison {
   }
 
   /**
-   * Sets `narrowed`, the schema from which samples are generated, on each mismatch. Callers pass the whole enclosing
-   * schema when they cannot isolate the failing values.
+   * Makes each mismatch generate its samples from `narrowed`. Callers pass the whole enclosing schema if they cannot
+   * build a schema for just the failing values.
    */
   private attributeTo(
     narrowed: AST,

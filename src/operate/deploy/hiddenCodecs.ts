@@ -13,7 +13,7 @@ import { generateSamples } from "./sampleValues.ts"
 import { describeSchema } from "./schemaCode.ts"
 import { storedForm } from "./storedForm.ts"
 
-/** Whether the real schema and its published form decode some sample to different values of the same type. */
+/** Whether the schema and its copy in the snapshot decode some sample to different values of the same type. */
 export const hasHiddenCodec = Function.memoize((schema: PayloadSchema): boolean => {
   const ast = astOf(schema)
   if (yieldsEncodedValues(ast)) return true

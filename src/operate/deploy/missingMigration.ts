@@ -31,8 +31,8 @@ export const writeMigration = (
   const namesOfKind = (kind: Problem["kind"]) =>
     problems.filter((problem) => problem.kind === kind).map(({ name }) => name)
   const states = [...namesOfKind("state"), ...statesOf(before).filter((name) => !statesOf(now).includes(name))]
-  // Completed steps are stored with the payload that they passed to the next state. The migration function for that
-  // state also converts those payloads, so such steps need no function of their own.
+  // A completed step stores the payload that it passed to the next state. If the next state gets a migration function,
+  // that function converts the step's payload too, so the step needs no stub.
   const steps = problems.filter(
     ({ kind, lacksCompensation, part = "" }) => kind === "step" && (lacksCompensation || !states.includes(part))
   )

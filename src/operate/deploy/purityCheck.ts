@@ -1,10 +1,10 @@
 /**
  * Decides whether a handler can be called during a replay without causing side effects.
  *
- * Returning an Effect is safe, because it does nothing until it is run, but a Promise starts its work immediately. A
- * function can only reach what its source code names. So we consider it harmless if every name refers to plain data, a
- * pure function from JavaScript or Effect, or another harmless function. Anything that we cannot classify counts as
- * unsafe.
+ * Returning an Effect is safe, because an Effect does nothing until it is run. A Promise, however, starts immediately.
+ * We look up every variable that the function's source code mentions. The function is harmless if each variable holds
+ * plain data, a pure function from JavaScript or Effect, or another harmless function. Anything that we cannot classify
+ * counts as unsafe.
  */
 import { types } from "node:util"
 import {
@@ -145,9 +145,9 @@ const deferredCallbackPattern =
   /\bEffect\.(?:callback|gen|promise|suspend|sync|try|tryPromise)\((?=\s*(?:\{\s*try:\s*)?(?:async\s*)?(?:function\b|\(\w*\)\s*=>))/
 
 /**
- * Strips strings, comments and deferred callbacks, because calling the function executes none of them. Source that
- * contains a template or regex literal is returned unchanged, because quotes and brackets in the literal would confuse
- * our patterns.
+ * Strips code that calling the function does not execute: strings, comments, and callbacks such as that of
+ * `Effect.sync`. Source with a template or regex literal is returned unchanged, because quotes and brackets in the
+ * literal would confuse our patterns.
  */
 const stripInactiveCode = (source: string): string => {
   const code = source.replace(stringOrCommentPattern, " ")

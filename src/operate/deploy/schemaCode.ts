@@ -95,10 +95,7 @@ const customCheckPlaceholder =
 type Node = SchemaRepresentation.Representation
 
 class SchemaWriter {
-  /**
-   * The type annotation to write on the constants for recursive schemas, or `""` in a JavaScript file. It types their
-   * values as `unknown`.
-   */
+  /** The type annotation for each constant that holds a recursive schema, or `""` in a JavaScript file. */
   readonly typeAnnotation: string
   hasCustomCheck = false
   isWidened = false

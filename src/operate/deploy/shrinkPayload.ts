@@ -1,7 +1,7 @@
 /**
- * Shrinks the payload of a failed run to the smallest one that still causes the same error, for `sluice runs test`.
- * Real strings may be personal data, so they are replaced with placeholders wherever the error and the schemas allow
- * it.
+ * For `sluice runs test`, shrinks a failed run's payload as far as possible while still causing the same error. Real
+ * strings may be personal data, so each is replaced with a placeholder, unless that would change the error or violate a
+ * schema.
  */
 
 import { Array, Effect, RegExp as EffectRegExp, Option, Predicate, Result } from "effect"
@@ -125,7 +125,8 @@ const makeErrorPattern = (error: string, data: unknown): RegExp => {
   const strings = findStrings(data, "", false).flatMap(({ text }) => (text.length > 2 ? text : []))
   const sortedByLength = strings.toSorted((a, b) => b.length - a.length)
   const fragments = sortedByLength.reduce((parts, text) => parts.flatMap((part) => part.split(text)), [error])
-  // If the message is nothing but quoted data, the wildcard pattern would match any error, so require an exact match.
+  // If the whole message came from `data`, the pattern would be all wildcards and match any error. Require an exact
+  // match instead.
   if (!/\w/.test(fragments.join(""))) return new RegExp(`^${EffectRegExp.escape(error)}$`)
   return new RegExp(`^${fragments.map((part) => EffectRegExp.escape(part).trim()).join(".*")}$`, "s")
 }
@@ -146,7 +147,7 @@ const succeedFalse = Effect.succeed(false)
 const isValidPayload = (codecs: Codecs, place: string, json: unknown): boolean =>
   Result.isSuccess(Result.try(() => codecs.payload(place).decodeStrict(JSON.stringify(json))))
 
-/** Greedily replaces the value with smaller candidates, until none of them satisfies `stillFails`. */
+/** Repeatedly replaces the value with its first smaller variant that still fails. Stops when no variant fails. */
 const shrink = (value: unknown, stillFails: (value: unknown) => Effect.Effect<boolean>): Effect.Effect<unknown> =>
   Effect.gen(function* () {
     let smallest = value

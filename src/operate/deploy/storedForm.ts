@@ -66,9 +66,7 @@ export const makeStoredForm = (convertCodec: (ast: AST, codec: NamedCodec) => AS
 /** Strips a schema's custom transformations, leaving Effect's built-in codecs as they are. */
 export const storedForm: (ast: AST) => AST = makeStoredForm((ast) => ast)
 
-/**
- * Whether a transformation cannot reject anything, because it only constructs a class instance or fills in a default.
- */
+/** Whether a transformation accepts every value, because it only constructs a class instance or fills in a default. */
 const acceptsAll = (ast: AST, encoded: AST): boolean => {
   if (ast.encoding?.length !== 1 || (SchemaAST.isDeclaration(ast) && ast.checks !== undefined)) return false
   if (SchemaAST.isDeclaration(ast)) return ast.typeParameters[0] === encoded

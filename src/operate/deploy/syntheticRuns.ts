@@ -24,7 +24,7 @@ import { generateSamples } from "./sampleValues.ts"
 export interface ElementId {
   readonly kind: "input" | "state" | "exit" | "signal" | "event" | "cell" | "step" | "branch" | "unfinished"
   readonly name: string
-  /** For a completed step, the state that the step led to. For a branch, the branch name. */
+  /** The state that a completed step led to, or the name of a branch. */
   readonly part?: string
 }
 
@@ -39,7 +39,10 @@ export interface StoredElement {
   readonly now: PayloadSchema | undefined
   /** Whether a migration has a function that converts this data. */
   readonly isConverted: boolean
-  /** Whether this data belongs to work that has a compensation, in which case a rollback must be able to read it. */
+  /**
+   * Whether this data belongs to a step or branch that has a compensation. If so, a rollback must be able to read the
+   * data.
+   */
   readonly isCompensated: boolean
   /** Whether this data is the payload of a signal that a waiting branch has already consumed. */
   readonly isConsumedSignal?: boolean
@@ -68,7 +71,7 @@ export class SyntheticRuns {
    */
   constructor(published: Published, deployed: DeployedWorkflow) {
     const { graph: from } = published
-    // The cast is safe because a migration's type parameters only matter to the person who writes its functions.
+    // The cast is safe because a migration's type parameters are only used to type-check the user's code.
     const emptyMigration = { from, to: deployed.graph, cases: {} } as AnyMigration
     this.published = published
     this.deployed = supportsVersion(deployed, from.version)
@@ -182,16 +185,16 @@ export class SyntheticRuns {
   }
 
   /**
-   * Builds the test for what the journal stores about a state's work: a branch result, a `forEach` item, or a record
-   * that work started but produced no result. The fake run is placed in `state`.
+   * Builds a test with a fake run in `state`. The run holds one journal record: a branch result, a `forEach` item, or a
+   * note that a branch or handler started but produced no result.
    */
   private workElement(state: string, [kind, name]: CompensatedWork, isCompensated: boolean): StoredElement {
     const { before, tryLoad } = this.placeElement("state", state)
     const payload = generateSamples(before, [astOf(before)]).find((text) => tryLoad(text) === undefined)
     const visit = this.makeVisit(state, payload ?? "null")
-    // If the new code cannot read any sample of the state's payload, the state is made to accept any payload, so that
-    // its branches can still be tested. The exception is a payload that a migration converts: the migration would still
-    // fail, so the branches are skipped.
+    // The new code may reject every sample of the state's payload. To test the branches anyway, we make the state
+    // accept any payload. However, a migration that converts the payload would still fail, so in that case we skip the
+    // test.
     const isMasked = payload === undefined && this.converts("states", state)
     const dryRun = payload === undefined ? new DryRun(withDummyState(this.deployed, false, state)) : this.withoutInput
     const isDone = kind === "branch" && name !== undefined
@@ -267,7 +270,7 @@ const blankRun: Omit<LoadedRun, "workflow" | "version" | "visit"> = {
   recoveries: 0
 }
 
-/** Builds the journal record for a branch result, a `forEach` item, or work that started but produced no result. */
+/** Builds the journal record for a branch result, a `forEach` item, or a branch or handler that never finished. */
 const storedWork = (
   [kind, name]: readonly [CompensatedWork[0], string | undefined],
   text: string
@@ -280,8 +283,9 @@ const payloadOf = ({ places }: Graph, name: string): PayloadSchema | undefined =
   places.find((place) => place.name === name)?.payload
 
 /**
- * Adds a dummy state to the workflow and all its migrations. The dummy state accepts any payload, and so does the real
- * state `relaxedState`, if given. If `hasInput` is false, runs start in the dummy state, so that any input is accepted.
+ * Adds a dummy state, which accepts any payload, to the workflow and all its migrations. If `hasInput` is false, the
+ * dummy state becomes the start state, so any input is accepted. `relaxedState` names a real state that should also
+ * accept any payload.
  */
 const withDummyState = (
   { graph, migrations, specs }: DeployedWorkflow,

@@ -15,11 +15,14 @@ export interface StartRequest<Input> {
   /**
    * How long to wait for the run to end before responding, from `"0s"` to `"60s"`. Default: `"0s"`.
    *
-   * The server always responds after 45 seconds, with the run's current state, because a proxy would soon close the
-   * connection. To wait longer, repeat the request with the same `id`.
+   * However, the server waits at most 45 seconds, because a proxy would soon close the connection. It then responds
+   * with the run's current state. To wait longer, repeat the request with the same `id`.
    */
   readonly wait?: `${number}s`
-  /** Whether to stop waiting as soon as the run, or one of its child workflows, is blocked. Default: `false`. */
+  /**
+   * Whether to stop waiting as soon as the run or a child workflow is blocked, that is, cannot continue without an
+   * operator's help. Default: `false`.
+   */
   readonly unlessBlocked?: boolean
 }
 
