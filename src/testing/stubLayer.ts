@@ -64,7 +64,8 @@ export const layer = <
   })
   // Only the definition builder creates objects with a `graph`, and it always adds the service key.
   const { [ServiceKey]: service } = definition as unknown as HasServiceKey
-  // The services that the stub needs exist only in its type, and this function's signature declares them.
+  // The cast drops the services that the stub needs. This is safe, because the function's return type still requires
+  // them.
   return workflowLayer(service, workflow) as Layer.Layer<ServiceOf<D>>
 }
 
