@@ -3,8 +3,8 @@ import type { Layer } from "effect"
 import type { IsUnchecked } from "../types/Problem.ts"
 
 /**
- * A list of Layers of any type. With `Layer<never, unknown, unknown>` instead of `Layer.Any`, the compiler would
- * wrongly infer that an observer's Layer in the list requires `unknown` services.
+ * A list of Layers of any type. Do not use `Layer<never, unknown, unknown>` here: the compiler would then infer that an
+ * observer's Layer in the list requires `unknown` services.
  */
 export type AnyLayers = ReadonlyArray<Layer.Any>
 

@@ -16,8 +16,8 @@ export type ReadonlyCells<Cells> = {
 
 /**
  * `T` with deeply readonly properties. Arrays, Dates, Maps and classes keep their types, so the value stays assignable
- * to `T`. The tuples stop the conditions from distributing over unions, which would prevent generic code from writing a
- * `T` to the store.
+ * to `T`. We write `[T]` so that the conditions do not distribute over unions. If they did, generic code could not
+ * write a `T` to the store.
  */
 export type ReadonlyFields<T, Depth extends ReadonlyArray<0> = []> = Depth["length"] extends 6
   ? T

@@ -4,8 +4,8 @@ import { type AnyWorkflow, CalleeKey } from "./Implementation.ts"
 type Service = Pick<AnyWorkflow, "run" | "fork" | "signal" | typeof CalleeKey>
 
 /**
- * Creates the service that runs a workflow in memory. `getServices` returns the services for the handlers. It is called
- * lazily, because those services include the one being created, so that the workflow can call itself.
+ * Creates the service that runs a workflow in memory. `getServices` returns the services for the handlers. A workflow
+ * can call itself, so they include the service being created. That is why `getServices` is called lazily.
  */
 export const makeInMemoryService = (workflow: AnyWorkflow, getServices: () => Context.Context<never>): Service => {
   let handlerServices: Context.Context<never> | undefined
