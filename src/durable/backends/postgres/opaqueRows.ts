@@ -8,9 +8,9 @@ import { invalidTransactionError } from "../../journal/transaction.ts"
 const tokens = /'[^']*'|"[^"]*"|[()]|\bselect\b|\$\d+/g
 
 /**
- * Rewrites a statement so that its final `select` returns each row as one hex string. A `with` clause stays at the top
- * level, because PostgreSQL only allows it to modify data there. Array parameters are sent as strings, because
- * postgres.js only supports arrays if its `fetch_types` option is on.
+ * Rewrites a statement so that its final `select` returns each row as one hex string. We do not wrap the whole
+ * statement, because PostgreSQL forbids a nested `with` clause from modifying data. Array parameters are sent as
+ * strings, because postgres.js only supports arrays if its `fetch_types` option is on.
  */
 export const toOpaque = (sql: string, parameters: ReadonlyArray<unknown>): [text: string, values: Array<unknown>] => {
   let depth = 0

@@ -21,9 +21,9 @@ const list = `create or replace function sluice_list(
     end $$`
 
 /**
- * Returns a run's store as it was when step number `before` began. `stamps` says which version of each list the caller
- * has cached. For those lists, only the items appended since are returned, in `lists`. The query jumps from one store
- * key to the next instead of reading every old value.
+ * Returns a run's store as it was when step number `before` began. The caller may have cached some lists, and passes
+ * their versions in `stamps`. For a cached list, `lists` returns only the items added after that version. The recursive
+ * query finds the distinct store keys without reading every old value.
  */
 const store = `create or replace function sluice_store(of_run bigint, before integer, is_bare boolean, stamps jsonb)
     returns jsonb language plpgsql stable ${settings} as $$
@@ -58,8 +58,8 @@ const store = `create or replace function sluice_store(of_run bigint, before int
     end $$`
 
 /**
- * Returns a run's store values. Each list must include its appended items, because processes that connected before the
- * last table upgrade call this too, and cannot fetch those items separately.
+ * Returns a run's store values, with appended items included in each list. Processes that connected before the last
+ * table upgrade call this function, and cannot fetch appended items separately.
  */
 const storeValues = `create or replace function sluice_cells(of_run bigint, before integer) returns jsonb language sql stable set search_path from current as $$
       select sluice_store(of_run, before, false, null)->'cells'
