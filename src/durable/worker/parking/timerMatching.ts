@@ -2,8 +2,8 @@
  * Matches the timers stored for a waiting run to the `.after` timers of the current code, which a deploy may have
  * changed.
  *
- * A timer is identified by its duration, and keeps its firing time, call count and idempotency keys if it moves. If the
- * unmatched timers are in the same positions as stored ones, we assume that their durations changed. Any others are
+ * We match timers by duration. A timer that moves keeps its firing time, call count and idempotency keys. If the
+ * leftover timers have the same positions in both lists, we assume that their durations changed. Otherwise they are
  * new. For example, starting from timers of [3, 7] days:
  *
  * - [7, 3]: both timers have moved.
