@@ -41,8 +41,8 @@ export const warnAboutInMemoryChild = (parent: Run, child: string, effect: strin
   )
 
 /**
- * Warns that a `.guard` policy runs its work more than once, although that work has compensations or cannot run
- * concurrently with itself.
+ * Warns that a `.guard` policy has started a handler more than once. This is a problem if the handler has
+ * compensations, or if its attempts cannot run concurrently.
  */
 export const warnAboutRepeatingGuard = ({ runtime: run }: Visit, problem: string): Effect.Effect<void> =>
   Effect.suspend(

@@ -16,11 +16,11 @@ import { parseCallingGeneration, type WorkId } from "../idempotency/idempotencyK
 import type { Run, Visit } from "../model.ts"
 
 /**
- * Returns a failure if a new child run would redo the work of an earlier child that was cancelled or has irreversible
- * steps. Returns `undefined` if the new child may start.
+ * Returns `undefined` if a new child run may start. Returns a failure if the new child would replace an earlier child
+ * that was cancelled or has irreversible steps.
  *
- * Retry policies check for irreversible steps themselves, so here that check only matters under a `.guard` policy or
- * after a restart. After a restart, we first replay the earlier child's failure.
+ * Retry policies already stop at irreversible steps, but a `.guard` policy or a restart can still repeat the call.
+ * After a restart, if the earlier child failed, we fail with that child's error.
  */
 export const checkChildCall = (
   run: Run,
@@ -30,8 +30,8 @@ export const checkChildCall = (
   const cancelled = run.keys.cancelledCall(generation?.branch)
   if (cancelled !== undefined && cancelled.id !== run.keys.childId(generation)) {
     const { state, id } = cancelled
-    // Record the cancellation again for the current execution of the state. An operator's retry looks only at the
-    // failed execution's records when it re-allows the call.
+    // Record the cancellation again, for the current execution of the state. If an operator retries the run, only the
+    // cancellations recorded for the execution that failed are lifted.
     const pendingWrite = run.keys.recordCancellation(generation?.branch, id, state) ?? Effect.void
     const beforeFailing = state === "below" ? Effect.andThen(pendingWrite, child.failAgain(id)) : pendingWrite
     return Effect.andThen(beforeFailing, Effect.fail(new RunCancelled({ workflow: child.name, runId: id })))
@@ -51,7 +51,7 @@ export const recordCallOutcome = (
   id: string,
   exit: Exit.Exit<unknown, unknown>
 ): Effect.Effect<void> | undefined => {
-  // An operator may have retried the child after cancelling it, in which case a success clears the record.
+  // A cancelled child can still succeed if an operator retries it. In that case, forget the cancellation.
   if (Exit.isSuccess(exit)) return keys.cancelledCall(named) && keys.recordCancellation(named, id, "over")
   const cancellation = findCancellation(exit.cause)
   return cancellation && keys.recordCancellation(named, id, cancellation.runId === id ? "cancelled" : "below")
