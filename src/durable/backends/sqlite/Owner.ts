@@ -121,8 +121,8 @@ export class Owner {
 
   /**
    * Tries to make this process the one that executes runs, by advancing the database's takeover counter from
-   * `previousEpoch` to `epoch`. Returns whether the lock file for `epoch` could be locked. Even then, another process
-   * may have advanced the counter first, and nothing changes.
+   * `previousEpoch` to `epoch`. Returns whether we got the lock file for `epoch`. A result of `true` does not mean that
+   * we took over, because another process may have advanced the counter first.
    */
   private tryBeginEpoch(previousEpoch: number, epoch: number): Effect.Effect<boolean, JournalUnavailable> {
     const takeover = this.withLockFile(epoch, (file) =>
@@ -162,8 +162,8 @@ export class Owner {
     const timer = setInterval(
       () => {
         file.touch()
-        // Without this check, a process that was suspended for a while would not notice that another has taken over its
-        // runs until its next write.
+        // Another process may have taken over the runs while we were suspended. Without this check, we would only
+        // notice at our next write.
         Effect.runFork(Effect.ignore(this.database.read(() => this.checkStillOwner())))
       },
       Math.min(this.leaseMillis / heartbeatsPerLease, maxTimerMillis)

@@ -5,8 +5,8 @@ import { types } from "node:util"
 type NamedParameters = Record<string, SQLInputValue>
 
 /**
- * `node:sqlite` treats any object in the first position as a map of named parameters. Without conversion, a `Date`
- * there would shift every other value by one column.
+ * Converts a statement's parameters for `node:sqlite`. If the first parameter is an object, even a `Date`, the driver
+ * takes it for a map of named parameters. Every other value would then shift by one column.
  */
 export const toBindValues = (sql: string, parameters: ReadonlyArray<unknown>): ReadonlyArray<SQLInputValue> => {
   const values = parameters.map((value, index) =>
