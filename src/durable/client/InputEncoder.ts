@@ -33,8 +33,8 @@ export class InputEncoder {
   }
 
   /**
-   * Throws if the run id contains characters that a database cannot store. An empty id is invalid too, but that error
-   * is saved for `continueIfValid` to report.
+   * Throws if the run id contains characters that a database cannot store. An empty id is invalid too, but
+   * `continueIfValid` reports that error later.
    */
   checkId(id: string): void {
     const invalid = (problem: string): InvalidOptions => new InvalidOptions({ of: "a run", problems: [problem] })

@@ -26,9 +26,11 @@ export interface SkippedRun extends Pick<LoadedRun, "workflow" | "id"> {
 }
 
 /**
- * Selects a run for an operation that applies to `statuses`. If the run's status changes before the operation, the run
- * is normally skipped: `retry` skips a blocked run that has since been cancelled. If `statuses` includes `running`, a
- * change is allowed: `cancel` still applies to a queued run that has since started.
+ * Selects a run for an operation that applies to `statuses`. The operation later skips the run if its status has
+ * changed. For example, `retry` skips a blocked run that has since been cancelled.
+ *
+ * Operations that apply to `running` runs allow a change, so `cancel` still cancels a queued run that has since
+ * started.
  */
 export const selectRun = (statuses: ReadonlyArray<RunStatus>, run: LoadedRun): SelectedRun => {
   const { id, key, origin, since, status, workflow } = run

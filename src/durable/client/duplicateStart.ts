@@ -71,7 +71,7 @@ export const wasStartedWith = (
       ? migrations.migrateInputAndStore({ ...run, cells: {} }).input
       : codec.encodeLenient(codec.decode(run.input))
   if (isSame(() => run.input) || isSame(convertStoredInput)) return Effect.succeed(true)
-  // A migration overwrites the run's input, but the first step in its history still has the original.
+  // A migration overwrites the run's input, so also check the original input in the run's first step.
   return Effect.map(
     journal.visits(run.key, 0, 1),
     ([first]) =>

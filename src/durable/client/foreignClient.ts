@@ -7,7 +7,10 @@ import type { Journal } from "../journal/Journal.ts"
 import { findWorker } from "../worker/Worker.ts"
 import { Client } from "./Client.ts"
 
-/** If this process has no worker for `workflow`, the client borrows the worker of `parent` to wait for runs. */
+/**
+ * A client uses a worker when it waits for runs. If this process has no worker for `workflow`, we use the worker for
+ * `parent`.
+ */
 export const foreignClient = (journal: Journal, workflow: string, parent: string): Client => {
   const worker = findWorker(journal, workflow)
   const graph = worker?.code.machine.graph ?? { ...placeholderGraph, name: workflow, version: 1 }

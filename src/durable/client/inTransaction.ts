@@ -1,6 +1,6 @@
 /**
- * Lets a start, a signal or a cancellation join the application's own database transaction, so that both commit or roll
- * back together.
+ * Lets an application start, signal or cancel a run inside its own database transaction. The operation then commits or
+ * rolls back together with the application's writes.
  */
 import { type Effect, Predicate } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
@@ -25,8 +25,8 @@ export const withOwnWrites = <A, E>(
 ): Effect.Effect<A, E | JournalUnavailable> => journal.within?.(undefined, read) ?? read
 
 /**
- * Throws if `options` has a `transaction`, which this operation would silently ignore. TypeScript only catches the
- * extra property in an object literal.
+ * Throws if `options` has a `transaction`, which this operation would silently ignore. We check at run time, because
+ * TypeScript only rejects extra properties in object literals.
  */
 export const rejectTransactionOption = (operation: string, options: unknown): void => {
   if (Predicate.hasProperty(options, "transaction") && options.transaction !== undefined)

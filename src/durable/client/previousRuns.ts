@@ -11,8 +11,8 @@ import { formerId, hasGivenUpId } from "../journal/signalWithStart.ts"
 const pageSize = 20
 
 /**
- * Returns the earlier runs that had the same id as `run` and wrote the stream entries from number `first` up to `end`,
- * oldest first. `end` is the number at which `run`'s own entries begin.
+ * Runs with the same id share one event stream, in which `run`'s own entries begin at number `end`. Returns the earlier
+ * runs that wrote the entries from `first` up to `end`, oldest first.
  */
 export const findPreviousRuns = Effect.fnUntraced(function* (
   journal: Journal,
