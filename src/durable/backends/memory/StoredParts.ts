@@ -1,6 +1,6 @@
 /**
- * Holds the records ("parts") that a run writes while it is in a state: branch results, replies to requests, and work
- * that a rollback must undo. They are kept sorted so that common operations need not scan a long history.
+ * Holds the records ("parts") that a run writes while it is in a state: branch results, replies to requests, and notes
+ * of what a rollback must undo. The records are sorted so that common operations need not scan a long history.
  */
 
 import type { Part, PartKey, Step } from "../../journal/Journal.ts"

@@ -17,8 +17,8 @@ import { holdLock, listenToPage } from "./browserApis.ts"
 const waitWithoutReceiptMillis = 100
 
 /**
- * How long to wait until this tab sees the value that the previous lock holder left in storage. A limit is needed
- * because other code may have overwritten that value.
+ * The longest that this tab waits for the previous lock holder's last write to become visible. The write may never
+ * appear, because other code may have overwritten the item.
  */
 const maxReceiptWaitMillis = 5000
 
@@ -109,8 +109,8 @@ export class WriteLock {
       if (this.release === release) this.writeAll()
     })
     this.release = release
-    // Wait for `query` before asking the other tabs to release the lock. By then our own lock request is queued, so
-    // every tab that is ahead of us will get the message.
+    // Once `query` resolves, our lock request is in the queue. Only then do we ask other tabs to release the lock, so
+    // that every tab ahead of us in the queue gets the message.
     void this.locks.query().then(() => this.channel?.postMessage("wanted"))
   }
 

@@ -59,8 +59,8 @@ const detachCopiedRuns = (memory: MemoryDatabase): void => {
 }
 
 /**
- * If this tab's `sessionStorage` was copied from another tab, stops the copied runs. In either case, holds a lock until
- * the scope closes, so that duplicates of this tab can detect that they are copies.
+ * If this tab's `sessionStorage` was copied from another tab, stops the copied runs. Every tab also holds a lock until
+ * the scope closes, so that its duplicates can detect that they are copies.
  */
 export const separateFromCopies = (
   item: StorageBackedMemory,

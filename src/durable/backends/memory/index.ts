@@ -50,8 +50,8 @@ export const layer: Layer.Layer<Journal> = Layer.effect(
  * own runs.
  *
  * Fails with `JournalUnavailable` if the item does not contain valid runs, and leaves the item unchanged. If the
- * storage is full, runs wait until `keep` or a cancellation frees some space. Meanwhile, starting a run or sending a
- * signal fails with the same error.
+ * storage is full, runs wait until a run is cancelled or an ended run expires (see the `keep` option). Meanwhile,
+ * starting a run or sending a signal fails with `JournalUnavailable`.
  *
  * ```ts
  * import { Layer, Schema } from "effect"

@@ -89,9 +89,8 @@ export class DedicatedConnection {
 }
 
 /**
- * Acquires a resource, such as a `LISTEN` subscription, and never releases it: it ends when the connection closes.
- * Releasing a subscription would send `UNLISTEN`, which hangs forever if the network has silently dropped the
- * connection.
+ * Acquires a resource, such as a `LISTEN` subscription, that lasts until the connection closes. We never release the
+ * resource, because that would send `UNLISTEN`, which hangs forever if the network has silently dropped the connection.
  */
 const acquireWithoutRelease = <A, E>(effect: Effect.Effect<A, E, Scope.Scope>): Effect.Effect<A, E> =>
   Effect.flatMap(Scope.make(), (neverClosed) => Scope.provide(effect, neverClosed))

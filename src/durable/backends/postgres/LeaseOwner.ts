@@ -2,11 +2,12 @@
  * Keeps a process registered to execute runs when it connects through a pooler. Each statement may then use a different
  * server session, so the process cannot hold locks or receive notifications. It polls instead.
  *
- * The process's row records the server time of its last heartbeat. If a whole lease passes without another heartbeat,
- * the process counts as dead. This rule also covers a directly connected process that has lost its locks.
+ * The process stores the server time of its last heartbeat in its row's `server` column. If a whole lease passes
+ * without another heartbeat, the process counts as dead. This rule also covers a directly connected process that has
+ * lost its locks.
  *
- * Older releases expect the server's start time in that column. They conclude that the server has restarted, and fall
- * back to counting heartbeats.
+ * Older releases read `server` as the server's start time. They therefore assume that the server has restarted, and
+ * fall back to counting heartbeats.
  */
 
 import { Effect, Schedule, type Scope } from "effect"
@@ -27,8 +28,8 @@ import { heartbeatsPerLease } from "./statements.ts"
 export const pollIntervalMillis = 200
 
 /**
- * Heartbeats are at least this frequent even with a long lease, because the heartbeat query also reports runs that
- * other processes could not continue (blocked runs).
+ * The heartbeat query is also how this process learns that another process could not continue a run. That news should
+ * arrive quickly, even with a long lease.
  */
 const maxHeartbeatIntervalMillis = 1000
 
@@ -40,8 +41,8 @@ interface HeartbeatRow {
   /** The other processes that are not behind a pooler, each with its heartbeat count and interval. */
   readonly others: ReadonlyArray<{ readonly n: number; readonly beats: number; readonly beats_every: number }>
   /**
-   * Runs that recently became blocked, or set aside a signal that they could not decode. Each string is the run's
-   * numeric key, followed by a value that tells repeated occurrences apart.
+   * Runs that recently could not be continued, or could not decode a signal. Each string is the run's numeric key,
+   * followed by a value that differs each time this happens.
    */
   readonly news: ReadonlyArray<string>
 }
@@ -84,7 +85,7 @@ export class LeaseOwner extends Membership {
       )
       const heartbeat = Effect.retry(this.sendHeartbeat, Schedule.spaced(reconnectDelayMillis))
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(wait, heartbeat)))
-      // Poll once now, to free the runs of dead processes. A short `Durable.work` call could return before the first
+      // Free the runs of dead processes now, because a short `Durable.work` call could return before the first
       // background poll.
       yield* Effect.ignore(this.poll)
       yield* Effect.forkScoped(Effect.schedule(Effect.ignore(this.poll), Schedule.spaced(pollIntervalMillis)))
@@ -177,8 +178,8 @@ export class LeaseOwner extends Membership {
       this.seenMessages = new Set(messages)
       for (const n of this.lateMessages) if (!this.seenMessages.has(n)) this.lateMessages.delete(n)
       for (const n of newMessages) this.lateMessages.add(n)
-      // `is_due` only covers the workflows in `served`, which is empty until the workers first look for runs. So while
-      // it is empty, always wake the workers.
+      // `is_due` only covers the workflows in `served`. That list is empty until the workers first look for runs, so
+      // until then, always wake the workers.
       if (is_due || newMessages.length > 0 || served.length === 0) this.listener.changed()
       const isInGracePeriod =
         this.hadOutage || performance.now() < this.graceUntil || this.registration?.server !== this.server.identity
