@@ -35,17 +35,13 @@ describe("a guard that races two attempts of a charge", () => {
   it.effect.each([
     ["nothing", 0],
     ["unfinished work", 1]
-  ] as const)("each run is charged exactly once if the state has a compensation for %s", ([undo, warnings]) =>
+  ] as const)("each run is charged exactly once (the state compensates: %s)", ([undo, warnings]) =>
     Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
   )
 
-  it.effect(
-    "a state that compensates only completed work logs one warning across two runs, recommending `.retry`",
-    () =>
-      Effect.map(play("completed work"), ({ warnings }) =>
-        expect(warnings).toEqual([
-          expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)
-        ])
-      )
+  it.effect("a warning recommends `.retry` once if the state compensates only completed work", () =>
+    Effect.map(play("completed work"), ({ warnings }) =>
+      expect(warnings).toEqual([expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)])
+    )
   )
 })

@@ -508,7 +508,7 @@ const variationsOf = (pair: number) =>
 
 describe("stopping a run after each single fiber operation", () => {
   it.effect.each(kinds.map((kind, nth) => ({ kind, nth, name: kind.name })))(
-    "every completed step is undone exactly once, and never while the run still uses its result: $name",
+    "every completed step is undone exactly once, after the run stops using its result: $name",
     ({ kind, nth }) =>
       Effect.gen(function* () {
         const contexts = yield* Effect.all(onlookers.map(({ context }) => context))
@@ -531,7 +531,7 @@ describe("stopping a run after each single fiber operation", () => {
     })
   )
 
-  it("the tests in this file cover more than 4,000 stopping points, most with several steps to undo", () => {
+  it("this file's tests stop runs at more than 4,000 points in total", () => {
     const { cases, kept, undone } = counts
     console.log(
       `${cases} moments, in ${undone} of which there was more than a step to undo; ${kept} runs went as far as they should`

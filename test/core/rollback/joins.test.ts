@@ -124,23 +124,21 @@ describe.each(failing)("when the join rule $name fails", ({ failsAt, strategy })
       .compensate({ a: () => Effect.andThen(Effect.sleep(100), time.mark("a undone")) })
       .join(strategy, ({ to }) => to.After("joined"))
 
-  it.effect(
-    "the successful branch is undone before the catch handler runs, and not again when the run fails later",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const time = new Timeline()
-        const work = fanned(time).catch(function* ({ to }) {
-          yield* time.mark("caught")
-          return to.Recovered("caught")
-        })
-        expect(errorOf(yield* settle(round(ledger, work, Effect.fail(boom)).run("x")))).toBe(boom)
-        expect(time.entries).toEqual([`${failsAt + 100} a undone`, `${failsAt + 100} caught`])
-        expect(ledger.undone).toEqual(["before"])
+  it.effect("a branch that succeeded is undone only once, before the catch handler runs", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const time = new Timeline()
+      const work = fanned(time).catch(function* ({ to }) {
+        yield* time.mark("caught")
+        return to.Recovered("caught")
       })
+      expect(errorOf(yield* settle(round(ledger, work, Effect.fail(boom)).run("x")))).toBe(boom)
+      expect(time.entries).toEqual([`${failsAt + 100} a undone`, `${failsAt + 100} caught`])
+      expect(ledger.undone).toEqual(["before"])
+    })
   )
 
-  it.effect("the successful branch is undone before each retry", () =>
+  it.effect("a branch that succeeded is undone before the split is retried", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const ledger = new Ledger()
@@ -236,7 +234,7 @@ describe("compensations of branches and items", () => {
     })
   )
 
-  it.effect("a defect in one branch ends the run without a retry, and the successful branch is undone once", () =>
+  it.effect("a successful branch is undone once when a defect in another branch ends the run", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const defect = new Error("dead")

@@ -4,7 +4,7 @@ import { Join, Workflow } from "sluice"
 import { expect, it } from "vitest"
 import { Job, play } from "../../support/job.ts"
 
-it("a `forEach` of 600 items undoes the failed items and then the successful ones, once per attempt, in reverse order", async () => {
+it("each failed attempt of a 600-item `forEach` undoes its failed items before its successful ones", async () => {
   const items = Array.from({ length: 600 }, (_, item) => item)
   const fails = (item: number) => item % 5 < 2
   const undone: Array<number> = []

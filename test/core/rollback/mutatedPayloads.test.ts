@@ -21,7 +21,7 @@ describe("mutating a payload that a compensation needs", () => {
     ["length", (paid) => paid.parts.push("p-2")],
     [undefined, (paid) => Object.assign(paid, { tracking: "t-1", note: "new" })]
   ])(
-    "the rollback warns if a later state overwrote a value in the payload, but not if it only added values (overwritten field: %s)",
+    "a rollback warns only if a later state overwrote an existing payload value (overwritten field: %s)",
     async (field, change) => {
       const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
       const received: Array<Paid> = []
@@ -51,22 +51,19 @@ describe("mutating a payload that a compensation needs", () => {
     [1, ({ payload: { card } }) => card.hold],
     [1, ({ payload: paid }) => paid.card.hold],
     [1, (context) => ({ ...context }).payload.card.hold]
-  ])(
-    "mutating `card.hold` warns only if the compensation reads that field: %i warnings for %s",
-    async (count, undo) => {
-      const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
-      const order = Order.implement({
-        Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({ Ship: undo }),
-        Ship: ({ to }) => {
-          paid.card.hold = "h-2"
-          return to.Cancelled()
-        }
-      })
-      expect((await play(order.run())).warnings).toHaveLength(count)
-    }
-  )
+  ])("a mutated field causes a warning only if the compensation reads it (%i warnings for %s)", async (count, undo) => {
+    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
+    const order = Order.implement({
+      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({ Ship: undo }),
+      Ship: ({ to }) => {
+        paid.card.hold = "h-2"
+        return to.Cancelled()
+      }
+    })
+    expect((await play(order.run())).warnings).toHaveLength(count)
+  })
 
-  it("a branch's compensation logs one warning that names the mutated fields of both its payload and its result", async () => {
+  it("a single warning lists the mutated fields of both a branch's payload and its result", async () => {
     const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
     const label = { id: "l-1" }
     const order = Order.implement({
@@ -104,7 +101,7 @@ describe("store updates that are not awaited", () => {
   })
 })
 
-it("compensations run before the catch handler even if the cause contains both a failure and an interruption", async () => {
+it("compensations run before the catch handler when a step is both failed and interrupted", async () => {
   const lost: Effect.Effect<number, string> = Effect.race(Effect.fail("no"), Effect.interrupt)
   const undone: Array<string> = []
   const undo = (what: string) => () => void undone.push(what)
@@ -125,7 +122,7 @@ it("compensations run before the catch handler even if the cause contains both a
 })
 
 it.each([true, false])(
-  "a retried child warns about a changed payload only if a branch without a compensation used its idempotency key (key used: %s)",
+  "a retried child workflow warns if an uncompensated branch reuses its idempotency key with a different payload (key used: %s)",
   async (paysOut) => {
     class Sale extends Workflow.define("Sale")
       .failure(Schema.Unknown)

@@ -68,58 +68,54 @@ describe("the `rollback` predicate", () => {
     })
   )
 
-  it.effect(
-    "branches that the predicate keeps after a failed join are still undone if a later failure triggers a rollback",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const asked: Array<unknown> = []
-        const workflow = Round.implement(
-          {
-            Before: ({ payload, to }) => to.Work(payload),
-            Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-              .compensate({ a: ({ value }) => ledger.undo(value) })
-              .join(Join.all, ({ to }) => to.After("joined"))
-              .catch(({ to }) => to.Recovered([...ledger.undone])),
-            After: ({ payload, to }) => to.Done(payload),
-            Recovered: ({ payload, to }) =>
-              Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
-          },
-          {
-            rollback: (cause) => {
-              asked.push(Cause.squash(cause))
-              return Cause.squash(cause) === boom
-            }
+  it.effect("a later rollback undoes branches that the predicate declined to undo when their join failed", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const asked: Array<unknown> = []
+      const workflow = Round.implement(
+        {
+          Before: ({ payload, to }) => to.Work(payload),
+          Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
+            .compensate({ a: ({ value }) => ledger.undo(value) })
+            .join(Join.all, ({ to }) => to.After("joined"))
+            .catch(({ to }) => to.Recovered([...ledger.undone])),
+          After: ({ payload, to }) => to.Done(payload),
+          Recovered: ({ payload, to }) =>
+            Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
+        },
+        {
+          rollback: (cause) => {
+            asked.push(Cause.squash(cause))
+            return Cause.squash(cause) === boom
           }
-        )
-        expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
-        expect(asked).toEqual([new Boom({ id: "b" }), boom])
-        expect(ledger.undone).toEqual(["a"])
-      })
+        }
+      )
+      expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
+      expect(asked).toEqual([new Boom({ id: "b" }), boom])
+      expect(ledger.undone).toEqual(["a"])
+    })
   )
 
-  it.effect(
-    "when a branch's compensation fails, the predicate receives the original failure, so earlier steps are still undone",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const workflow = Round.implement(
-          {
-            Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
-              Work: () => ledger.undo("before")
-            }),
-            Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-              .compensate({ a: () => Effect.fail("no refund") })
-              .join(Join.all, ({ to }) => to.After("joined"))
-              .catch(({ to }) => to.Recovered("never")),
-            After: ({ payload, to }) => to.Done(payload),
-            Recovered: ({ payload, to }) => to.Done(payload)
-          },
-          { rollback: (cause) => !Cause.hasDies(cause) }
-        )
-        expect(errorOf(yield* settle(workflow.run("x")))).toMatchObject({ _tag: "CompensationFailed" })
-        expect(ledger.undone).toEqual(["before"])
-      })
+  it.effect("the predicate receives the run's original failure even if a branch's compensation also fails", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const workflow = Round.implement(
+        {
+          Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
+            Work: () => ledger.undo("before")
+          }),
+          Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
+            .compensate({ a: () => Effect.fail("no refund") })
+            .join(Join.all, ({ to }) => to.After("joined"))
+            .catch(({ to }) => to.Recovered("never")),
+          After: ({ payload, to }) => to.Done(payload),
+          Recovered: ({ payload, to }) => to.Done(payload)
+        },
+        { rollback: (cause) => !Cause.hasDies(cause) }
+      )
+      expect(errorOf(yield* settle(workflow.run("x")))).toMatchObject({ _tag: "CompensationFailed" })
+      expect(ledger.undone).toEqual(["before"])
+    })
   )
 
   it.effect("a predicate that throws causes a defect, and the run is rolled back anyway", () =>

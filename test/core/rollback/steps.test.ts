@@ -154,7 +154,7 @@ describe("compensations with `uninterruptible: true`", () => {
     })
   )
 
-  it.effect("a step that exceeds its own timeout still finishes, and has been undone once after the run fails", () =>
+  it.effect("a step that exceeds its own timeout still finishes and is undone exactly once", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = steps(ledger)[0]!
@@ -165,7 +165,7 @@ describe("compensations with `uninterruptible: true`", () => {
     })
   )
 
-  it.effect("without the option, an interrupted step stops immediately and is not compensated", () =>
+  it.effect("without `uninterruptible: true`, an interrupted step stops immediately and is not compensated", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) =>
@@ -244,23 +244,21 @@ describe("the position of `.compensate` among other policies", () => {
       })
   )
 
-  it.effect(
-    "`.compensate` after `.catch` undoes the catch handler's transition, and ignores targets that it does not list",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const charge = Pay.task("Charge", ({ payload, to }) =>
-          payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Review(payload))
-        )
-          .catch(({ error, to }) => to.Refused(error.id))
-          .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
-        yield* settle(pay(charge, later).run("x"))
-        yield* settle(pay(charge, later).run("y"))
-        expect(ledger.undone).toEqual(["refusal of no"])
-      })
+  it.effect("a transition returned by a catch handler is undone if `.compensate` comes after `.catch`", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const charge = Pay.task("Charge", ({ payload, to }) =>
+        payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Review(payload))
+      )
+        .catch(({ error, to }) => to.Refused(error.id))
+        .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
+      yield* settle(pay(charge, later).run("x"))
+      yield* settle(pay(charge, later).run("y"))
+      expect(ledger.undone).toEqual(["refusal of no"])
+    })
   )
 
-  it.effect("`.compensate` before `.catch` does not undo the catch handler's transition", () =>
+  it.effect("a transition returned by a catch handler is not undone if `.compensate` comes before `.catch`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ payload, to }) =>
@@ -302,21 +300,19 @@ describe("compensating a retried step", () => {
     })
   )
 
-  it.effect(
-    "every successful attempt is undone, including attempts that a guard rejected and caused to be retried",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        let asked = 0
-        const reluctant: Guard.Guard<string, never> = (effect) =>
-          Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
-        const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
-          .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
-          .guard(reluctant)
-          .retry({ times: 5 })
-        expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
-        expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
-      })
+  it.effect("an attempt is undone even if a guard rejected its successful result", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      let asked = 0
+      const reluctant: Guard.Guard<string, never> = (effect) =>
+        Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
+      const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
+        .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
+        .guard(reluctant)
+        .retry({ times: 5 })
+      expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
+      expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
+    })
   )
 
   it.effect("a step retried by a workflow-wide `policy` is compensated once, for its successful attempt", () =>

@@ -88,16 +88,20 @@ describe("the `.undo` policy", () => {
   it.effect.each([
     { retry: undefined, seconds: [0, 1, 3, 7, 15, 31, 63, 123, 183, 243, 303] },
     { retry: { times: 1 }, seconds: [0, 0] }
-  ])("a failing undo function is called at $seconds seconds when its `retry` option is $retry", ({ retry, seconds }) =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const Charge = charging(bank, 0).undo((context) => Effect.andThen(bank.refund(context), Effect.fail("down")), {
-        retry
+  ])(
+    "a failing undo function is retried on schedule (calls at $seconds seconds, `retry`: $retry)",
+    ({ retry, seconds }) =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Charge = charging(bank, 0).undo((context) => Effect.andThen(bank.refund(context), Effect.fail("down")), {
+          retry
+        })
+        const exit = yield* bank.play(
+          Effect.flip(Order.implement({ Charge, Ship: FailingShip }).run(cart, { id: "o" }))
+        )
+        expect(exit).toMatchObject({ value: { _tag: "CompensationFailed" } })
+        expect(bank.calls.slice(1)).toEqual(seconds.map((at) => `${at}s refund o/0 as o/0/refund`))
       })
-      const exit = yield* bank.play(Effect.flip(Order.implement({ Charge, Ship: FailingShip }).run(cart, { id: "o" })))
-      expect(exit).toMatchObject({ value: { _tag: "CompensationFailed" } })
-      expect(bank.calls.slice(1)).toEqual(seconds.map((at) => `${at}s refund o/0 as o/0/refund`))
-    })
   )
 
   it.effect("the undo function receives the same context properties whether the step succeeded or failed", () =>
@@ -185,7 +189,7 @@ describe("the grace period before an interrupted Effect is undone", () => {
   )
 
   it.effect.each(["branch", "item"] as const)(
-    "a losing %s of `Join.any` completes its in-flight charge before it is refunded",
+    "a losing %s in `Join.any` is refunded only after its in-flight charge completes",
     (kind) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -214,7 +218,7 @@ describe("the grace period before an interrupted Effect is undone", () => {
       })
   )
 
-  it.effect("a result that arrives after the timeout is discarded, and the retry uses the same idempotency key", () =>
+  it.effect("a timed-out attempt is retried with the same idempotency key, and its late result is ignored", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", ({ attempt, run, to }) =>
@@ -245,7 +249,7 @@ describe("the grace period before an interrupted Effect is undone", () => {
       })
   )
 
-  it.effect("`.compensate` has no grace period, so it refunds immediately, before the in-flight charge completes", () =>
+  it.effect("`.compensate` refunds an interrupted charge immediately, without a grace period", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
@@ -330,7 +334,7 @@ describe("the grace period before an interrupted async function is undone", () =
       warning: "waits for the Promise"
     }
   ])(
-    "the bank receives $calls when a charge of $seconds seconds is interrupted (uses `abortSignal`: $obeys, `grace`: $grace)",
+    "an interrupted charge is refunded at the expected time: $calls (charge takes $seconds seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
     (row) =>
       Effect.gen(function* () {
         const bank = makeBank()

@@ -96,45 +96,43 @@ describe("the `unfinished` compensation of a state", () => {
     })
   )
 
-  it.effect(
-    "`unfinished` runs after each failed attempt if it comes before `.retry`, and only after the final failure otherwise",
-    () =>
-      Effect.gen(function* () {
-        const ends = (attempt: number) => (attempt < 3 ? failing : Effect.void)
-        const each: Array<string> = []
-        const whole: Array<string> = []
-        const all: Array<string> = []
-        const unfinished = (log: Array<string>) => ({ unfinished: undoing(log) })
-        yield* valueOf(
-          agent(each, acting(each, ends).compensate({}, unfinished(each)).retry({ times: 2 })).run("mail", options)
-        )
-        yield* valueOf(
-          agent(whole, acting(whole, ends).retry({ times: 2 }).compensate({}, unfinished(whole))).run("mail", options)
-        )
-        yield* valueOf(
-          agent(
-            all,
-            acting(all, ends)
-              .retry({ times: 1 })
-              .compensate({}, unfinished(all))
-              .catch(({ to }) => {
-                all.push("give up")
-                return to.GivenUp("")
-              })
-          ).run("mail", options)
-        )
-        const acts = ["act 1 as r/1", "act 2 as r/1", "act 3 as r/1"]
-        // A retry of an attempt that was undone gets a new idempotency key.
-        expect(each).toEqual([
-          acts[0],
-          "undo mail of r/1: Boom",
-          "act 2 as r/1.2",
-          "undo mail of r/1.2: Boom",
-          "act 3 as r/1.3"
-        ])
-        expect(whole).toEqual(acts)
-        expect(all).toEqual([acts[0], acts[1], "undo mail of r/1: Boom", "give up"])
-      })
+  it.effect("an `unfinished` compensation runs after every failed attempt only if it is placed before `.retry`", () =>
+    Effect.gen(function* () {
+      const ends = (attempt: number) => (attempt < 3 ? failing : Effect.void)
+      const each: Array<string> = []
+      const whole: Array<string> = []
+      const all: Array<string> = []
+      const unfinished = (log: Array<string>) => ({ unfinished: undoing(log) })
+      yield* valueOf(
+        agent(each, acting(each, ends).compensate({}, unfinished(each)).retry({ times: 2 })).run("mail", options)
+      )
+      yield* valueOf(
+        agent(whole, acting(whole, ends).retry({ times: 2 }).compensate({}, unfinished(whole))).run("mail", options)
+      )
+      yield* valueOf(
+        agent(
+          all,
+          acting(all, ends)
+            .retry({ times: 1 })
+            .compensate({}, unfinished(all))
+            .catch(({ to }) => {
+              all.push("give up")
+              return to.GivenUp("")
+            })
+        ).run("mail", options)
+      )
+      const acts = ["act 1 as r/1", "act 2 as r/1", "act 3 as r/1"]
+      // A retry of an attempt that was undone gets a new idempotency key.
+      expect(each).toEqual([
+        acts[0],
+        "undo mail of r/1: Boom",
+        "act 2 as r/1.2",
+        "undo mail of r/1.2: Boom",
+        "act 3 as r/1.3"
+      ])
+      expect(whole).toEqual(acts)
+      expect(all).toEqual([acts[0], acts[1], "undo mail of r/1: Boom", "give up"])
+    })
   )
 
   it.effect(
@@ -185,18 +183,16 @@ describe("the `unfinished` compensation of a branch", () => {
       { unfinished: ({ cause, payload }) => void log.push(`undo ${payload}: ${reasonOf(cause)}`) }
     )
 
-  it.effect(
-    "losing branches of `Join.any` are undone before the join handler runs, each with its own cause, and the winner is kept",
-    () =>
-      Effect.gen(function* () {
-        const log: Array<string> = []
-        const task = racing(log).join(Join.any, ({ results, to }) => {
-          log.push("join")
-          return results.value === "" ? to.GivenUp("") : to.Done(results.value)
-        })
-        expect(yield* valueOf(agent(log, task).run("mail"))).toEqual({ _tag: "Done", payload: "quick" })
-        expect(log).toEqual(["undo mail: Boom", "undo mail: Interrupt", "join"])
+  it.effect("only the losing branches of `Join.any` are undone before the join handler runs", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const task = racing(log).join(Join.any, ({ results, to }) => {
+        log.push("join")
+        return results.value === "" ? to.GivenUp("") : to.Done(results.value)
       })
+      expect(yield* valueOf(agent(log, task).run("mail"))).toEqual({ _tag: "Done", payload: "quick" })
+      expect(log).toEqual(["undo mail: Boom", "undo mail: Interrupt", "join"])
+    })
   )
 
   it.effect("branches without a result are undone when the join fails or times out", () =>
@@ -238,7 +234,7 @@ describe("the `unfinished` compensation of a branch", () => {
     })
   )
 
-  it.effect("a branch that times out is undone before its own `retry` or `catch` policy continues", () =>
+  it.effect("a timed-out branch is undone before it is retried or its catch handler runs", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = Agent.split("Act", { tool: (): Effect.Effect<string> => Effect.never })

@@ -111,19 +111,21 @@ describe("`Join.allSettled`", () => {
       })
   )
 
-  it.effect("with `failures`, the join fails with `ToleranceExceeded` as soon as too many branches have failed", () =>
-    Effect.gen(function* () {
-      const failure = new ToleranceExceeded({ state: "Work", tolerated: 0, failures: [bad] })
-      expect(yield* ending(Join.allSettled({ failures: 0 }))).toEqual([20, failure])
-      // Percentages round down: 34% of three branches allows one failure, and 33% allows none.
-      expect(yield* ending(Join.allSettled({ failures: "33%" }))).toEqual([20, failure])
-      expect(yield* ending(Join.allSettled({ failures: "34%" }))).toEqual([30, all])
-      expect(yield* ending(Join.allSettled({ failures: ({ payload }: Context) => payload }), 1)).toEqual([30, all])
-      expect(yield* ending(Join.allSettled({ failures: 0, within: 15 }))).toEqual([
-        15,
-        { successes: [fast], failures: [], interrupted: [{ branch: "slow" }, { branch: "bad" }] }
-      ])
-    })
+  it.effect(
+    "the join fails with `ToleranceExceeded` as soon as more branches fail than the `failures` option allows",
+    () =>
+      Effect.gen(function* () {
+        const failure = new ToleranceExceeded({ state: "Work", tolerated: 0, failures: [bad] })
+        expect(yield* ending(Join.allSettled({ failures: 0 }))).toEqual([20, failure])
+        // Percentages round down: 34% of three branches allows one failure, and 33% allows none.
+        expect(yield* ending(Join.allSettled({ failures: "33%" }))).toEqual([20, failure])
+        expect(yield* ending(Join.allSettled({ failures: "34%" }))).toEqual([30, all])
+        expect(yield* ending(Join.allSettled({ failures: ({ payload }: Context) => payload }), 1)).toEqual([30, all])
+        expect(yield* ending(Join.allSettled({ failures: 0, within: 15 }))).toEqual([
+          15,
+          { successes: [fast], failures: [], interrupted: [{ branch: "slow" }, { branch: "bad" }] }
+        ])
+      })
   )
 
   it.effect("a split with no branches continues immediately with empty results", () =>

@@ -95,41 +95,37 @@ describe("policies on a single branch", () => {
     })
   )
 
-  it.effect(
-    "a guard before `.retry` wraps each attempt of the branch, and a guard after `.retry` wraps all attempts once",
-    () =>
-      Effect.gen(function* () {
-        let admitted = 0
-        const admit = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
-          Effect.suspend(() => {
-            admitted++
-            return effect
-          })
-        const ask = inTurn(failAfter(10, "busy"), succeedAfter(10, 1))
-        const workflow = implement(
-          Fan.split("Work", { ask: () => ask })
-            .policy({ ask: (branch) => branch.guard(admit).retry({ times: 1 }).guard(admit) })
-            .join(Join.all, ({ results, to }) => to.Done(results))
-        )
-        expect((yield* valueOf(workflow.run())).payload).toEqual({ ask: 1 })
-        expect(admitted).toBe(3)
-      })
+  it.effect("a guard runs once per attempt if placed before `.retry`, and once in total if placed after", () =>
+    Effect.gen(function* () {
+      let admitted = 0
+      const admit = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+        Effect.suspend(() => {
+          admitted++
+          return effect
+        })
+      const ask = inTurn(failAfter(10, "busy"), succeedAfter(10, 1))
+      const workflow = implement(
+        Fan.split("Work", { ask: () => ask })
+          .policy({ ask: (branch) => branch.guard(admit).retry({ times: 1 }).guard(admit) })
+          .join(Join.all, ({ results, to }) => to.Done(results))
+      )
+      expect((yield* valueOf(workflow.run())).payload).toEqual({ ask: 1 })
+      expect(admitted).toBe(3)
+    })
   )
 
-  it.effect(
-    "a result that arrives after the branch's timeout is undone, but the fallback value from `catch` is not",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const work = Round.split("Work", { late: () => succeedAfter(20, "late"), good: () => succeedAfter(5, "good") })
-          .policy({ late: (branch) => branch.timeout(10).catch(() => "nothing") })
-          .compensate({ late: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
-          .compensate({ good: ({ value }) => ledger.undo(value) })
-          .join(Join.all, ({ results, to }) => to.After([results.late, ...ledger.undone]))
-        const exit = yield* settle(round(ledger, work, Effect.die("later")).run("x"))
-        expect(defectsOf(exit)).toEqual(["later"])
-        expect(ledger.undone).toEqual(["late", "good", "before"])
-      })
+  it.effect("a timed-out branch is compensated for its late result, not for its `catch` fallback value", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const work = Round.split("Work", { late: () => succeedAfter(20, "late"), good: () => succeedAfter(5, "good") })
+        .policy({ late: (branch) => branch.timeout(10).catch(() => "nothing") })
+        .compensate({ late: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
+        .compensate({ good: ({ value }) => ledger.undo(value) })
+        .join(Join.all, ({ results, to }) => to.After([results.late, ...ledger.undone]))
+      const exit = yield* settle(round(ledger, work, Effect.die("later")).run("x"))
+      expect(defectsOf(exit)).toEqual(["later"])
+      expect(ledger.undone).toEqual(["late", "good", "before"])
+    })
   )
 
   it.effect("a branch's timeout and retry still apply when a test stubs the branch", () =>

@@ -95,52 +95,48 @@ describe("branches that complete synchronously", () => {
     })
   )
 
-  it.effect(
-    "synchronous branches count in declaration order, and the join takes only as many as its rule requires",
-    () =>
-      Effect.gen(function* () {
-        const split = Fan.split("Work", {
-          a: () => 1,
-          b: () => Effect.fail("b"),
-          c: () => Effect.succeed(3),
-          d: () => 4
-        })
-        expect((yield* implement(split.join(Join.any, ({ results, to }) => to.Done(results))).run()).payload).toEqual({
-          branch: "a",
-          value: 1
-        })
-        expect(
-          (yield* implement(split.join(Join.quorum(2), ({ results, to }) => to.Done(results))).run()).payload
-        ).toEqual([
+  it.effect("a join takes synchronous results in declaration order until its rule is met", () =>
+    Effect.gen(function* () {
+      const split = Fan.split("Work", {
+        a: () => 1,
+        b: () => Effect.fail("b"),
+        c: () => Effect.succeed(3),
+        d: () => 4
+      })
+      expect((yield* implement(split.join(Join.any, ({ results, to }) => to.Done(results))).run()).payload).toEqual({
+        branch: "a",
+        value: 1
+      })
+      expect(
+        (yield* implement(split.join(Join.quorum(2), ({ results, to }) => to.Done(results))).run()).payload
+      ).toEqual([
+        { branch: "a", value: 1 },
+        { branch: "c", value: 3 }
+      ])
+      expect(
+        (yield* implement(split.join(Join.partialResults(2), ({ results, to }) => to.Done(results))).run()).payload
+      ).toEqual({
+        successes: [
           { branch: "a", value: 1 },
           { branch: "c", value: 3 }
-        ])
-        expect(
-          (yield* implement(split.join(Join.partialResults(2), ({ results, to }) => to.Done(results))).run()).payload
-        ).toEqual({
-          successes: [
-            { branch: "a", value: 1 },
-            { branch: "c", value: 3 }
-          ],
-          failures: [{ branch: "b", error: "b" }],
-          interrupted: [{ branch: "d" }]
-        })
-        expect(
-          (yield* implement(split.join(Join.partialTimeout("1 hour"), ({ results, to }) => to.Done(results))).run())
-            .payload
-        ).toEqual({
-          successes: [
-            { branch: "a", value: 1 },
-            { branch: "c", value: 3 },
-            { branch: "d", value: 4 }
-          ],
-          failures: [{ branch: "b", error: "b" }],
-          interrupted: []
-        })
-        expect(yield* Effect.flip(implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run())).toBe(
-          "b"
-        )
+        ],
+        failures: [{ branch: "b", error: "b" }],
+        interrupted: [{ branch: "d" }]
       })
+      expect(
+        (yield* implement(split.join(Join.partialTimeout("1 hour"), ({ results, to }) => to.Done(results))).run())
+          .payload
+      ).toEqual({
+        successes: [
+          { branch: "a", value: 1 },
+          { branch: "c", value: 3 },
+          { branch: "d", value: 4 }
+        ],
+        failures: [{ branch: "b", error: "b" }],
+        interrupted: []
+      })
+      expect(yield* Effect.flip(implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run())).toBe("b")
+    })
   )
 
   it.effect("a synchronous branch wins `Join.any`, and the slower branch is interrupted", () =>

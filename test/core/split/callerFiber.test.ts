@@ -31,7 +31,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
         .catch(then)
     }
 
-    it.effect("the handler's finalizers run when the step ends, but its forked fibers live until the run ends", () =>
+    it.effect("a fiber forked by the handler outlives the step's finalizers and stops when the run ends", () =>
       Effect.gen(function* () {
         const log: Array<string> = []
         const note = (what: string) => Effect.sync(() => log.push(what))
@@ -71,7 +71,7 @@ it.effect("a branch's logs are annotated with its state, and the annotation does
   })
 )
 
-it.effect("the branches and the join handler share one timeout, so the handler gets only the remaining time", () =>
+it.effect("a split's timeout limits the combined time of its branches and its join handler", () =>
   Effect.gen(function* () {
     const Ask = Quote.split("Ask", { a: () => Effect.sleep(60) })
       .join(Join.all, ({ to }) => Effect.as(Effect.sleep(60), to.Book()))

@@ -64,18 +64,16 @@ describe("join rules with a computed argument", () => {
         [35, Join.partialTimeout(35)]
       ]
     }
-  ])(
-    "the join rule $strategy._tag behaves the same with a value computed for each run as with a constant",
-    ({ sizes, strategy }) =>
-      Effect.gen(function* () {
-        const workflow = workflowOf(strategy)
-        const outcomes = yield* Effect.forEach(sizes, ([size]) => Effect.result(valueOf(workflow.run(size))))
-        const expected = yield* Effect.forEach(sizes, ([size, same]) =>
-          Effect.result(valueOf(workflowOf(same).run(size)))
-        )
-        expect(outcomes).toEqual(expected)
-        expect(outcomes[0]).not.toEqual(outcomes[1])
-      })
+  ])("the join rule $strategy._tag treats a computed argument the same as a constant one", ({ sizes, strategy }) =>
+    Effect.gen(function* () {
+      const workflow = workflowOf(strategy)
+      const outcomes = yield* Effect.forEach(sizes, ([size]) => Effect.result(valueOf(workflow.run(size))))
+      const expected = yield* Effect.forEach(sizes, ([size, same]) =>
+        Effect.result(valueOf(workflowOf(same).run(size)))
+      )
+      expect(outcomes).toEqual(expected)
+      expect(outcomes[0]).not.toEqual(outcomes[1])
+    })
   )
 
   it.effect("a computed quorum larger than the number of branches fails immediately with `QuorumNotReached`", () =>
@@ -138,7 +136,7 @@ describe("computed timeouts", () => {
     })
   )
 
-  it.effect("a timeout function may return a `DateTime`, and a time in the past expires immediately", () =>
+  it.effect("a timeout function can return a `DateTime` as an absolute deadline, even one in the past", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust(100)
       const workflow = Sized.implement({ Work: task.timeout(({ input }) => DateTime.makeUnsafe(input)) })

@@ -92,28 +92,26 @@ describe("stopping branches that the join no longer needs", () => {
     })
   )
 
-  it.effect(
-    "the join waits for an uninterruptible losing branch, and reports the branch as interrupted despite its late result",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const workflow = implement(
-          Fan.split("Work", {
-            stubborn: () => Effect.uninterruptible(time.track("stubborn", succeedAfter(100, "late"))),
-            winner: () => succeedAfter(10, "won")
-          }).join(Join.atLeast(1), function* ({ results, to }) {
-            yield* time.mark("joined")
-            return to.Done(results)
-          })
-        )
-        const outcome = yield* valueOf(workflow.run())
-        expect(outcome.payload).toEqual({
-          successes: [{ branch: "winner", value: "won" }],
-          failures: [],
-          interrupted: [{ branch: "stubborn" }]
+  it.effect("the join waits for an uninterruptible losing branch, but still lists it as interrupted", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const workflow = implement(
+        Fan.split("Work", {
+          stubborn: () => Effect.uninterruptible(time.track("stubborn", succeedAfter(100, "late"))),
+          winner: () => succeedAfter(10, "won")
+        }).join(Join.atLeast(1), function* ({ results, to }) {
+          yield* time.mark("joined")
+          return to.Done(results)
         })
-        expect(time.entries).toEqual(["0 stubborn starts", "100 stubborn done", "100 joined"])
+      )
+      const outcome = yield* valueOf(workflow.run())
+      expect(outcome.payload).toEqual({
+        successes: [{ branch: "winner", value: "won" }],
+        failures: [],
+        interrupted: [{ branch: "stubborn" }]
       })
+      expect(time.entries).toEqual(["0 stubborn starts", "100 stubborn done", "100 joined"])
+    })
   )
 
   it.effect("a typed failure in the finalizer of a losing branch is ignored", () =>
@@ -224,7 +222,7 @@ describe("a branch that decides the join while another branch is starting", () =
     })
   }
 
-  it.effect("the starting branch is interrupted when the other branch wins `Join.any`", () =>
+  it.effect("a branch that is still starting is interrupted when another branch wins `Join.any`", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -235,7 +233,7 @@ describe("a branch that decides the join while another branch is starting", () =
     })
   )
 
-  it.effect("the run ends with the deciding branch's error or defect instead of waiting for the starting branch", () =>
+  it.effect("a branch's error or defect ends the run even while another branch is still starting", () =>
     Effect.gen(function* () {
       const failing = letGo(Effect.fail("bad"), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
       expect(yield* failureOf(implement(failing).run())).toBe("bad")
@@ -244,7 +242,7 @@ describe("a branch that decides the join while another branch is starting", () =
     })
   )
 
-  it.effect("an item that is just leaving the queue is stopped before the join handler runs", () =>
+  it.effect("a `forEach` item that is just starting is stopped before the join handler runs", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const gate = yield* Deferred.make<void>()
@@ -296,7 +294,7 @@ describe("defects in the finalizer of a losing branch", () => {
       })
   )
 
-  it.effect("the run dies if the losing branch registered the faulty finalizer with `Effect.addFinalizer`", () =>
+  it.effect("a defect in a finalizer added with `Effect.addFinalizer` ends the run", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -362,7 +360,7 @@ describe("a defect in a branch", () => {
     })
   )
 
-  it.effect("the run still dies if another branch succeeds while it is being interrupted", () =>
+  it.effect("the run still dies with the defect if an uninterruptible branch succeeds afterwards", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -374,7 +372,7 @@ describe("a defect in a branch", () => {
     })
   )
 
-  it.effect("an uninterruptible run reports only the branch's defect", () =>
+  it.effect("a run inside `Effect.uninterruptible` dies with the branch's defect and no other defect", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -536,7 +534,7 @@ describe("interrupting a run during a split", () => {
     })
   )
 
-  it.effect("a branch that interrupts the run as soon as it starts causes the other branches to be interrupted", () =>
+  it.effect("earlier branches are interrupted if a later branch interrupts the run immediately after starting", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const interruptRun = Effect.sync(() => fiber.interruptUnsafe())

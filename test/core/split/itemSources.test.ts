@@ -34,7 +34,7 @@ describe("retrying a `forEach`", () => {
     ["the values of a Set", () => new Set(numbers()).values()],
     ["a stream of Node", () => Readable.from(numbers())],
     ["a web stream", () => Readable.toWeb(Readable.from(numbers()))]
-  ])("a retry warns or fails if it reuses %s that the first attempt consumed", async (kind, open) => {
+  ])("a retry warns or fails if its source was already consumed (%s)", async (kind, open) => {
     const reading = (items: () => Items) =>
       Job.implement({
         Work: Job.forEach("Work", items, ({ attempt, item }) =>
@@ -50,7 +50,7 @@ describe("retrying a `forEach`", () => {
     expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
   })
 
-  it("a retry with a consumed iterator succeeds, with a warning under `Join.all` but none under `Join.any`", async () => {
+  it("retrying with a consumed iterator logs a warning under `Join.all`, but not under `Join.any`", async () => {
     const [rows, mirrors] = [numbers(), [1, 2].values()]
     const commit = ({ attempt, to }: Workflow.Context<typeof Job, "Work">) =>
       attempt === 1 ? Effect.fail("busy") : Effect.succeed(to.Done(attempt))
@@ -71,7 +71,7 @@ describe("retrying a `forEach`", () => {
     expect(await play(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({ result: 2, warnings: [] })
   })
 
-  it("a retry can reuse a subscription that redelivers the failed message, and continues from that message", async () => {
+  it("a retry continues from the failed message if the source is a subscription that redelivers it", async () => {
     const queue = ["a", "b", "c"]
     const subscription = Object.assign(queue.values(), { next: () => ({ done: queue.length === 0, value: queue[0] }) })
     const Work = Job.forEach(
@@ -85,7 +85,7 @@ describe("retrying a `forEach`", () => {
     expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
   })
 
-  it("a retry with a consumed generator logs a warning even under `Join.atLeast`", async () => {
+  it("retrying with an already consumed generator logs a warning under `Join.atLeast`", async () => {
     const source = numbers()
     const Work = Job.forEach(
       "Work",
@@ -98,7 +98,7 @@ describe("retrying a `forEach`", () => {
   })
 
   it.each(["up", "down"])(
-    "a retry warns that the item '%s' is missing from the list, even though no item used an idempotency key",
+    "a retry warns about a missing item even if no idempotency key was used (missing item: '%s')",
     async (gone) => {
       const Work = Job.forEach(
         "Work",
@@ -134,14 +134,14 @@ describe("retrying a `forEach`", () => {
     it.each([
       ["a", "b", "c"],
       [{ id: 1 }, { id: 2 }, { id: 3 }]
-    ])("a warning is logged if a completed item is missing from the list on the retry: %j", async (...rows) => {
+    ])("a warning is logged if the retry's list lacks an item that already completed: %j", async (...rows) => {
       let reads = 0
       expect(await warningsOf(flaky(() => rows.slice(reads++)))).toEqual([
         expect.stringMatching(/may have (lost results|repeated work)/)
       ])
     })
 
-    it("a warning is logged if an item inherits the idempotency key of an equal item that was removed from the list", async () => {
+    it("a warning is logged if one of two equal items is removed before the retry", async () => {
       let [reads, calls] = [0, 0]
       const Work = Job.forEach(
         "Work",
@@ -151,7 +151,7 @@ describe("retrying a `forEach`", () => {
       expect(await warningsOf(Work)).toEqual([expect.stringContaining(leftList)])
     })
 
-    it("equal items keep distinct idempotency keys, even if the first item does not read its key on the retry", async () => {
+    it("two equal items get different idempotency keys, even if only one reads its key on the retry", async () => {
       const keys: Array<string> = []
       let calls = 0
       const Work = Job.forEach(
@@ -167,7 +167,7 @@ describe("retrying a `forEach`", () => {
       expect(new Set(keys).size).toBe(2)
     })
 
-    it("a warning about new idempotency keys is logged if items change between attempts, unless they have a `name`", async () => {
+    it("a warning about new idempotency keys is logged if unnamed items change between attempts", async () => {
       let reads = 0
       const rows = () => [1, 2, 3].map((id) => ({ id, readAt: reads++ }))
       expect(await warningsOf(flaky(rows))).toEqual([expect.stringContaining("under a new idempotency key")])
@@ -177,7 +177,7 @@ describe("retrying a `forEach`", () => {
   })
 })
 
-it("every item gets a distinct idempotency key, even if a name like `a~2` matches the suffix used for duplicates", async () => {
+it("duplicate items get idempotency keys that do not collide with an item named like `a~2`", async () => {
   const Work = Job.forEach(
     "Work",
     () => ["a", "a", "a~2", "b~2", "b", "b"],
@@ -227,7 +227,7 @@ describe("an async generator as the source of a `forEach`", () => {
   )
 })
 
-it("a store update that the `items` function creates is not applied unless its Stream executes the update", async () => {
+it("calling `store.update` in the `items` function changes nothing unless the returned Effect is run", async () => {
   const Work = Job.forEach(
     "Work",
     ({ store }) => {

@@ -427,7 +427,7 @@ describe("the source of a `forEach`", () => {
     })
   )
 
-  it.effect("the join is still correct if pulling the next item causes a running item to complete", () =>
+  it.effect("the join gets the right results if reading the next item makes a running item complete", () =>
     Effect.gen(function* () {
       let gate = Deferred.makeUnsafe<number>()
       let begun: Array<number> = []

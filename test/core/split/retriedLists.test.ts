@@ -28,7 +28,7 @@ it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean
   ["all items have the same JSON and new redacted values", secrets("ab"), secrets("xy"), 2, false],
   ["all items have the same JSON and only an unstarted item remains", secrets("abc"), secrets("c"), 2, true]
 ])(
-  "a retried `forEach` makes the expected number of payments and warnings when %s",
+  "a `forEach` retried with a new list makes the expected payments and logs the expected warnings: %s",
   async (_, first, later, payments, warns) => {
     const keys = new Set<string>()
     const Work = Job.forEach(

@@ -22,7 +22,7 @@ it("`forEach` reads every page from a paginator that is both an AsyncIterable an
   expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: [2, 4], warnings: [] })
 })
 
-it("a durable `forEach` over `readline` loses no lines that arrive while the join's deadline is being stored", async () => {
+it("a durable `forEach` loses no `readline` lines while it stores its join deadline", async () => {
   const input = new PassThrough()
   const lines = () => {
     const reader = createInterface({ input })
@@ -50,7 +50,7 @@ it.each([
   ["bd", "abd"],
   ["aabc", "abac"]
 ])(
-  "items that differ only in a redacted field never take each other's idempotency key when items 'abc' are retried as '%s'",
+  "items that differ only in a redacted field keep their own idempotency keys on a retry (items 'abc', then '%s')",
   async (again, paid) => {
     const bank = new Map<string, string>()
     const Work = Job.forEach(

@@ -158,7 +158,7 @@ const outside = (message: string) => ({ message, annotations: { request: "r1" } 
 
 describe("log annotations", () => {
   it.effect.each(watchers)(
-    "log lines from every kind of user function name their workflow, run and state when the run is watched by $who",
+    "every kind of user function logs with workflow, run and state annotations (watched by $who)",
     ({ context }) =>
       Effect.gen(function* () {
         const lines = yield* linesOf(Effect.provideContext(wholeRun, yield* context))

@@ -78,7 +78,7 @@ describe("events seen by handles and observers", () => {
     })
   )
 
-  it.effect("without an observer, the parent's handle still receives none of the child's events", () =>
+  it.effect("a parent's handle receives no events from a child workflow, even when there is no observer", () =>
     Effect.gen(function* () {
       const call = Trial.task(
         "Work",
@@ -122,7 +122,7 @@ describe("the events of a run", () => {
       })
   )
 
-  it.effect("branch events carry the number of the state's attempt that started the branch", () =>
+  it.effect("each branch event carries the current attempt number when a split is retried", () =>
     Effect.gen(function* () {
       const work = Trial.split("Work", { a: ({ attempt }) => failsTimes(1, attempt, 1), b: () => 2 })
         .join(Join.all, ({ results, to }) => to.Next(results))
@@ -191,7 +191,7 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("concurrent attempts that a guard starts each have their own attempt number in events", () =>
+  it.effect("events show different attempt numbers when a guard runs two attempts concurrently", () =>
     Effect.gen(function* () {
       const hedged = Trial.task("Work", ({ attempt, to }) =>
         succeedAfter(attempt === 1 ? 100 : 10, to.Next(attempt))
@@ -217,7 +217,7 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("a signal that arrives during the rollback at an exit is reported with that exit as its state", () =>
+  it.effect("a `Signalled` event names the exit as its state while that exit is rolling the run back", () =>
     Effect.gen(function* () {
       class Off extends Workflow.define("Off")
         .signal("Go", Schema.Void)
@@ -271,7 +271,7 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("event times follow the run's clock, while durations stay correct if that clock is set back", () =>
+  it.effect("setting the clock back changes the times of events, but not their durations", () =>
     Effect.gen(function* () {
       const events = yield* eventsOf(
         Effect.andThen(Effect.sleep(1000), trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y")))))

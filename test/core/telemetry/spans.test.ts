@@ -252,19 +252,17 @@ describe("the tracing spans of a rollback", () => {
     })
   )
 
-  it.effect(
-    "the span for compensating a child's step nests under the parent's run, but carries the child's name and id",
-    () =>
-      Effect.gen(function* () {
-        const caller = Trial.implement({
-          Work: Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
-          Next: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Done(payload)) : failAfter(10, "next"))
-        })
-        const layer = sub((to) => succeedAfter(10, to.Good(8)))
-        const spans = yield* spansOf(Effect.provide(caller.run("x", { id: "run-1" }), layer))
-        expect(spans.tree().at(-1)).toBe("  compensate One")
-        expect(described(spans).at(-1)).toMatchObject({ "workflow.name": "Sub", "workflow.run.id": "run-1/Work" })
+  it.effect("a child workflow's compensation span nests under the parent's run span, but names the child", () =>
+    Effect.gen(function* () {
+      const caller = Trial.implement({
+        Work: Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
+        Next: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Done(payload)) : failAfter(10, "next"))
       })
+      const layer = sub((to) => succeedAfter(10, to.Good(8)))
+      const spans = yield* spansOf(Effect.provide(caller.run("x", { id: "run-1" }), layer))
+      expect(spans.tree().at(-1)).toBe("  compensate One")
+      expect(described(spans).at(-1)).toMatchObject({ "workflow.name": "Sub", "workflow.run.id": "run-1/Work" })
+    })
   )
 })
 

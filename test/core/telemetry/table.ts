@@ -65,13 +65,13 @@ export interface Row {
 export const holdRows = (of: string, rows: ReadonlyArray<Row>): void => {
   const held = orders.filter((order) => order.of === of)
 
-  it(`every documented event order for ${of} has a test case`, () => {
+  it(`every event sequence that the docs list for ${of} has a test case`, () => {
     expect([...new Set(rows.map(({ what }) => what))]).toEqual(held.map(({ what }) => what))
   })
 
   const named = rows.map((row) => ({ ...row, name: row.by === undefined ? row.what : `${row.what}, by ${row.by}` }))
   it.effect.each(named)(
-    `${of} emits the documented events when $name`,
+    `${of} emits the documented events (case: $name)`,
     ({ run, told: expected, visit = "Work", what }) =>
       Effect.gen(function* () {
         const events = yield* eventsOf(Effect.scoped(run))

@@ -129,34 +129,32 @@ describe("a form workflow in browser storage", () => {
   )
 })
 
-it.effect(
-  "a run interrupted by a reload cannot resume while the storage is full, but resumes as soon as there is space",
-  () =>
-    Effect.gen(function* () {
-      class Upload extends Workflow.define("Upload")
-        .state("Send", Schema.Void, ["Sent"])
-        .exit("Sent", Schema.Void)
-        .start("Send") {}
-      const browser = new Browser()
-      const load = (sending: Effect.Effect<void>) =>
-        Effect.gen(function* () {
-          const upload = Upload.implement({ Send: ({ to }) => Effect.as(sending, to.Sent()) })
-          const live = Layer.provide(Durable.layer(upload), browser.journal())
-          return yield* Layer.buildWithScope(live, yield* Scope.make())
-        })
-      const first = yield* load(Effect.never)
-      yield* TestClock.adjust(1)
-      yield* Effect.provideContext(Durable.start(Upload, undefined, { id: "u-1" }), first)
-      yield* TestClock.adjust(1)
-      browser.room = 0
-      const second = yield* load(Effect.void)
-      const status = Effect.map(Effect.provideContext(Durable.get(Upload, "u-1"), second), ({ status }) => status)
-      yield* TestClock.adjust("1 minute")
-      assert.strictEqual(yield* status, "running")
-      browser.room = Number.POSITIVE_INFINITY
-      yield* TestClock.adjust("2 seconds")
-      assert.strictEqual(yield* status, "done")
-    })
+it.effect("after a reload with full storage, a run resumes only once there is space again", () =>
+  Effect.gen(function* () {
+    class Upload extends Workflow.define("Upload")
+      .state("Send", Schema.Void, ["Sent"])
+      .exit("Sent", Schema.Void)
+      .start("Send") {}
+    const browser = new Browser()
+    const load = (sending: Effect.Effect<void>) =>
+      Effect.gen(function* () {
+        const upload = Upload.implement({ Send: ({ to }) => Effect.as(sending, to.Sent()) })
+        const live = Layer.provide(Durable.layer(upload), browser.journal())
+        return yield* Layer.buildWithScope(live, yield* Scope.make())
+      })
+    const first = yield* load(Effect.never)
+    yield* TestClock.adjust(1)
+    yield* Effect.provideContext(Durable.start(Upload, undefined, { id: "u-1" }), first)
+    yield* TestClock.adjust(1)
+    browser.room = 0
+    const second = yield* load(Effect.void)
+    const status = Effect.map(Effect.provideContext(Durable.get(Upload, "u-1"), second), ({ status }) => status)
+    yield* TestClock.adjust("1 minute")
+    assert.strictEqual(yield* status, "running")
+    browser.room = Number.POSITIVE_INFINITY
+    yield* TestClock.adjust("2 seconds")
+    assert.strictEqual(yield* status, "done")
+  })
 )
 
 describe("the journal's entry in browser storage", () => {
@@ -177,33 +175,31 @@ describe("the journal's entry in browser storage", () => {
     }).pipe(Effect.scoped)
   )
 
-  it.effect(
-    "a run stored in format 2 resumes with its list, its stream and a pending signal that starts the next run",
-    () =>
-      Effect.gen(function* () {
-        const { Chat, live } = chats
-        const browser = new Browser()
-        browser.texts.set("form", readFileSync(new URL("../formats/storage-2.json", import.meta.url), "utf8"))
-        yield* TestClock.setTime(Date.parse("2027-01-01"))
-        const close = Effect.andThen(Durable.signal(Chat, "c", { signal: "Close" }), TestClock.adjust(1))
-        const found = yield* Effect.gen(function* () {
-          yield* close
-          yield* close
-          return yield* Effect.forEach(yield* Durable.list(Chat), ({ id }) =>
-            Effect.gen(function* () {
-              const entries = yield* Stream.runCollect(Durable.stream(Chat, id))
-              return [
-                (yield* Durable.wait(Chat, id)).payload,
-                ...entries.flatMap((one) => ("payload" in one ? one.payload : []))
-              ]
-            })
-          )
-        }).pipe(Effect.provide(Layer.provide(live, browser.journal())))
-        assert.deepStrictEqual(found, [
-          ["again.", "again."],
-          ["one two three.", "one", "two", "three."]
-        ])
-      })
+  it.effect("runs stored in format 2 resume with their streams and pending signals intact", () =>
+    Effect.gen(function* () {
+      const { Chat, live } = chats
+      const browser = new Browser()
+      browser.texts.set("form", readFileSync(new URL("../formats/storage-2.json", import.meta.url), "utf8"))
+      yield* TestClock.setTime(Date.parse("2027-01-01"))
+      const close = Effect.andThen(Durable.signal(Chat, "c", { signal: "Close" }), TestClock.adjust(1))
+      const found = yield* Effect.gen(function* () {
+        yield* close
+        yield* close
+        return yield* Effect.forEach(yield* Durable.list(Chat), ({ id }) =>
+          Effect.gen(function* () {
+            const entries = yield* Stream.runCollect(Durable.stream(Chat, id))
+            return [
+              (yield* Durable.wait(Chat, id)).payload,
+              ...entries.flatMap((one) => ("payload" in one ? one.payload : []))
+            ]
+          })
+        )
+      }).pipe(Effect.provide(Layer.provide(live, browser.journal())))
+      assert.deepStrictEqual(found, [
+        ["again.", "again."],
+        ["one two three.", "one", "two", "three."]
+      ])
+    })
   )
 
   it.effect.each(["{", "[]", "null", '{"format":1}', '{"format":99,"runs":[]}'])(
@@ -339,7 +335,7 @@ describe("running out of browser storage", () => {
   )
 
   it.effect.each([0, 4])(
-    "cancelling a run with %i stored steps frees space, even though its next step did not fit",
+    "cancelling a run frees space when the storage is too full for its next step (%i stored steps)",
     (steps) =>
       Effect.gen(function* () {
         const shared = new Shared()
@@ -358,7 +354,7 @@ describe("running out of browser storage", () => {
   )
 
   it.effect.each(["room", "no compensation"])(
-    "if a cancelled run's step result does not fit, the rollback waits until there is space or compensation is skipped (%s)",
+    "a cancelled run whose step result does not fit ends once space is freed or compensation is skipped (%s)",
     (way) =>
       Effect.gen(function* () {
         class Booking extends Workflow.define("Booking")

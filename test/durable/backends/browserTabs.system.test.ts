@@ -124,9 +124,7 @@ const openWindow = (host: string, opening: string) =>
 
 layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) => {
   it.effect("no signal is lost when two tabs send signals concurrently", () => addSideBySide(2, 30))
-  it.effect("one tab executes the runs that any tab starts, and another tab takes over when that tab closes", () =>
-    takeOver(({ page }) => page.close())
-  )
+  it.effect("another tab takes over the runs when the executing tab closes", () => takeOver(({ page }) => page.close()))
   longOf(it).effect("a page restored from the back/forward cache sees the changes that the following page made", () =>
     goBack({})
   )
@@ -155,14 +153,13 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
   it.effect("without Web Locks, runs continue with their latest data after the user presses Back", () =>
     goBack({ host: "tabs.test" })
   )
-  it.effect("runs continue with their latest data when pressing Back reloads the page instead of restoring it", () =>
+  it.effect("runs continue with their latest data when the Back button causes a full page reload", () =>
     goBack({}, false)
   )
-  it.effect(
-    "a window with a copy of `sessionStorage` does not repeat a running step, even if its `opener` is null",
-    () => openWindow("localhost", "window.open(location.href).opener = null")
+  it.effect("a duplicated window whose `opener` is null does not repeat the original window's running step", () =>
+    openWindow("localhost", "window.open(location.href).opener = null")
   )
-  it.effect("a window with a copy of `sessionStorage` does not repeat a running step, even without Web Locks", () =>
+  it.effect("without Web Locks, a duplicated window does not repeat the original window's running step", () =>
     openWindow("tabs.test", "void window.open(location.href)")
   )
   it.effect("a reloaded tab resumes its runs instead of being mistaken for a duplicated tab", () =>
