@@ -30,7 +30,7 @@ const rootExports = { ...Sluice }
 
 describe("deprecated import paths", () => {
   it.each(["Diagram", "Guard", "Metrics", "Observer", "Scheduler", "Timeline"] as const)(
-    "the deprecated imports of %s have the same exports as its current entry point",
+    "a module's deprecated import paths have the same exports as its current path (%s)",
     async (name) => {
       const current = { ...(await import(`sluice/${name.toLowerCase()}`)) }
       expect({ ...rootExports[name] }).toEqual(current)
@@ -39,7 +39,7 @@ describe("deprecated import paths", () => {
   )
 
   it.each(["Join", "Workflow"] as const)(
-    "`sluice/%s` has the same exports as the namespace of that name in `sluice`",
+    "`sluice/%s` has the same exports as the matching namespace in `sluice`",
     async (name) => {
       expect({ ...(await import(`sluice/${name}`)) }).toEqual({ ...rootExports[name] })
     }
@@ -64,13 +64,13 @@ describe("deprecated metric exports", () => {
     ["retries", "Counter", "workflow.retries"],
     ["runs", "Counter", "workflow.runs"],
     ["stateDuration", "Histogram", "workflow.state.duration"]
-  ] as const)("`Metrics.%s` is still the %s named %s", (name, type, id) => {
+  ] as const)("`Metrics.%s` is still exported (type: %s, metric name: %s)", (name, type, id) => {
     expect({ ...Metrics }[name]).toMatchObject({ type, id })
   })
 })
 
 describe("deprecated methods", () => {
-  it.effect("a definition's `layer` method still provides the handlers as that definition's service", () =>
+  it.effect("a workflow definition's `layer` method still builds a working Layer from handlers", () =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(Sum.run(3), Sum.layer(handlers))).toEqual(done(7))
     })

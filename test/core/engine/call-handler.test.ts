@@ -117,7 +117,7 @@ describe("misplaced exit handlers in `Workflow.call`", () => {
     ])
   })
 
-  it("`implement` rejects a branch whose `Workflow.call` has exit handlers, because only states may have them", () => {
+  it("`implement` rejects exit handlers on a `Workflow.call` inside a branch", () => {
     const Pay = Order.split("Pay", { one: paying as never }).join(Join.all, ({ to }) => to.Kept("")) as never
     expect(problems(() => Order.implement({ Pay, Pack }))).toEqual([
       "state 'Pay': branch 'one' handles the exits of its child workflow, which only a state can do"

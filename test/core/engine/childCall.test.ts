@@ -360,21 +360,19 @@ describe("a child workflow that fails", () => {
       })
   )
 
-  it.effect(
-    "after a defect in a child, `failureContext` points to the child and the printed cause shows the parent's state",
-    () =>
-      Effect.gen(function* () {
-        const broken = Workflow.layer(
-          Payment.implement({
-            Check,
-            Charge: ({ payload, to }) => (payload > 0 ? Effect.die(new Error("bug")) : to.Paid(""))
-          })
-        )
-        const exit = yield* settle(Effect.provide(order.run(cheap, { id: "a" }), broken))
-        const context = Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))
-        expect(context).toMatchObject({ workflow: "Payment", runId: "a/Pay", path: ["Check", "Charge"] })
-        expect(Cause.pretty(causeOf(exit))).toContain("Order.Pay (run a, attempt 1, path Pay)")
-      })
+  it.effect("`failureContext` points to the child workflow when the child dies with a defect", () =>
+    Effect.gen(function* () {
+      const broken = Workflow.layer(
+        Payment.implement({
+          Check,
+          Charge: ({ payload, to }) => (payload > 0 ? Effect.die(new Error("bug")) : to.Paid(""))
+        })
+      )
+      const exit = yield* settle(Effect.provide(order.run(cheap, { id: "a" }), broken))
+      const context = Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))
+      expect(context).toMatchObject({ workflow: "Payment", runId: "a/Pay", path: ["Check", "Charge"] })
+      expect(Cause.pretty(causeOf(exit))).toContain("Order.Pay (run a, attempt 1, path Pay)")
+    })
   )
 
   it.effect("a failed child rolls back its completed steps before the parent's catch handler runs", () =>
@@ -489,34 +487,30 @@ describe("parent runs that share a child workflow", () => {
     })
   )
 
-  it.effect(
-    "a second parent with the same id fails with `RunIdInUse`, and the first parent's child still receives signals",
-    () =>
-      Effect.gen(function* () {
-        class Consent extends Workflow.define("Consent")
-          .signal("Yes", Schema.Void)
-          .state("Wait", Schema.Void, ["Given"])
-          .exit("Given", Schema.Void)
-          .start("Wait") {}
-        class Visit extends Workflow.define("Visit")
-          .state("Consent", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .start("Consent") {}
-        const visit = Visit.implement({
-          Consent: Workflow.call(Consent, () => undefined, { Given: ({ to }) => to.Done() })
-        })
-        const program = Effect.gen(function* () {
-          const first = yield* visit.fork(undefined, { id: "a" })
-          const second = yield* settle(visit.run(undefined, { id: "a" }))
-          expect(errorOf(second)).toEqual(new RunIdInUse({ workflow: "Visit", runId: "a" }))
-          yield* Consent.signal("a/Consent", "Yes")
-          expect(ended(first.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: undefined }))
-        })
-        const consent = Workflow.layer(
-          Consent.implement({ Wait: Consent.wait("Wait", { Yes: ({ to }) => to.Given() }) })
-        )
-        yield* Effect.provide(program, consent)
+  it.effect("starting a second parent with the same id does not disturb the first parent's child", () =>
+    Effect.gen(function* () {
+      class Consent extends Workflow.define("Consent")
+        .signal("Yes", Schema.Void)
+        .state("Wait", Schema.Void, ["Given"])
+        .exit("Given", Schema.Void)
+        .start("Wait") {}
+      class Visit extends Workflow.define("Visit")
+        .state("Consent", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("Consent") {}
+      const visit = Visit.implement({
+        Consent: Workflow.call(Consent, () => undefined, { Given: ({ to }) => to.Done() })
       })
+      const program = Effect.gen(function* () {
+        const first = yield* visit.fork(undefined, { id: "a" })
+        const second = yield* settle(visit.run(undefined, { id: "a" }))
+        expect(errorOf(second)).toEqual(new RunIdInUse({ workflow: "Visit", runId: "a" }))
+        yield* Consent.signal("a/Consent", "Yes")
+        expect(ended(first.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: undefined }))
+      })
+      const consent = Workflow.layer(Consent.implement({ Wait: Consent.wait("Wait", { Yes: ({ to }) => to.Given() }) }))
+      yield* Effect.provide(program, consent)
+    })
   )
 
   it.effect("if an exit handler of the parent fails, `failureContext` points to the parent rather than the child", () =>

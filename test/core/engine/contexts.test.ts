@@ -87,41 +87,39 @@ const runInfo = (id: string) => {
 }
 
 describe("the context passed to user functions", () => {
-  it.effect(
-    "every kind of handler and callback receives a plain object that still works after being spread into a copy",
-    () =>
-      Effect.gen(function* () {
-        const seen = new Map<string, object>()
-        const workflow = kinds((name, context) => void seen.set(name, context))
-        const run = yield* workflow.fork(input, { id: "o/1" })
-        yield* run.signal("Go")
-        yield* TestClock.adjust("1 second")
-        expect(yield* run.signal("Ask")).toBe("yes")
-        yield* TestClock.adjust("1 minute")
-        yield* Fiber.join(run.fiber)
+  it.effect("every handler and callback receives its context as a plain object that can be spread", () =>
+    Effect.gen(function* () {
+      const seen = new Map<string, object>()
+      const workflow = kinds((name, context) => void seen.set(name, context))
+      const run = yield* workflow.fork(input, { id: "o/1" })
+      yield* run.signal("Go")
+      yield* TestClock.adjust("1 second")
+      expect(yield* run.signal("Ask")).toBe("yes")
+      yield* TestClock.adjust("1 minute")
+      yield* Fiber.join(run.fiber)
 
-        expect([...seen.keys()].sort()).toEqual(
-          [
-            ...["task", "timeout", "guard", "compensation", "route", "branch", "concurrency", "catch of a branch"],
-            ...["compensation of a branch", "join", "items", "item", "name", "compensation of an item", "join rule"],
-            ...["signal", "limit", "answered signal", "poll", "input", "exit", "pause", "unfinished", "catch"]
-          ].sort()
-        )
-        for (const [name, context] of seen) {
-          expect(Object.getPrototypeOf(context), name).toBe(Object.prototype)
-          expect({ ...context }, name).toMatchObject({
-            input,
-            run: runInfo("o/1"),
-            store: { get: expect.any(Function) }
-          })
-          const { run } = context as { readonly run: object }
-          const keys = ["id", "idempotencyKey", "key", ...(/compensation|unfinished/.test(name) ? ["workKey"] : [])]
-          expect([Object.getPrototypeOf(run), Object.keys(run)], name).toEqual([Object.prototype, keys])
-        }
-      }).pipe(
-        Effect.scoped,
-        Effect.provide(Workflow.layer(Work.implement({ Add: ({ payload, to }) => to.Done(payload) })))
+      expect([...seen.keys()].sort()).toEqual(
+        [
+          ...["task", "timeout", "guard", "compensation", "route", "branch", "concurrency", "catch of a branch"],
+          ...["compensation of a branch", "join", "items", "item", "name", "compensation of an item", "join rule"],
+          ...["signal", "limit", "answered signal", "poll", "input", "exit", "pause", "unfinished", "catch"]
+        ].sort()
       )
+      for (const [name, context] of seen) {
+        expect(Object.getPrototypeOf(context), name).toBe(Object.prototype)
+        expect({ ...context }, name).toMatchObject({
+          input,
+          run: runInfo("o/1"),
+          store: { get: expect.any(Function) }
+        })
+        const { run } = context as { readonly run: object }
+        const keys = ["id", "idempotencyKey", "key", ...(/compensation|unfinished/.test(name) ? ["workKey"] : [])]
+        expect([Object.getPrototypeOf(run), Object.keys(run)], name).toEqual([Object.prototype, keys])
+      }
+    }).pipe(
+      Effect.scoped,
+      Effect.provide(Workflow.layer(Work.implement({ Add: ({ payload, to }) => to.Done(payload) })))
+    )
   )
 })
 

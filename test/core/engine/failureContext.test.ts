@@ -56,7 +56,7 @@ describe("`Workflow.failureContext`", () => {
       })
   )
 
-  it.effect("the context is complete when an earlier state was asynchronous", () =>
+  it.effect("a failure context is complete even if the run passed through an asynchronous state before failing", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ payload, to }) => succeedAfter(10, to.Pay(payload)),
@@ -94,7 +94,7 @@ describe("`Workflow.failureContext`", () => {
   )
 
   it.effect(
-    "the context is available after a failed join, a defect in a branch, a timeout or a failed catch handler",
+    "a failure context is also available when a join, branch, timeout or catch handler causes the failure",
     () =>
       Effect.gen(function* () {
         const Check = ({ payload, to }: Workflow.Context<typeof Order, "Check">) => to.Pay(payload)

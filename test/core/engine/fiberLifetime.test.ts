@@ -79,7 +79,7 @@ describe("the fiber that executes a run", () => {
     return run
   }
 
-  it("`Effect.runSync` can complete a run of 20,000 transitions, and 5,000 nested runs", () => {
+  it("`Effect.runSync` can complete very long runs and deeply nested runs", () => {
     const workflow = Count.implement({
       Next: ({ payload, to }) => Effect.sync(() => (payload < 20_000 ? to.Next(payload + 1) : to.Done(payload)))
     })
@@ -115,7 +115,7 @@ describe("the fiber that executes a run", () => {
   )
 
   it.effect.each([1, 2, 256, 257, 258, 1_000])(
-    "no further step starts after step %i interrupts the fiber that called `run`",
+    "no further step starts after a step interrupts the run's caller (at step %i)",
     (last) =>
       Effect.gen(function* () {
         let begun = 0
@@ -135,7 +135,7 @@ describe("the fiber that executes a run", () => {
       })
   )
 
-  it.effect("a run is rolled back if its last step synchronously interrupts the fiber that called `run`", () =>
+  it.effect("a run is rolled back if its last step interrupts the run's caller", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const run = Effect.withFiber((caller) =>

@@ -89,7 +89,7 @@ describe("the lifetime of a forked run", () => {
     })
   )
 
-  it.effect("a run forked into a Layer's scope outlives its caller, and stops before the Layer is released", () =>
+  it.effect("a run forked into a Layer's scope keeps running until that scope closes", () =>
     Effect.gen(function* () {
       class Background extends Context.Service<Background, Scope.Scope>()("test/Background") {}
       const time = new Timeline()
@@ -184,38 +184,36 @@ describe("the `events` stream of a run handle", () => {
     })
   )
 
-  it.effect(
-    "a failed branch is reported with its cause, and a losing branch is reported after its finalizers have run",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const workflow = implement(
-          Fan.split("Work", {
-            bad: () => failAfter(5, "bad"),
-            winner: () => succeedAfter(10, "won"),
-            loser: () => time.track("loser", Effect.never, 50)
-          }).join(Join.any, ({ results, to }) => to.Done(results))
-        )
-        const handle = yield* workflow.fork()
-        yield* TestClock.adjust(100)
-        const events = yield* Stream.runCollect(handle.events)
-        expect(events.map(told)).toEqual([
-          "0 Work RunStarted with nothing",
-          "0 Work StateEntered with nothing",
-          "0 Work AttemptStarted 1",
-          "0 Work BranchStarted bad in attempt 1",
-          "0 Work BranchStarted winner in attempt 1",
-          "0 Work BranchStarted loser in attempt 1",
-          "5 Work BranchFailed bad in attempt 1 after 5: Boom",
-          "10 Work BranchSucceeded winner in attempt 1 after 10",
-          "60 Work BranchInterrupted loser in attempt 1 after 60",
-          "60 Work Joined proceeds, any in attempt 1: 1 + 1 + 1 after 60",
-          '60 Work TransitionTaken to Done with {"branch":"winner","value":"won"} in attempt 1 after 60',
-          "60 Done RunFinished well after 60"
-        ])
-        const failed = events.find((event) => event._tag === "BranchFailed")
-        expect(failed?.cause).toEqual(Cause.fail(new Boom({ id: "bad" })))
-      })
+  it.effect("the stream reports how each branch of a `Join.any` ended: failed, succeeded or interrupted", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const workflow = implement(
+        Fan.split("Work", {
+          bad: () => failAfter(5, "bad"),
+          winner: () => succeedAfter(10, "won"),
+          loser: () => time.track("loser", Effect.never, 50)
+        }).join(Join.any, ({ results, to }) => to.Done(results))
+      )
+      const handle = yield* workflow.fork()
+      yield* TestClock.adjust(100)
+      const events = yield* Stream.runCollect(handle.events)
+      expect(events.map(told)).toEqual([
+        "0 Work RunStarted with nothing",
+        "0 Work StateEntered with nothing",
+        "0 Work AttemptStarted 1",
+        "0 Work BranchStarted bad in attempt 1",
+        "0 Work BranchStarted winner in attempt 1",
+        "0 Work BranchStarted loser in attempt 1",
+        "5 Work BranchFailed bad in attempt 1 after 5: Boom",
+        "10 Work BranchSucceeded winner in attempt 1 after 10",
+        "60 Work BranchInterrupted loser in attempt 1 after 60",
+        "60 Work Joined proceeds, any in attempt 1: 1 + 1 + 1 after 60",
+        '60 Work TransitionTaken to Done with {"branch":"winner","value":"won"} in attempt 1 after 60',
+        "60 Done RunFinished well after 60"
+      ])
+      const failed = events.find((event) => event._tag === "BranchFailed")
+      expect(failed?.cause).toEqual(Cause.fail(new Boom({ id: "bad" })))
+    })
   )
 
   it.effect("`BranchInterrupted` is emitted for branches that are stopped by a failure, a defect or a timeout", () =>

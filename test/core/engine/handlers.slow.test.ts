@@ -159,27 +159,25 @@ describe("the forms of a handler", () => {
     })
   )
 
-  it.effect(
-    "a handler receives the run's input and id, its payload, the attempt number and only its declared targets",
-    () =>
-      Effect.gen(function* () {
-        const seen: Array<unknown> = []
-        const workflow = Steps.implement({
-          First: ({ attempt, input, payload, run, to }) => {
-            seen.push({ attempt, input, payload, id: run.id, targets: Object.keys(to) })
-            return payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })
-          },
-          Second: ({ attempt, input, payload, run, to }) => {
-            seen.push({ attempt, input, payload, id: run.id, targets: Object.keys(to) })
-            return to.Done("done")
-          }
-        })
-        yield* workflow.run(4, { id: "run-1" })
-        expect(seen).toEqual([
-          { attempt: 1, input: 4, payload: 4, id: "run-1", targets: ["Second", "Refused"] },
-          { attempt: 1, input: 4, payload: { doubled: 8 }, id: "run-1", targets: ["Done"] }
-        ])
+  it.effect("a handler's context contains the input, run id, payload, attempt number and declared targets", () =>
+    Effect.gen(function* () {
+      const seen: Array<unknown> = []
+      const workflow = Steps.implement({
+        First: ({ attempt, input, payload, run, to }) => {
+          seen.push({ attempt, input, payload, id: run.id, targets: Object.keys(to) })
+          return payload < 0 ? to.Refused() : to.Second({ doubled: payload * 2 })
+        },
+        Second: ({ attempt, input, payload, run, to }) => {
+          seen.push({ attempt, input, payload, id: run.id, targets: Object.keys(to) })
+          return to.Done("done")
+        }
       })
+      yield* workflow.run(4, { id: "run-1" })
+      expect(seen).toEqual([
+        { attempt: 1, input: 4, payload: 4, id: "run-1", targets: ["Second", "Refused"] },
+        { attempt: 1, input: 4, payload: { doubled: 8 }, id: "run-1", targets: ["Done"] }
+      ])
+    })
   )
 
   it.effect("a handler can use the services that are provided to the run", () =>

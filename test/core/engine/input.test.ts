@@ -82,7 +82,7 @@ describe("`decodeInput`", () => {
     })
   )
 
-  it.effect("decoding fails if the start state has no schema and the types were bypassed", () =>
+  it.effect("decoding fails with `InvalidInput` if the start state has no schema", () =>
     Effect.gen(function* () {
       class Upload extends Workflow.define("Upload")
         .state("Send", Workflow.type<{ readonly bytes: number }>(), ["Done"])
@@ -135,7 +135,7 @@ describe("a definition's `outcome` schema", () => {
     })
   )
 
-  it("`outcome()` throws if an exit has no schema and the types were bypassed", () => {
+  it("`outcome()` throws if an exit's payload has no schema", () => {
     class Upload extends Workflow.define("Upload")
       .state("Send", Schema.Void, ["Sent"])
       .exit("Sent", Workflow.type<{ readonly bytes: number }>())

@@ -81,7 +81,7 @@ describe("results of branch, item and child input functions", () => {
   const cases = positions.flatMap(([giver, work]) => notValues.map(([what, make]) => ({ giver, what, make, work })))
 
   it.effect.each(cases)(
-    "a run dies with `InvalidResult` if the function for $giver returns $what",
+    "a run dies with `InvalidResult` if a function returns an invalid value ($giver: $what)",
     ({ giver, make, work }) =>
       Effect.gen(function* () {
         const [defect, ...others] = defectsOf(yield* settle(run(work(make))))
@@ -92,7 +92,7 @@ describe("results of branch, item and child input functions", () => {
       })
   )
 
-  it.effect("a branch may return an iterator, or an object that merely resembles a generator", () =>
+  it.effect("a branch may return an iterator or a generator-like object as an ordinary value", () =>
     Effect.gen(function* () {
       const cursor = { next: "page 2", *[Symbol.iterator]() {} }
       const values = () => new Map([[1, 2]]).values()
@@ -178,7 +178,7 @@ describe("results of compensations", () => {
     ]
   ]
 
-  it.effect("the rollback fails if a compensation returns something that still has to be run, such as a function", () =>
+  it.effect("a rollback fails if a compensation returns unexecuted work, such as a function", () =>
     Effect.gen(function* () {
       for (const [of, work] of nothingDone.flatMap(ways)) {
         const error = errorOf(yield* settle(run(work, Effect.fail("later"))))

@@ -148,7 +148,7 @@ const computed: Record<string, (date: Date) => Effect.Effect<unknown, unknown>> 
 }
 
 it.effect.each(Object.entries(computed))(
-  "%s accepts a `Date` as the deadline, and rejects an invalid `Date`",
+  "a deadline may be given as a `Date`, but an invalid `Date` is rejected (%s)",
   ([, run]) =>
     Effect.gen(function* () {
       expect(yield* timesOf(() => run(new Date(7000)))).toEqual([7000])

@@ -330,7 +330,7 @@ describe("the `catch` policy", () => {
     })
   )
 
-  it.effect("a catch does not receive the error of a `timeout` that comes later in the chain", () =>
+  it.effect("`.catchTag().timeout()` does not catch the timeout's error", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.task("Work", ({ to }) => succeedAfter(200, to.Done("late")))

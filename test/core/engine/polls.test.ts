@@ -117,7 +117,7 @@ describe("polling in a `poll` state", () => {
     })
   )
 
-  it.effect("each call of a poll receives the usual handler context, with the same attempt number", () =>
+  it.effect("repeated calls of a poll's function receive the same payload, input and attempt number", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       class Counted extends Workflow.define("Counted")
@@ -236,27 +236,23 @@ describe("a poll whose schedule ends without a result", () => {
     })
   )
 
-  it.effect(
-    "the poll gives up right after the call that follows the last delay, and `PollExhausted` can be caught",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const schedule = Schedule.spaced("1 second").pipe(Schedule.upTo({ times: 2 }))
-        const workflow = Search.implement({
-          Ask: Search.poll(
-            "Ask",
-            function* ({ payload, pending, to }) {
-              yield* time.mark("asked")
-              return payload > 0 ? pending : to.Found(payload)
-            },
-            { schedule }
-          ).catchTag("PollExhausted", ({ error, to }) =>
-            Effect.as(time.mark("gave up"), to.Lost(`${error.asked} times`))
-          )
-        })
-        expect(yield* valueOf(workflow.run(7))).toEqual({ _tag: "Lost", payload: "3 times" })
-        expect(time.entries).toEqual(["0 asked", "1000 asked", "2000 asked", "2000 gave up"])
+  it.effect("a poll gives up immediately after its last call, with a `PollExhausted` error that can be caught", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const schedule = Schedule.spaced("1 second").pipe(Schedule.upTo({ times: 2 }))
+      const workflow = Search.implement({
+        Ask: Search.poll(
+          "Ask",
+          function* ({ payload, pending, to }) {
+            yield* time.mark("asked")
+            return payload > 0 ? pending : to.Found(payload)
+          },
+          { schedule }
+        ).catchTag("PollExhausted", ({ error, to }) => Effect.as(time.mark("gave up"), to.Lost(`${error.asked} times`)))
       })
+      expect(yield* valueOf(workflow.run(7))).toEqual({ _tag: "Lost", payload: "3 times" })
+      expect(time.entries).toEqual(["0 asked", "1000 asked", "2000 asked", "2000 gave up"])
+    })
   )
 
   it.effect("the poll succeeds if the last call that its schedule allows returns a transition", () =>
@@ -334,15 +330,13 @@ describe("failures of a poll's function", () => {
     })
   )
 
-  it.effect(
-    "the `failures` option tolerates that many consecutive failed calls, and polling continues on schedule",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const workflow = polling(["fail", "fail", "fail", "answer"], 3, time)
-        expect((yield* valueOf(workflow.run(7))).payload).toBe(7)
-        expect(time.entries).toEqual(["0 fail", "1000 fail", "2000 fail", "3000 answer"])
-      })
+  it.effect("a poll with `failures: 3` continues on schedule after three consecutive failed calls", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const workflow = polling(["fail", "fail", "fail", "answer"], 3, time)
+      expect((yield* valueOf(workflow.run(7))).payload).toBe(7)
+      expect(time.entries).toEqual(["0 fail", "1000 fail", "2000 fail", "3000 answer"])
+    })
   )
 
   it.effect("once the `failures` limit is exceeded, the poll fails immediately with the last error", () =>

@@ -77,43 +77,36 @@ describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
     })
   )
 
-  it.effect(
-    "a timed-out handler without a compensation is aborted and abandoned, and the retry reuses its idempotency key",
-    () =>
-      Effect.gen(function* () {
-        const partner = new Partner()
-        const Pay = Order.task("Pay", form(partner)).timeout(10).retry({ times: 1 })
-        const fiber = yield* start(Order.implement({ Pay, Ship }).run())
-        yield* TestClock.adjust(10)
-        partner.calls[0]!.reject(new Error("reaches nobody"))
-        yield* partner.answer(1)
-        expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 1")
-        expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true, false])
-        expect(partner.calls[1]!.key).toBe(partner.calls[0]!.key)
-      })
+  it.effect("a retry reuses the idempotency key of a timed-out attempt if the handler has no compensation", () =>
+    Effect.gen(function* () {
+      const partner = new Partner()
+      const Pay = Order.task("Pay", form(partner)).timeout(10).retry({ times: 1 })
+      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+      yield* TestClock.adjust(10)
+      partner.calls[0]!.reject(new Error("reaches nobody"))
+      yield* partner.answer(1)
+      expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 1")
+      expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true, false])
+      expect(partner.calls[1]!.key).toBe(partner.calls[0]!.key)
+    })
   )
 
-  it.effect(
-    "a timed-out handler with a compensation is awaited and compensated, and the retry gets a new idempotency key",
-    () =>
-      Effect.gen(function* () {
-        const partner = new Partner()
-        const Pay = Order.task("Pay", form(partner))
-          .compensate({ Ship: partner.refund })
-          .timeout(10)
-          .retry({ times: 1 })
-        const fiber = yield* start(Order.implement({ Pay, Ship }).run())
-        yield* TestClock.adjust("1 day")
-        expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
-        yield* partner.answer(0)
-        yield* partner.answer(1)
-        expect([(yield* Fiber.join(fiber)).payload.receipt, partner.log]).toEqual(["receipt 1", ["refund 0"]])
-        expect(partner.calls[1]!.key).not.toBe(partner.calls[0]!.key)
-      })
+  it.effect("a retry gets a new idempotency key after the timed-out attempt has been compensated", () =>
+    Effect.gen(function* () {
+      const partner = new Partner()
+      const Pay = Order.task("Pay", form(partner)).compensate({ Ship: partner.refund }).timeout(10).retry({ times: 1 })
+      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+      yield* TestClock.adjust("1 day")
+      expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
+      yield* partner.answer(0)
+      yield* partner.answer(1)
+      expect([(yield* Fiber.join(fiber)).payload.receipt, partner.log]).toEqual(["receipt 1", ["refund 0"]])
+      expect(partner.calls[1]!.key).not.toBe(partner.calls[0]!.key)
+    })
   )
 
   it.effect.each(["state", "branch", "callee"])(
-    "after a timeout, the `unfinished` compensation waits until the pending Promise has settled (in a %s)",
+    "an `unfinished` compensation runs only after the timed-out handler's Promise has settled (in a %s)",
     (place) =>
       Effect.gen(function* () {
         const partner = new Partner()
@@ -157,7 +150,7 @@ describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
   }
 
   it.each(Object.keys(handlers) as Array<keyof typeof handlers>)(
-    "every charge made by a %s is compensated, no matter when the run is interrupted",
+    "a handler's completed work is always compensated, no matter when the run is interrupted (%s)",
     async (place) => {
       let charges = 0
       for (let moment = 0; moment < 80; moment++) {
@@ -191,24 +184,22 @@ describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
   )
 })
 
-it.effect(
-  "`Join.any` waits for and compensates a losing async branch that has a compensation, but abandons other losers",
-  () =>
-    Effect.gen(function* () {
-      const partner = new Partner()
-      const card = (context: Pick<Context, "abortSignal" | "run">) => partner.charge(context)
-      const Pay = Order.split("Pay", { a: card, b: card, c: card })
-        .compensate({ b: partner.refund })
-        .join(Join.any, ({ results, to }) => to.Ship(`${results.value}, ${partner.log}`))
-      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
-      yield* partner.answer(0)
-      expect([fiber.pollUnsafe(), partner.calls.map(({ signal }) => signal.aborted)]).toEqual([
-        undefined,
-        [false, true, true]
-      ])
-      yield* partner.answer(1)
-      expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 0, refund 1")
-    })
+it.effect("`Join.any` waits for a losing async branch only if that branch has a compensation", () =>
+  Effect.gen(function* () {
+    const partner = new Partner()
+    const card = (context: Pick<Context, "abortSignal" | "run">) => partner.charge(context)
+    const Pay = Order.split("Pay", { a: card, b: card, c: card })
+      .compensate({ b: partner.refund })
+      .join(Join.any, ({ results, to }) => to.Ship(`${results.value}, ${partner.log}`))
+    const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+    yield* partner.answer(0)
+    expect([fiber.pollUnsafe(), partner.calls.map(({ signal }) => signal.aborted)]).toEqual([
+      undefined,
+      [false, true, true]
+    ])
+    yield* partner.answer(1)
+    expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 0, refund 1")
+  })
 )
 
 describe("`store` and `emit` in handlers that return a Promise", () => {
@@ -384,7 +375,7 @@ describe("`abortSignal` in handlers that return an Effect", () => {
         return to.Ship("")
       }
     ]
-  ] as const)("a timeout aborts `abortSignal` when the handler reads the property %s", ([, work]) =>
+  ] as const)("a timeout aborts a handler's `abortSignal`, however the handler reads it (%s)", ([, work]) =>
     Effect.gen(function* () {
       const Pay = Order.task("Pay", work as typeof later).timeout(10)
       const fiber = yield* start(Order.implement({ Pay, Ship }).run())

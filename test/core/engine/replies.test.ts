@@ -25,7 +25,7 @@ describe("signals that expect a reply", () => {
     })
   )
 
-  it.effect("a request can be sent through the definition and its Layer, and its reply may be void", () =>
+  it.effect("a request can be sent through a workflow definition whose implementation comes from a Layer", () =>
     Effect.gen(function* () {
       const handle = yield* Onboarding.fork({ token: "t" }, { id: "ada" })
       yield* TestClock.adjust(10)
@@ -48,7 +48,7 @@ describe("signals that expect a reply", () => {
     })
   )
 
-  it.effect("concurrent requests are handled in order, each by the state that the previous request led to", () =>
+  it.effect("concurrent requests are handled one at a time, in the order they were sent", () =>
     Effect.gen(function* () {
       const handle = yield* sent
       const both = yield* Effect.forkChild(
@@ -91,31 +91,29 @@ describe("signals that expect a reply", () => {
     })
   )
 
-  it.effect(
-    "the reply comes from the attempt that succeeds, and the sender gets `NotWaiting` if every attempt fails",
-    () =>
-      Effect.gen(function* () {
-        const flaky = Onboarding.implement({
-          Send,
-          Confirm: Onboarding.wait("Confirm", {
-            Confirm: ({ attempt, signal, to }) =>
-              attempt % 3 !== 0 || signal.token === "bad"
-                ? Effect.fail(new Boom({ id: "bad" }))
-                : to.Create().reply("welcome"),
-            Resend: ({ payload, to }) => to.Send(payload).reply(),
-            Withdraw: ({ to }) => to.Expired()
-          })
-            .retry({ times: 2 })
-            .catch(({ to }) => to.Expired()),
-          Create
+  it.effect("a request whose handler is retried gets a reply only if an attempt succeeds", () =>
+    Effect.gen(function* () {
+      const flaky = Onboarding.implement({
+        Send,
+        Confirm: Onboarding.wait("Confirm", {
+          Confirm: ({ attempt, signal, to }) =>
+            attempt % 3 !== 0 || signal.token === "bad"
+              ? Effect.fail(new Boom({ id: "bad" }))
+              : to.Create().reply("welcome"),
+          Resend: ({ payload, to }) => to.Send(payload).reply(),
+          Withdraw: ({ to }) => to.Expired()
         })
-        const first = yield* flaky.fork({ token: "t" })
-        const second = yield* flaky.fork({ token: "t" }, { id: "ada" })
-        yield* TestClock.adjust(10)
-        expect(yield* first.signal("Confirm", { token: "t" })).toBe("welcome")
-        expect(yield* Effect.flip(second.signal("Confirm", { token: "bad" }))).toEqual(notWaiting("Confirm"))
-        expect((yield* Fiber.join(second.fiber))._tag).toBe("Expired")
+          .retry({ times: 2 })
+          .catch(({ to }) => to.Expired()),
+        Create
       })
+      const first = yield* flaky.fork({ token: "t" })
+      const second = yield* flaky.fork({ token: "t" }, { id: "ada" })
+      yield* TestClock.adjust(10)
+      expect(yield* first.signal("Confirm", { token: "t" })).toBe("welcome")
+      expect(yield* Effect.flip(second.signal("Confirm", { token: "bad" }))).toEqual(notWaiting("Confirm"))
+      expect((yield* Fiber.join(second.fiber))._tag).toBe("Expired")
+    })
   )
 
   it.effect("pending requests fail with `NotWaiting` if the run is interrupted or dies before it replies", () =>
@@ -198,37 +196,34 @@ describe("resending a rejected request with the same `id`", () => {
   it.effect.each([
     { hasPaid: true, answers: ["refused", "refused", "refused"], warnings: 2 },
     { hasPaid: false, answers: ["refused", "paid", "paid"], warnings: 0 }
-  ])(
-    "a payment is made only once if a timeout interrupted the request's first handler (already paid: $hasPaid)",
-    (given) => {
-      const bank = new Set<string>()
-      const warnings: Array<string> = []
-      let calls = 0
-      const account = Account.implement({
-        Open: Account.wait("Open", {
-          Pay: ({ run, stay }) => {
-            const isSlow = calls++ === 0
-            if (given.hasPaid || !isSlow) bank.add(run.idempotencyKey)
-            return isSlow ? Effect.never : Effect.succeed(stay("paid"))
-          }
-        })
-          .timeout("1 minute")
-          .catchTag("StateTimeout", ({ to }) => to.Closed()),
-        Closed: ({ to }) => Effect.as(Effect.sleep("1 second"), to.Open())
+  ])("resending a payment request after its handler timed out pays only once (already paid: $hasPaid)", (given) => {
+    const bank = new Set<string>()
+    const warnings: Array<string> = []
+    let calls = 0
+    const account = Account.implement({
+      Open: Account.wait("Open", {
+        Pay: ({ run, stay }) => {
+          const isSlow = calls++ === 0
+          if (given.hasPaid || !isSlow) bank.add(run.idempotencyKey)
+          return isSlow ? Effect.never : Effect.succeed(stay("paid"))
+        }
       })
-      const webhook = account
-        .signal("a", "Pay", undefined, { id: "event-1" })
-        .pipe(Effect.catchTag("NotWaiting", () => Effect.succeed("refused")))
-      return Effect.gen(function* () {
-        yield* Effect.andThen(account.fork(undefined, { id: "a" }), TestClock.adjust(1))
-        const first = yield* Effect.forkChild(webhook)
-        yield* TestClock.adjust("90 seconds")
-        const answers = [yield* Fiber.join(first), yield* webhook, yield* webhook]
-        expect([bank.size, answers]).toEqual([1, given.answers])
-        expect(warnings).toEqual(
-          Array(given.warnings).fill(expect.stringContaining("was rejected because its `id` was already used"))
-        )
-      }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])))
-    }
-  )
+        .timeout("1 minute")
+        .catchTag("StateTimeout", ({ to }) => to.Closed()),
+      Closed: ({ to }) => Effect.as(Effect.sleep("1 second"), to.Open())
+    })
+    const webhook = account
+      .signal("a", "Pay", undefined, { id: "event-1" })
+      .pipe(Effect.catchTag("NotWaiting", () => Effect.succeed("refused")))
+    return Effect.gen(function* () {
+      yield* Effect.andThen(account.fork(undefined, { id: "a" }), TestClock.adjust(1))
+      const first = yield* Effect.forkChild(webhook)
+      yield* TestClock.adjust("90 seconds")
+      const answers = [yield* Fiber.join(first), yield* webhook, yield* webhook]
+      expect([bank.size, answers]).toEqual([1, given.answers])
+      expect(warnings).toEqual(
+        Array(given.warnings).fill(expect.stringContaining("was rejected because its `id` was already used"))
+      )
+    }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])))
+  })
 })

@@ -209,7 +209,7 @@ describe("`workflow.step`", () => {
     })
   )
 
-  it.effect("for the start state, the payload also serves as the run's input unless `input` is given", () =>
+  it.effect("`step` uses the start state's payload as the run's input by default", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ input, payload, to }) => (payload === "" ? to.Refused() : to.Pay(input.length)),
@@ -285,7 +285,7 @@ describe("`workflow.step`", () => {
     })
   )
 
-  it.effect("`step` accepts a run id, and fails with the handler's error", () =>
+  it.effect("`step` passes its `id` option to the handler as the run id", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.task("Work", ({ run, to }) =>
@@ -328,7 +328,7 @@ describe("handlers that return an invalid transition", () => {
     }
   }
 
-  it.effect("a run dies with advice to use `await` if its handler's Effect succeeds with a Promise", () =>
+  it.effect("a run dies if its handler returns a Promise wrapped in an Effect", () =>
     Effect.gen(function* () {
       const { waiting } = returning(() => Promise.resolve({ _tag: "Done", payload: 1 }))
       const [defect] = defectsOf(yield* settle(waiting.run()))

@@ -148,37 +148,35 @@ describe("the `Scope` of a step", () => {
     })
   )
 
-  it.effect(
-    "resources acquired by timed-out attempts and by the catch handler are all released before the next state begins",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const workflow = Stages.implement({
-          First: Stages.task("First", function* ({ attempt, to }) {
-            yield* time.resource(`${attempt}`)
-            yield* Effect.sleep("1 hour")
-            return to.Second()
-          })
-            .timeout("10 millis")
-            .retry({ times: 1 })
-            .catch(function* ({ to }) {
-              yield* time.resource("caught")
-              return to.Second()
-            }),
-          *Second({ to }) {
-            yield* time.mark("second begins")
-            return to.Done()
-          }
+  it.effect("a step that times out releases all of its resources before the next state begins", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const workflow = Stages.implement({
+        First: Stages.task("First", function* ({ attempt, to }) {
+          yield* time.resource(`${attempt}`)
+          yield* Effect.sleep("1 hour")
+          return to.Second()
         })
-        yield* valueOf(workflow.run())
-        expect(time.entries.filter((entry) => entry.endsWith("acquired"))).toEqual([
-          "0 1 acquired",
-          "10 2 acquired",
-          "20 caught acquired"
-        ])
-        expect(time.entries.filter((entry) => entry.endsWith("released"))).toHaveLength(3)
-        expect(time.entries.at(-1)).toBe("20 second begins")
+          .timeout("10 millis")
+          .retry({ times: 1 })
+          .catch(function* ({ to }) {
+            yield* time.resource("caught")
+            return to.Second()
+          }),
+        *Second({ to }) {
+          yield* time.mark("second begins")
+          return to.Done()
+        }
       })
+      yield* valueOf(workflow.run())
+      expect(time.entries.filter((entry) => entry.endsWith("acquired"))).toEqual([
+        "0 1 acquired",
+        "10 2 acquired",
+        "20 caught acquired"
+      ])
+      expect(time.entries.filter((entry) => entry.endsWith("released"))).toHaveLength(3)
+      expect(time.entries.at(-1)).toBe("20 second begins")
+    })
   )
 
   it.effect("a finalizer receives an `Exit` that says whether its step succeeded or failed", () =>

@@ -218,22 +218,20 @@ describe("a workflow-wide policy", () => {
     })
   )
 
-  it.effect(
-    "a workflow-wide timeout fails a `split` with `StateTimeout`, while the split's own timeout gives `JoinTimeout`",
-    () =>
-      Effect.gen(function* () {
-        class Fan extends Workflow.define("Fan")
-          .state("Work", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .start("Work") {}
-        const split = Fan.split("Work", { a: () => Effect.never }).join(Join.all, ({ to }) => to.Done())
-        const limited = (own: number) =>
-          Fan.implement({ Work: split.timeout(own) }, { policy: (step) => step.timeout(100) })
-        expect(yield* failureOf(limited(200).run())).toEqual(
-          new StateTimeout({ state: "Work", duration: Duration.millis(100) })
-        )
-        expect(yield* failureOf(limited(50).run())).toMatchObject({ _tag: "JoinTimeout", state: "Work" })
-      })
+  it.effect("a workflow-wide timeout fails a `split` with `StateTimeout` rather than `JoinTimeout`", () =>
+    Effect.gen(function* () {
+      class Fan extends Workflow.define("Fan")
+        .state("Work", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("Work") {}
+      const split = Fan.split("Work", { a: () => Effect.never }).join(Join.all, ({ to }) => to.Done())
+      const limited = (own: number) =>
+        Fan.implement({ Work: split.timeout(own) }, { policy: (step) => step.timeout(100) })
+      expect(yield* failureOf(limited(200).run())).toEqual(
+        new StateTimeout({ state: "Work", duration: Duration.millis(100) })
+      )
+      expect(yield* failureOf(limited(50).run())).toMatchObject({ _tag: "JoinTimeout", state: "Work" })
+    })
   )
 
   it.effect("workflow-wide guards wrap each step and receive the current state and payload", () =>
@@ -382,53 +380,51 @@ describe("a workflow-wide policy", () => {
 })
 
 describe("fallback targets", () => {
-  it.effect(
-    "a workflow-wide `catch` can send any state's failure to the fallback, and receives that state's full context",
-    () =>
-      Effect.gen(function* () {
-        class Recorded extends Workflow.define("Noted")
-          .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
-          .fallback(["Broken"])
-          .state("First", Schema.String, ["Second"])
-          .state("Second", Schema.Number, ["Done"])
-          .exit("Done", Schema.Void)
-          .exit("Broken", Workflow.type<unknown>())
-          .start("First") {}
-        const recorded = Recorded.implement(
-          {
-            *First({ payload, store, to }) {
-              yield* store.append("notes", "first")
-              return payload === "worse" ? yield* new Bust({ by: 3 }) : to.Second(7)
-            },
-            Second: ({ to }) => (Math.PI > 4 ? Effect.succeed(to.Done()) : failAfter(10, "second"))
+  it.effect("a workflow-wide `catch` handler receives the full context of whichever state failed", () =>
+    Effect.gen(function* () {
+      class Recorded extends Workflow.define("Noted")
+        .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
+        .fallback(["Broken"])
+        .state("First", Schema.String, ["Second"])
+        .state("Second", Schema.Number, ["Done"])
+        .exit("Done", Schema.Void)
+        .exit("Broken", Workflow.type<unknown>())
+        .start("First") {}
+      const recorded = Recorded.implement(
+        {
+          *First({ payload, store, to }) {
+            yield* store.append("notes", "first")
+            return payload === "worse" ? yield* new Bust({ by: 3 }) : to.Second(7)
           },
-          {
-            policy: (step) =>
-              step.retry({ times: 1 }).catch(function* ({ attempt, error, input, payload, run, state, store, to }) {
-                const notes = yield* store.get("notes")
-                return to.Broken({ attempt, error, input, payload, id: run.id, state, notes })
-              })
-          }
-        )
-        expect((yield* valueOf(recorded.run("worse", { id: "a" }))).payload).toEqual({
-          attempt: 2,
-          error: new Bust({ by: 3 }),
-          input: "worse",
-          payload: "worse",
-          id: "a",
-          state: "First",
-          notes: ["first", "first"]
-        })
-        expect((yield* valueOf(recorded.run("bad", { id: "b" }))).payload).toEqual({
-          attempt: 2,
-          error: new Boom({ id: "second" }),
-          input: "bad",
-          payload: 7,
-          id: "b",
-          state: "Second",
-          notes: ["first"]
-        })
+          Second: ({ to }) => (Math.PI > 4 ? Effect.succeed(to.Done()) : failAfter(10, "second"))
+        },
+        {
+          policy: (step) =>
+            step.retry({ times: 1 }).catch(function* ({ attempt, error, input, payload, run, state, store, to }) {
+              const notes = yield* store.get("notes")
+              return to.Broken({ attempt, error, input, payload, id: run.id, state, notes })
+            })
+        }
+      )
+      expect((yield* valueOf(recorded.run("worse", { id: "a" }))).payload).toEqual({
+        attempt: 2,
+        error: new Bust({ by: 3 }),
+        input: "worse",
+        payload: "worse",
+        id: "a",
+        state: "First",
+        notes: ["first", "first"]
       })
+      expect((yield* valueOf(recorded.run("bad", { id: "b" }))).payload).toEqual({
+        attempt: 2,
+        error: new Boom({ id: "second" }),
+        input: "bad",
+        payload: 7,
+        id: "b",
+        state: "Second",
+        notes: ["first"]
+      })
+    })
   )
 
   it.effect("a workflow-wide `catchTag` sends matching errors to the fallback, while other errors fail the run", () =>
@@ -452,31 +448,29 @@ describe("fallback targets", () => {
     })
   )
 
-  it.effect(
-    "a workflow-wide `catchTags` can send several kinds of error to the fallback, including `StateTimeout`",
-    () =>
-      Effect.gen(function* () {
-        const job = Job.implement(
-          {
-            First: ({ payload, to }) => succeedAfter(payload === "slow" ? 1_000 : 1, to.Second(payload)),
-            Second
-          },
-          {
-            policy: (step) =>
-              step.timeout(100).catchTags({
-                Boom: ({ error, to }) => to.Broken(error.id),
-                StateTimeout: ({ error, to }) => to.Broken.after("1 second", `late in ${error.state}`)
-              })
-          }
-        )
-        expect((yield* valueOf(job.run("good")))._tag).toBe("Done")
-        expect((yield* valueOf(job.run("bad"))).payload).toBe("second")
-        const handle = yield* job.fork("slow")
-        yield* TestClock.adjust(1_099)
-        expect(handle.fiber.pollUnsafe()).toBeUndefined()
-        yield* TestClock.adjust(1)
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Broken", payload: "late in First" }))
-      })
+  it.effect("a workflow-wide `catchTags` can send both handler errors and `StateTimeout` to a fallback", () =>
+    Effect.gen(function* () {
+      const job = Job.implement(
+        {
+          First: ({ payload, to }) => succeedAfter(payload === "slow" ? 1_000 : 1, to.Second(payload)),
+          Second
+        },
+        {
+          policy: (step) =>
+            step.timeout(100).catchTags({
+              Boom: ({ error, to }) => to.Broken(error.id),
+              StateTimeout: ({ error, to }) => to.Broken.after("1 second", `late in ${error.state}`)
+            })
+        }
+      )
+      expect((yield* valueOf(job.run("good")))._tag).toBe("Done")
+      expect((yield* valueOf(job.run("bad"))).payload).toBe("second")
+      const handle = yield* job.fork("slow")
+      yield* TestClock.adjust(1_099)
+      expect(handle.fiber.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust(1)
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Broken", payload: "late in First" }))
+    })
   )
 
   it.effect("if the workflow-wide catch handler itself fails or dies, the run ends with that error", () =>
@@ -705,66 +699,63 @@ describe("fallbacks in a workflow with compensations", () => {
       })
   )
 
-  it.effect(
-    "a child's `CompensationFailed` bypasses the workflow-wide policy, but the calling state's own catch can handle it",
-    () =>
-      Effect.gen(function* () {
-        class Booked extends Workflow.define("Booked")
-          .failure(Schema.Union([CompensationFailed, Schema.String]))
-          .state("Hold", Schema.Void, ["Confirm"])
-          .state("Confirm", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .start("Hold") {}
-        class Trip extends Workflow.define("Trip")
-          .fallback(["Broken"])
-          .state("Book", Schema.Void, ["Done", "Stuck"])
-          .exit("Done", Schema.Void)
-          .exit("Stuck", Schema.String)
-          .exit("Broken", Schema.String)
-          .start("Book") {}
-        let confirmed = 0
-        const booked = Workflow.layer(
-          Booked.implement({
-            Hold: Booked.task("Hold", ({ to }) => to.Confirm()).compensate({
-              Confirm: () => (confirmed === 3 ? Effect.fail("undo") : Effect.void)
-            }),
-            Confirm: ({ to }) => Effect.suspend(() => (++confirmed > 9 ? Effect.succeed(to.Done()) : Effect.fail("no")))
-          })
-        )
-        const Book = Trip.task(
-          "Book",
-          Workflow.call(Booked, () => undefined, {
-            Done: ({ payload, to }) =>
-              payload === undefined ? Effect.succeed(to.Done()) : Effect.succeed(to.Stuck(""))
-          })
-        )
-        const policy = Trip.implement(
-          { Book },
-          { policy: (step) => step.retry({ times: 5 }).catch(({ to }) => to.Broken("")) }
-        )
-        const exit = yield* settle(Effect.provide(policy.run(), booked))
-        expect(errorOf(exit)).toMatchObject({ workflow: "Booked", failures: [{ state: "Hold" }] })
-        // The failure context points to the child's state.
-        const context = Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))
-        expect(context).toMatchObject({ workflow: "Booked", state: "Confirm" })
-        // The two earlier failures were retried, but `CompensationFailed` was not.
-        expect(confirmed).toBe(3)
-
-        confirmed = 2
-        const own = Trip.implement(
-          {
-            Book: Book.catch(({ error, to }) => to.Stuck(typeof error === "string" ? error : error._tag))
-          },
-          { policy: (step) => step.catch(({ to }) => to.Broken("")) }
-        )
-        expect(yield* valueOf(Effect.provide(own.run(), booked))).toEqual({
-          _tag: "Stuck",
-          payload: "CompensationFailed"
+  it.effect("a workflow-wide policy neither retries nor catches a child workflow's `CompensationFailed` error", () =>
+    Effect.gen(function* () {
+      class Booked extends Workflow.define("Booked")
+        .failure(Schema.Union([CompensationFailed, Schema.String]))
+        .state("Hold", Schema.Void, ["Confirm"])
+        .state("Confirm", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("Hold") {}
+      class Trip extends Workflow.define("Trip")
+        .fallback(["Broken"])
+        .state("Book", Schema.Void, ["Done", "Stuck"])
+        .exit("Done", Schema.Void)
+        .exit("Stuck", Schema.String)
+        .exit("Broken", Schema.String)
+        .start("Book") {}
+      let confirmed = 0
+      const booked = Workflow.layer(
+        Booked.implement({
+          Hold: Booked.task("Hold", ({ to }) => to.Confirm()).compensate({
+            Confirm: () => (confirmed === 3 ? Effect.fail("undo") : Effect.void)
+          }),
+          Confirm: ({ to }) => Effect.suspend(() => (++confirmed > 9 ? Effect.succeed(to.Done()) : Effect.fail("no")))
         })
+      )
+      const Book = Trip.task(
+        "Book",
+        Workflow.call(Booked, () => undefined, {
+          Done: ({ payload, to }) => (payload === undefined ? Effect.succeed(to.Done()) : Effect.succeed(to.Stuck("")))
+        })
+      )
+      const policy = Trip.implement(
+        { Book },
+        { policy: (step) => step.retry({ times: 5 }).catch(({ to }) => to.Broken("")) }
+      )
+      const exit = yield* settle(Effect.provide(policy.run(), booked))
+      expect(errorOf(exit)).toMatchObject({ workflow: "Booked", failures: [{ state: "Hold" }] })
+      // The failure context points to the child's state.
+      const context = Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))
+      expect(context).toMatchObject({ workflow: "Booked", state: "Confirm" })
+      // The two earlier failures were retried, but `CompensationFailed` was not.
+      expect(confirmed).toBe(3)
+
+      confirmed = 2
+      const own = Trip.implement(
+        {
+          Book: Book.catch(({ error, to }) => to.Stuck(typeof error === "string" ? error : error._tag))
+        },
+        { policy: (step) => step.catch(({ to }) => to.Broken("")) }
+      )
+      expect(yield* valueOf(Effect.provide(own.run(), booked))).toEqual({
+        _tag: "Stuck",
+        payload: "CompensationFailed"
       })
+    })
   )
 
-  it.effect("when two branches' child workflows both die, the run reports both defects instead of falling back", () =>
+  it.effect("a run reports both defects and does not fall back when two parallel child workflows die", () =>
     Effect.gen(function* () {
       class Called extends Workflow.define("Called")
         .state("Work", Schema.Number, ["Done"])

@@ -81,7 +81,7 @@ describe("branches that wait for a signal", () => {
     })
   )
 
-  it.effect("the state's deadline or another signal's handler can end the step while branches are still waiting", () =>
+  it.effect("a deadline or a cancellation signal can end a step while its branches are still waiting", () =>
     Effect.gen(function* () {
       const late = yield* payment.fork(directors)
       const cancelled = yield* payment.fork(directors)
@@ -127,7 +127,7 @@ describe("branches that wait for a signal", () => {
 
 describe("branches that wait for a signal in a durable run", () => {
   it.effect.each([undefined, [true], [false, true, true]])(
-    "signals that branches have already received survive parking and crashes (crash pattern: %j)",
+    "a branch keeps its received signal when the run is unloaded or crashes (crash pattern: %j)",
     (pattern) =>
       Effect.gen(function* () {
         const memory = new MemoryDatabase()
@@ -164,7 +164,7 @@ describe("branches that wait for a signal in a durable run", () => {
   it.effect.each([
     ["the items come from a slow stream", streamed],
     ["the first signal is for a branch that starts later", oneByOne]
-  ] as const)("every signal reaches its branch within 10 journal commits when %s", ([, workflow]) =>
+  ] as const)("a run delivers all signals to their branches within 10 journal commits (%s)", ([, workflow]) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       let commits = 0
@@ -187,7 +187,7 @@ describe("branches that wait for a signal in a durable run", () => {
     })
   )
 
-  it.effect("signal branches join correctly with an ordinary branch whose result is not stored in the journal", () =>
+  it.effect("branches that wait for signals can be joined with a branch whose result is not persisted", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const done = yield* passing(

@@ -56,24 +56,22 @@ const make = () => {
 }
 
 describe("handling signals with `.on` while a state is running", () => {
-  it.effect(
-    "a signal handler that returns a transition interrupts and compensates the step before the sender gets the reply",
-    () =>
-      Effect.gen(function* () {
-        const { log, order } = make()
-        const run = yield* order.fork("book", { id: "o" })
-        yield* TestClock.adjust("10 minutes")
-        const reply = yield* run.signal("Cancel", "too late")
-        assert.strictEqual(reply, "cancelled at Charge")
-        const [origin] = /o\/[0-9a-z]{8}/.exec(log[1]!)!
-        assert.deepStrictEqual(log, [
-          "charge begins",
-          `cancel Charge ${origin}/signal/0`,
-          "charge is interrupted",
-          `void ${origin}/0`
-        ])
-        assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Cancelled", payload: "too late" })
-      })
+  it.effect("a running step is interrupted and compensated when a signal handler returns a transition", () =>
+    Effect.gen(function* () {
+      const { log, order } = make()
+      const run = yield* order.fork("book", { id: "o" })
+      yield* TestClock.adjust("10 minutes")
+      const reply = yield* run.signal("Cancel", "too late")
+      assert.strictEqual(reply, "cancelled at Charge")
+      const [origin] = /o\/[0-9a-z]{8}/.exec(log[1]!)!
+      assert.deepStrictEqual(log, [
+        "charge begins",
+        `cancel Charge ${origin}/signal/0`,
+        "charge is interrupted",
+        `void ${origin}/0`
+      ])
+      assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Cancelled", payload: "too late" })
+    })
   )
 
   it.effect("a signal handler that returns `stay()` does not interrupt or restart the running step", () =>
@@ -90,7 +88,7 @@ describe("handling signals with `.on` while a state is running", () => {
     })
   )
 
-  it.effect("a finished step waits for a signal handler that is still running before it moves to the next state", () =>
+  it.effect("a run does not move to the next state until a running signal handler has finished", () =>
     Effect.gen(function* () {
       const { order } = make()
       const run = yield* order.fork("book")
@@ -117,7 +115,7 @@ describe("handling signals with `.on` while a state is running", () => {
     })
   )
 
-  it.effect("a signal handler's failure goes to a later `catch`, but does not trigger a later `retry`", () =>
+  it.effect("a signal handler's failure is caught by the state's `catch` policy without being retried", () =>
     Effect.gen(function* () {
       const tries: Array<number> = []
       const Pack = ({ payload, to }: Workflow.Context<typeof Order, "Pack">) => to.Sent(payload)
@@ -139,25 +137,23 @@ describe("handling signals with `.on` while a state is running", () => {
     })
   )
 
-  it.effect(
-    "the workflow-wide `catch` receives the failure of a workflow-wide signal handler, even before the state's first attempt",
-    () =>
-      Effect.gen(function* () {
-        const Charge = ({ payload, to }: Workflow.Context<typeof Order, "Charge">) => to.Pack.after("1 hour", payload)
-        const Pack = ({ payload, to }: Workflow.Context<typeof Order, "Pack">) => to.Sent(payload)
-        const run = yield* Order.implement(
-          { Charge, Pack },
-          {
-            policy: (step) =>
-              step
-                .on({ Move: ({ signal }) => Effect.fail(new Boom({ id: signal })) })
-                .catch(({ attempt, state, to }) => to.Cancelled(`${state} ${attempt}`))
-          }
-        ).fork("book")
-        yield* TestClock.adjust("1 minute")
-        yield* run.signal("Move", "Rome")
-        assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Cancelled", payload: "Pack 1" })
-      })
+  it.effect("a workflow-wide `catch` handles a signal handler's failure during a delayed transition", () =>
+    Effect.gen(function* () {
+      const Charge = ({ payload, to }: Workflow.Context<typeof Order, "Charge">) => to.Pack.after("1 hour", payload)
+      const Pack = ({ payload, to }: Workflow.Context<typeof Order, "Pack">) => to.Sent(payload)
+      const run = yield* Order.implement(
+        { Charge, Pack },
+        {
+          policy: (step) =>
+            step
+              .on({ Move: ({ signal }) => Effect.fail(new Boom({ id: signal })) })
+              .catch(({ attempt, state, to }) => to.Cancelled(`${state} ${attempt}`))
+        }
+      ).fork("book")
+      yield* TestClock.adjust("1 minute")
+      yield* run.signal("Move", "Rome")
+      assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Cancelled", payload: "Pack 1" })
+    })
   )
 
   it.effect("signals are handled between retry attempts and while a delayed transition is pending", () =>
@@ -259,30 +255,28 @@ describe("`.after` timers on a state", () => {
     .exit("Escalated", Schema.String)
     .start("Pack") {}
 
-  it.effect(
-    "a timer handler that returns `stay()` lets the state continue, and each firing has its own idempotency key",
-    () =>
-      Effect.gen(function* () {
-        const reminders: Array<readonly [string, string]> = []
-        const remind = (who: string, key: string) =>
-          Effect.sync(() => void reminders.push([who, key.replace(/^.*\/(\d+\/after)/, "$1")]))
-        const job = Job.implement({
-          Pack: Job.task("Pack", ({ to }) => Effect.delay(Effect.succeed(to.Approve()), "36 hours"))
-            .after("1 day", ({ run, stay }) => Effect.as(remind("packer", run.idempotencyKey), stay()))
-            .after("3 days", ({ to }) => to.Escalated("Pack")),
-          Approve: Job.wait("Approve", { Approval: ({ to }) => to.Done() })
-            .after("1 day", ({ run, stay }) => Effect.as(remind("boss", run.idempotencyKey), stay.after("1 day")))
-            .after("3.5 days", ({ to }) => to.Escalated("Approve"))
-        })
-        const run = yield* job.fork()
-        yield* TestClock.adjust("10 days")
-        assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Escalated", payload: "Approve" })
-        assert.deepStrictEqual(
-          reminders.map(([who]) => who),
-          ["packer", "boss", "boss", "boss"]
-        )
-        assert.strictEqual(new Set(reminders.map(([, key]) => key)).size, 4)
+  it.effect("a timer handler that stays in the state gets a new idempotency key each time it fires", () =>
+    Effect.gen(function* () {
+      const reminders: Array<readonly [string, string]> = []
+      const remind = (who: string, key: string) =>
+        Effect.sync(() => void reminders.push([who, key.replace(/^.*\/(\d+\/after)/, "$1")]))
+      const job = Job.implement({
+        Pack: Job.task("Pack", ({ to }) => Effect.delay(Effect.succeed(to.Approve()), "36 hours"))
+          .after("1 day", ({ run, stay }) => Effect.as(remind("packer", run.idempotencyKey), stay()))
+          .after("3 days", ({ to }) => to.Escalated("Pack")),
+        Approve: Job.wait("Approve", { Approval: ({ to }) => to.Done() })
+          .after("1 day", ({ run, stay }) => Effect.as(remind("boss", run.idempotencyKey), stay.after("1 day")))
+          .after("3.5 days", ({ to }) => to.Escalated("Approve"))
       })
+      const run = yield* job.fork()
+      yield* TestClock.adjust("10 days")
+      assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Escalated", payload: "Approve" })
+      assert.deepStrictEqual(
+        reminders.map(([who]) => who),
+        ["packer", "boss", "boss", "boss"]
+      )
+      assert.strictEqual(new Set(reminders.map(([, key]) => key)).size, 4)
+    })
   )
 
   it.effect("a timer handler that returns a transition ends the running step", () =>

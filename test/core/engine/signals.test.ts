@@ -333,55 +333,51 @@ describe("signal handlers", () => {
 })
 
 describe("policies around a wait", () => {
-  it.effect(
-    "if a guard starts a wait twice concurrently, a signal is handled only once and the deadline still applies",
-    () =>
-      Effect.gen(function* () {
-        const taken: Array<string> = []
-        const twice = Request.wait("Review", {
-          Approval: ({ signal, to }) => {
-            taken.push(signal.by)
-            return to.Approved(signal.by)
-          }
-        })
-          .after("1 hour", ({ to }) => to.Closed("late"))
-          .guard((wait) =>
-            Effect.gen(function* () {
-              const first = yield* Effect.forkChild(wait)
-              const second = yield* Effect.forkChild(wait)
-              return yield* Effect.race(Fiber.join(first), Effect.delay(Fiber.join(second), "1 minute"))
-            })
-          )
-        const signalled = yield* Request.implement({ Draft, Review: twice }).fork("plan")
-        yield* TestClock.adjust(100)
-        yield* signalled.signal("Approval", { by: "Ada" })
-        expect(yield* Fiber.join(signalled.fiber)).toEqual({ _tag: "Approved", payload: "Ada" })
-        expect(taken).toEqual(["Ada"])
-
-        const late = yield* Request.implement({ Draft, Review: twice }).fork("plan")
-        yield* TestClock.adjust("1 hour")
-        expect(late.fiber.pollUnsafe()).toBeUndefined()
-        yield* TestClock.adjust(100)
-        expect(yield* Fiber.join(late.fiber)).toEqual({ _tag: "Closed", payload: "late" })
+  it.effect("a signal is handled only once when a guard runs two copies of a wait concurrently", () =>
+    Effect.gen(function* () {
+      const taken: Array<string> = []
+      const twice = Request.wait("Review", {
+        Approval: ({ signal, to }) => {
+          taken.push(signal.by)
+          return to.Approved(signal.by)
+        }
       })
-  )
-
-  it.effect(
-    "if a guard starts a wait twice and abandons the second copy, the first copy still receives the signal",
-    () =>
-      Effect.gen(function* () {
-        const review = Review.guard((wait) =>
+        .after("1 hour", ({ to }) => to.Closed("late"))
+        .guard((wait) =>
           Effect.gen(function* () {
             const first = yield* Effect.forkChild(wait)
-            yield* Effect.timeoutOption(wait, "1 second")
-            return yield* Fiber.join(first)
+            const second = yield* Effect.forkChild(wait)
+            return yield* Effect.race(Fiber.join(first), Effect.delay(Fiber.join(second), "1 minute"))
           })
         )
-        const run = yield* Request.implement({ Draft, Review: review }).fork("plan")
-        yield* TestClock.adjust("1 minute")
-        yield* run.signal("Withdrawal")
-        expect(yield* Fiber.join(run.fiber)).toEqual({ _tag: "Closed", payload: "plan" })
-      })
+      const signalled = yield* Request.implement({ Draft, Review: twice }).fork("plan")
+      yield* TestClock.adjust(100)
+      yield* signalled.signal("Approval", { by: "Ada" })
+      expect(yield* Fiber.join(signalled.fiber)).toEqual({ _tag: "Approved", payload: "Ada" })
+      expect(taken).toEqual(["Ada"])
+
+      const late = yield* Request.implement({ Draft, Review: twice }).fork("plan")
+      yield* TestClock.adjust("1 hour")
+      expect(late.fiber.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust(100)
+      expect(yield* Fiber.join(late.fiber)).toEqual({ _tag: "Closed", payload: "late" })
+    })
+  )
+
+  it.effect("a wait still receives its signal after a guard abandons a concurrent copy of that wait", () =>
+    Effect.gen(function* () {
+      const review = Review.guard((wait) =>
+        Effect.gen(function* () {
+          const first = yield* Effect.forkChild(wait)
+          yield* Effect.timeoutOption(wait, "1 second")
+          return yield* Fiber.join(first)
+        })
+      )
+      const run = yield* Request.implement({ Draft, Review: review }).fork("plan")
+      yield* TestClock.adjust("1 minute")
+      yield* run.signal("Withdrawal")
+      expect(yield* Fiber.join(run.fiber)).toEqual({ _tag: "Closed", payload: "plan" })
+    })
   )
 
   const flaky = Request.wait("Review", {
@@ -503,7 +499,7 @@ describe("policies around a wait", () => {
 })
 
 describe("a run that is waiting for a signal", () => {
-  it.effect("a waiting run is interrupted immediately, and its id can then be reused", () =>
+  it.effect("interrupting a waiting run immediately frees its id for reuse", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const handle = yield* waiting("a")
@@ -704,7 +700,7 @@ describe("two runs with the same id", () => {
     })
   )
 
-  it.effect("a workflow without signals also rejects a duplicate id, while runs with generated ids can overlap", () =>
+  it.effect("a duplicate run id is rejected even if the workflow declares no signals", () =>
     Effect.gen(function* () {
       class Silent extends Workflow.define("Silent")
         .state("Work", Schema.Void, ["Done"])
@@ -737,24 +733,22 @@ describe("sending a signal to a child workflow", () => {
     Ask: Purchase.wait("Ask", { Approval: ({ payload, signal, to }) => to.Done(`${payload}, then by ${signal.by}`) })
   })
 
-  it.effect(
-    "a child is addressed by its parent's id and the calling state, and does not receive the parent's signals",
-    () =>
-      Effect.gen(function* () {
-        const program = Effect.gen(function* () {
-          const handle = yield* purchase.fork("plan", { id: "a" })
-          yield* TestClock.adjust(100)
-          // The parent declares a signal with the same name, but it is a separate signal.
-          yield* handle.signal("Approval", { by: "Bob" })
-          yield* TestClock.adjust("1 day")
-          expect(yield* handle.state).toBe("Permit")
-          expect(yield* Effect.flip(Request.signal("a", "Withdrawal"))).toEqual(notFound("a"))
-          yield* Request.signal("a/Permit", "Approval", { by: "Ada" })
-          expect((yield* Fiber.join(handle.fiber)).payload).toBe("plan by Ada, then by Bob")
-          expect(yield* Effect.flip(Request.signal("a/Permit", "Withdrawal"))).toEqual(notFound("a/Permit"))
-        })
-        yield* Effect.provide(program, Workflow.layer(Request.implement({ Draft, Review })))
+  it.effect("a child workflow receives signals sent to its own id, but not those sent to its parent", () =>
+    Effect.gen(function* () {
+      const program = Effect.gen(function* () {
+        const handle = yield* purchase.fork("plan", { id: "a" })
+        yield* TestClock.adjust(100)
+        // The parent declares a signal with the same name, but it is a separate signal.
+        yield* handle.signal("Approval", { by: "Bob" })
+        yield* TestClock.adjust("1 day")
+        expect(yield* handle.state).toBe("Permit")
+        expect(yield* Effect.flip(Request.signal("a", "Withdrawal"))).toEqual(notFound("a"))
+        yield* Request.signal("a/Permit", "Approval", { by: "Ada" })
+        expect((yield* Fiber.join(handle.fiber)).payload).toBe("plan by Ada, then by Bob")
+        expect(yield* Effect.flip(Request.signal("a/Permit", "Withdrawal"))).toEqual(notFound("a/Permit"))
       })
+      yield* Effect.provide(program, Workflow.layer(Request.implement({ Draft, Review })))
+    })
   )
 
   it.effect("a signal to a child fails with `RunNotFound` after its parent has been interrupted", () =>
