@@ -35,7 +35,7 @@ describe.each([
     expect(identityOf(value)).not.toBe(identityOf(copy))
   })
 
-  it("a value that is copied many times gets a cached template that reproduces it", () => {
+  it("`templateOf` returns a template that reproduces the value after repeated calls", () => {
     const value = foreign(source)
     const template = Array.from({ length: 10 }, () => templateOf(value)).at(-1)
     expect(identityOf(template?.()?.value)).toBe(identityOf(value))

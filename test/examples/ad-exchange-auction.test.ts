@@ -671,7 +671,7 @@ describe("properties of randomly generated auctions", () => {
     })
   })
 
-  it("the reported minimum bid to win never exceeds the winning bid, and equals the price in an open second-price auction", () => {
+  it("the reported `minToWin` price is never higher than the winning bid", () => {
     check((request, offers) => {
       for (const { bid, minToWin, price } of runAuction(request, offers).sales) {
         expect(minToWin).toBeLessThanOrEqual(bid.price)

@@ -177,7 +177,7 @@ describe("parsing an OpenRTB bid response", () => {
     expect(read(answer).seatbid).toEqual([])
   })
 
-  it("a response need not name a buyer, and keeps all the extra fields of its bids", () => {
+  it("a response with extra fields and no buyer name is parsed unchanged", () => {
     const answer = {
       id: "r",
       cur: "EUR",

@@ -116,15 +116,13 @@ describe.each(clients)("calling bidding partners with %s", (_, client) => {
     })
   )
 
-  it.live(
-    "only a partner's first 100 bids count, and an all-or-nothing group that crosses this limit is dropped entirely",
-    () =>
-      Effect.gen(function* () {
-        const taken = yield* ask(answering(answer([{ bid: bids(5_000) }])))
-        expect(taken.map(({ bid }) => bid.id)).toEqual(bids(100).map(({ id }) => id))
-        const grouped = yield* ask(answering(answer([{ bid: bids(60) }, { group: 1, bid: bids(60) }])))
-        expect(grouped).toHaveLength(60)
-      })
+  it.live("the exchange keeps at most 100 bids from a partner, without splitting an all-or-nothing group", () =>
+    Effect.gen(function* () {
+      const taken = yield* ask(answering(answer([{ bid: bids(5_000) }])))
+      expect(taken.map(({ bid }) => bid.id)).toEqual(bids(100).map(({ id }) => id))
+      const grouped = yield* ask(answering(answer([{ bid: bids(60) }, { group: 1, bid: bids(60) }])))
+      expect(grouped).toHaveLength(60)
+    })
   )
 
   it.live("a partner receives the bid request with the fields that the seller sent", () =>
@@ -152,51 +150,47 @@ describe.each(clients)("calling bidding partners with %s", (_, client) => {
       response.on("close", () => Queue.offerUnsafe(closed, request.url!))
     }
 
-  it.live(
-    "the exchange closes the connection instead of reading an endless error response or an endless response to a win notice",
-    () =>
-      Effect.gen(function* () {
-        const closed = yield* Queue.unbounded<string>()
-        expect((yield* Effect.flip(ask(endless(500, closed)))).reason).toContain("500")
-        yield* Queue.take(closed)
-        const url = yield* serve(endless(200, closed))
-        const there = yield* partnersAt(url)
-        yield* Partners.use(({ notify }) => notify("p0", `${url}/win`)).pipe(Effect.provide(there))
-        expect(yield* Queue.take(closed)).toBe("/win")
-        yield* Partners.use(({ notified }) => notified).pipe(Effect.provide(there))
-      })
+  it.live("the exchange closes the connection instead of reading an endless response body that it does not need", () =>
+    Effect.gen(function* () {
+      const closed = yield* Queue.unbounded<string>()
+      expect((yield* Effect.flip(ask(endless(500, closed)))).reason).toContain("500")
+      yield* Queue.take(closed)
+      const url = yield* serve(endless(200, closed))
+      const there = yield* partnersAt(url)
+      yield* Partners.use(({ notify }) => notify("p0", `${url}/win`)).pipe(Effect.provide(there))
+      expect(yield* Queue.take(closed)).toBe("/win")
+      yield* Partners.use(({ notified }) => notified).pipe(Effect.provide(there))
+    })
   )
 
-  it.effect(
-    "each partner is sent at most four win or loss notices at a time, and at most 1,000 are queued, without delaying other partners",
-    () =>
-      Effect.gen(function* () {
-        const open: Array<ServerResponse> = []
-        const came = yield* Queue.unbounded<string>()
-        let maxOpenRequests = 0
-        const url = yield* serve((request, response) => {
-          Queue.offerUnsafe(came, request.url!)
-          if (request.url === "/quick") return void response.end()
-          open.push(response)
-          maxOpenRequests = Math.max(maxOpenRequests, open.length)
-        })
-        yield* Effect.gen(function* () {
-          const { notified, notify } = yield* Partners
-          yield* Effect.forEach(bids(5_000), ({ id }) => notify("p0", `${url}/${id}`), { concurrency: "unbounded" })
-          // None has been answered yet.
-          expect(yield* Queue.takeN(came, 4)).toEqual(["/b0", "/b1", "/b2", "/b3"])
-          yield* notify("p1", `${url}/quick`)
-          expect(yield* Queue.take(came)).toBe("/quick")
-          for (const response of open.splice(0)) response.end()
-          for (let i = 4; i < 1_000; i++) {
-            yield* Queue.take(came)
-            open.shift()!.end()
-          }
-          yield* notified
-        }).pipe(Effect.provide(yield* partnersAt(url, url)))
-        expect(maxOpenRequests).toBe(4)
-        expect(yield* Queue.size(came)).toBe(0)
+  it.effect("the exchange limits how many win or loss notices are in flight or queued for each partner", () =>
+    Effect.gen(function* () {
+      const open: Array<ServerResponse> = []
+      const came = yield* Queue.unbounded<string>()
+      let maxOpenRequests = 0
+      const url = yield* serve((request, response) => {
+        Queue.offerUnsafe(came, request.url!)
+        if (request.url === "/quick") return void response.end()
+        open.push(response)
+        maxOpenRequests = Math.max(maxOpenRequests, open.length)
       })
+      yield* Effect.gen(function* () {
+        const { notified, notify } = yield* Partners
+        yield* Effect.forEach(bids(5_000), ({ id }) => notify("p0", `${url}/${id}`), { concurrency: "unbounded" })
+        // None has been answered yet.
+        expect(yield* Queue.takeN(came, 4)).toEqual(["/b0", "/b1", "/b2", "/b3"])
+        yield* notify("p1", `${url}/quick`)
+        expect(yield* Queue.take(came)).toBe("/quick")
+        for (const response of open.splice(0)) response.end()
+        for (let i = 4; i < 1_000; i++) {
+          yield* Queue.take(came)
+          open.shift()!.end()
+        }
+        yield* notified
+      }).pipe(Effect.provide(yield* partnersAt(url, url)))
+      expect(maxOpenRequests).toBe(4)
+      expect(yield* Queue.size(came)).toBe(0)
+    })
   )
 
   it.effect(

@@ -18,7 +18,7 @@ it("the serverless page of the manual shows the example's actual `wrangler.jsonc
 })
 
 if (isLong)
-  it("the example prints what its README shows: one charge, although the Workers runtime is killed during the charge", async () => {
+  it("the Cloudflare example prints the output that its README shows", async () => {
     const output = await execute(process.execPath, ["examples/cloudflare-orders/main.ts"], { cwd: root })
     expect(read("examples/cloudflare-orders/README.md")).toContain(`\`\`\`text\n${output}\`\`\``)
   })

@@ -173,7 +173,7 @@ describe("the ad exchange server with telemetry", () => {
 })
 
 describe("exported trace spans", () => {
-  it("the spans of a run, its states, attempts and branches form a tree under the client's span, with interrupted branches marked", () => {
+  it("the spans of a run, its states, attempts and branches form a tree under the client's span", () => {
     const spans = traceOf(sold)
     const [request, ...others] = childrenOf(spans, callerOf(sold).spanId)
     expect(others).toEqual([])

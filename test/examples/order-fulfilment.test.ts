@@ -426,22 +426,24 @@ describe("returned orders", () => {
   it.effect.each([
     ["are restocked if they can be sold again", true, restocked],
     ["are not restocked if they are worn", false, []]
-  ] as const)("a returned order is refunded, and its items %s", ([, sellable, stocked]) =>
-    Effect.gen(function* () {
-      const { done, outcome, states } = yield* fulfil({
-        customers: { sentBack: () => Effect.delay(Effect.succeed("too blue"), "13 days") },
-        warehouse: { inspect: () => Effect.succeed(sellable) }
+  ] as const)(
+    "a returned order is refunded whatever the condition of its items (the items %s)",
+    ([, sellable, stocked]) =>
+      Effect.gen(function* () {
+        const { done, outcome, states } = yield* fulfil({
+          customers: { sentBack: () => Effect.delay(Effect.succeed("too blue"), "13 days") },
+          warehouse: { inspect: () => Effect.succeed(sellable) }
+        })
+        expect(outcome).toEqual({ _tag: "Returned", payload: { refunded: 1_600, reason: "too blue" } })
+        expect(states.slice(toTransit.length)).toEqual([
+          "AwaitReturn",
+          "Inspect",
+          ...(sellable ? ["Restock"] : []),
+          "Refund",
+          "Apologise"
+        ])
+        expect(done.slice(7)).toEqual([...stocked, ...ending("too blue")])
       })
-      expect(outcome).toEqual({ _tag: "Returned", payload: { refunded: 1_600, reason: "too blue" } })
-      expect(states.slice(toTransit.length)).toEqual([
-        "AwaitReturn",
-        "Inspect",
-        ...(sellable ? ["Restock"] : []),
-        "Refund",
-        "Apologise"
-      ])
-      expect(done.slice(7)).toEqual([...stocked, ...ending("too blue")])
-    })
   )
 
   it.effect("an order is restocked and refunded after three failed delivery attempts", () =>

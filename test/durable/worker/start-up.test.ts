@@ -72,7 +72,7 @@ it.effect("a worker with a migration executes due runs while it is still scannin
   })
 )
 
-it.effect("after a deploy removes a signal, workers scan the waiting runs at start-up only for about a day", () =>
+it.effect("workers stop scanning waiting runs at start-up about a day after a deploy removes a signal", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     /** Runs a process for some hours, and returns how often it scanned the waiting runs. */

@@ -103,7 +103,7 @@ const lines = Effect.map(Durable.get(Payout, "p"), ({ status, store }) => [statu
 describe.each(["one process", "processes that stop", "calls of work"] as const)(
   "store changes of failed attempts (executed by %s)",
   (executor) => {
-    it.effect.each(cases)("the store keeps, exactly once, the changes made by %s", ([, Pay, expected]) =>
+    it.effect.each(cases)("each store change is applied exactly once: %s", ([, Pay, expected]) =>
       Effect.gen(function* () {
         const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
         yield* Durable.start(Payout, undefined, { id: "p" })

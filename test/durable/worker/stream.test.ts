@@ -96,7 +96,7 @@ describe("events that a handler emits to the run's stream", () => {
   )
 
   it.effect(
-    "a signal that ends the state discards the interrupted task's events, but the signal handlers' events are kept",
+    "a task's events are discarded when a signal interrupts the task, but events from signal handlers are kept",
     () =>
       Effect.gen(function* () {
         const Think = saying.on({
@@ -197,69 +197,66 @@ describe("stream events with a crash before or after each journal write", () => 
     atEachWrite(Durable.layer(Chat.implement({ Think: (context) => Effect.map(unique(context), context.to.Done) })))
   )
 
-  it.effect(
-    "stored and unstored branches inside a retry keep only the events of the calls that produced their results",
-    () => {
-      const Think = Chat.split("Think", {
-        stored: unique,
-        other: unique,
-        // The first attempt fails, even after a crash, unless the branch `stored` has restarted.
-        failing: ({ attempt }) =>
-          Effect.delay(
-            Effect.suspend(() => (attempt === 1 && calls % 2 === 0 ? down : Effect.void)),
-            "2 seconds"
-          )
+  it.effect("in a retried split, each branch keeps only the events of the call that produced its result", () => {
+    const Think = Chat.split("Think", {
+      stored: unique,
+      other: unique,
+      // The first attempt fails, even after a crash, unless the branch `stored` has restarted.
+      failing: ({ attempt }) =>
+        Effect.delay(
+          Effect.suspend(() => (attempt === 1 && calls % 2 === 0 ? down : Effect.void)),
+          "2 seconds"
+        )
+    })
+      .journal({ stored: Schema.String })
+      .join(Join.all, ({ results, to }) => {
+        calls = 0
+        return to.Done(`${results.stored} ${results.other}`)
       })
-        .journal({ stored: Schema.String })
-        .join(Join.all, ({ results, to }) => {
-          calls = 0
-          return to.Done(`${results.stored} ${results.other}`)
-        })
-        .retry({ times: 1 })
-      calls = 0
-      return atEachWrite(Durable.layer(Chat.implement({ Think })))
-    }
-  )
+      .retry({ times: 1 })
+    calls = 0
+    return atEachWrite(Durable.layer(Chat.implement({ Think })))
+  })
 
-  it.effect("stored `forEach` items keep only the events of the calls that produced their results", () => {
+  it.effect("each journaled `forEach` item keeps only the events of the call that produced its result", () => {
     const Think = Chat.forEach("Think", () => [1, 2, 3, 4], unique, { concurrency: 3 })
       .journal(Schema.String)
       .join(Join.all, ({ results, to }) => to.Done(results.join(" ")))
     return atEachWrite(Durable.layer(Chat.implement({ Think })))
   })
 
-  it.effect(
-    "a `Durable.once` handler runs only once per idempotency key, and only the events behind its result are kept",
-    () =>
-      Effect.gen(function* () {
-        const sql = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
-        const keys: Array<string> = []
-        const Think = Chat.task(
-          "Think",
-          Durable.once(function* ({ emit, run, to }) {
-            keys.push(run.idempotencyKey)
-            yield* emit.Token(`${keys.length}`)
-            return to.Done(`${keys.length}`)
-          })
-        ).catchTag("SqlError", Effect.die)
-        yield* atEachWrite(Layer.provide(Durable.layer(Chat.implement({ Think })), Layer.succeedContext(sql)))
-        expect(new Set(keys).size).toBe(keys.length)
-      })
+  it.effect("a `Durable.once` handler keeps only the events of the call that produced its result", () =>
+    Effect.gen(function* () {
+      const sql = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
+      const keys: Array<string> = []
+      const Think = Chat.task(
+        "Think",
+        Durable.once(function* ({ emit, run, to }) {
+          keys.push(run.idempotencyKey)
+          yield* emit.Token(`${keys.length}`)
+          return to.Done(`${keys.length}`)
+        })
+      ).catchTag("SqlError", Effect.die)
+      yield* atEachWrite(Layer.provide(Durable.layer(Chat.implement({ Think })), Layer.succeedContext(sql)))
+      expect(new Set(keys).size).toBe(keys.length)
+    })
   )
 })
 
-it.effect("cancelling a blocked run with `compensate: false` discards the events that a crash left unresolved", () =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
-    const kill = yield* superviseProcess({ memory, layer, died: () => {}, diesAt: () => false })
-    const meanwhile = Effect.gen(function* () {
-      yield* later(1500, Effect.sync(kill))
-      expect((yield* later(5000, Durable.get(Chat, "c"))).status).toBe("blocked")
-      yield* Durable.cancel(Chat, "c", { compensate: false })
+it.effect(
+  "cancelling a crashed, blocked run with `compensate: false` discards the events of the interrupted step",
+  () =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
+      const kill = yield* superviseProcess({ memory, layer, died: () => {}, diesAt: () => false })
+      const meanwhile = Effect.gen(function* () {
+        yield* later(1500, Effect.sync(kill))
+        expect((yield* later(5000, Durable.get(Chat, "c"))).status).toBe("blocked")
+        yield* Durable.cancel(Chat, "c", { compensate: false })
+      })
+      expect(yield* texts(Durable.client(Chat), meanwhile, make(memory))).toEqual(["Discarded ab"])
     })
-    expect(yield* texts(Durable.client(Chat), meanwhile, make(memory))).toEqual(["Discarded ab"])
-  })
 )
 
 describe("errors in `emit` that are defects and are not retried", () => {
@@ -362,7 +359,7 @@ describe("writing stream events in batches", () => {
   )
 
   it.effect.each([1, "unbounded"] as const)(
-    "the size of the written batches is linear in the number of items that emit, at concurrency %s",
+    "the amount of data written grows linearly with the number of `forEach` items (concurrency: %s)",
     (concurrency) =>
       Effect.gen(function* () {
         const items = Array.from({ length: 1000 }, (_, index) => `${index}`)
@@ -419,43 +416,39 @@ describe("warnings about events that never reach the stream", () => {
         })
     )
 
-  it.effect(
-    "there is no warning if the Effect from `emit` runs later, twice or in a callback, or if the handler fails first",
-    () =>
-      Effect.gen(function* () {
-        const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
-          const dot = emit.Token(".")
-          if (attempt === 1) return yield* down
-          yield* model((token) => Effect.runSync(emit.Token(token)))
-          yield* Effect.all([dot, dot])
-          return to.Done("")
-        }).retry({ times: 1 })
-        expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
-          logs: [],
-          result: ["Kept ab.."]
-        })
+  it.effect("no warning is logged for valid uses of `emit`, such as running its Effect later or twice", () =>
+    Effect.gen(function* () {
+      const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
+        const dot = emit.Token(".")
+        if (attempt === 1) return yield* down
+        yield* model((token) => Effect.runSync(emit.Token(token)))
+        yield* Effect.all([dot, dot])
+        return to.Done("")
+      }).retry({ times: 1 })
+      expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
+        logs: [],
+        result: ["Kept ab.."]
       })
+    })
   )
 
-  it.effect(
-    "a durable parent warns once that its in-memory child's events are not stored, and an in-memory parent does not",
-    () =>
-      Effect.gen(function* () {
-        class Child extends Workflow.define("Child")
-          .event("Token", Schema.String, { keep: "all" })
-          .state("Say", Schema.Void, ["Said"])
-          .exit("Said")
-          .start("Say") {}
-        const child = Workflow.layer(
-          Child.implement({ Say: ({ emit, to }) => Effect.as(Effect.forEach("ab", emit.Token), to.Said()) })
+  it.effect("only a durable parent warns that the events of an in-memory child are not stored", () =>
+    Effect.gen(function* () {
+      class Child extends Workflow.define("Child")
+        .event("Token", Schema.String, { keep: "all" })
+        .state("Say", Schema.Void, ["Said"])
+        .exit("Said")
+        .start("Say") {}
+      const child = Workflow.layer(
+        Child.implement({ Say: ({ emit, to }) => Effect.as(Effect.forEach("ab", emit.Token), to.Said()) })
+      )
+      const chat = Chat.implement({ Think: Workflow.call(Child, () => undefined, { Said: ({ to }) => to.Done("") }) })
+      expect((yield* logged(Effect.provide(chat.run(undefined), child))).logs).toEqual([])
+      expect((yield* logged(texts(Layer.provide(Durable.layer(chat), child)))).logs).toEqual([
+        expect.stringContaining(
+          "calls 'Child' in state 'Think'. That child lives in memory, so no stream has its event 'Token'"
         )
-        const chat = Chat.implement({ Think: Workflow.call(Child, () => undefined, { Said: ({ to }) => to.Done("") }) })
-        expect((yield* logged(Effect.provide(chat.run(undefined), child))).logs).toEqual([])
-        expect((yield* logged(texts(Layer.provide(Durable.layer(chat), child)))).logs).toEqual([
-          expect.stringContaining(
-            "calls 'Child' in state 'Think'. That child lives in memory, so no stream has its event 'Token'"
-          )
-        ])
-      })
+      ])
+    })
   )
 })

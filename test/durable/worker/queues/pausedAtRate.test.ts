@@ -86,22 +86,19 @@ describe("pausing a run that waits for `Guard.sharedRate`", () => {
     })
 
   for (const millis of [100, 3000])
-    it.live(
-      `the run is parked and does not repeat its journaled branches after resuming, when each call takes ${millis} ms`,
-      () => {
-        const { calls, pages } = reading(millis)
-        const Read = pages
-          .policy((page) => page.timeout("30 seconds").guard(everySecond))
-          .journal(Schema.Int)
-          .join(Join.all, toFile)
-        return play(Document.implement({ Read, File }), function* () {
-          expect(yield* pauseSoon(20)).toBe("paused in Read")
-          expect(calls).toEqual([1, 2, 3])
-          yield* resume
-          expect(calls).toEqual(Array.range(1, 20))
-        })
-      }
-    )
+    it.live(`a paused run does not repeat its journaled branches when it resumes (call duration: ${millis} ms)`, () => {
+      const { calls, pages } = reading(millis)
+      const Read = pages
+        .policy((page) => page.timeout("30 seconds").guard(everySecond))
+        .journal(Schema.Int)
+        .join(Join.all, toFile)
+      return play(Document.implement({ Read, File }), function* () {
+        expect(yield* pauseSoon(20)).toBe("paused in Read")
+        expect(calls).toEqual([1, 2, 3])
+        yield* resume
+        expect(calls).toEqual(Array.range(1, 20))
+      })
+    })
 
   it.live("the run is parked, and its attempt count continues after it is resumed", () => {
     const attempts: Array<number> = []
@@ -150,7 +147,7 @@ describe("pausing a rate-limited run that cannot safely be parked", () => {
 
   const everyTenSeconds = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "10 seconds" } } }))
 
-  it.live("the run finishes its current state before pausing if it has a child, which would keep running", () => {
+  it.live("the run finishes its current state before pausing if one branch is running a child workflow", () => {
     const { call, calls } = reading()
     const Read = Document.split("Read", {
       cover: Workflow.call(Cover, () => undefined),
@@ -165,19 +162,22 @@ describe("pausing a rate-limited run that cannot safely be parked", () => {
     })
   })
 
-  it.live("the run finishes its current state before pausing if a running branch depends on the delayed call", () => {
-    const { call } = reading()
-    const isRead = Deferred.makeUnsafe<void>()
-    const Read = Document.split("Read", {
-      a: () => call(1),
-      b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
-      index: () => Deferred.await(isRead)
-    })
-      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
-      .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
-      .join(Join.all, toFile)
-    return play(Document.implement({ Read, File }), function* () {
-      expect(yield* pauseSoon(1)).toBe("paused in File")
-    })
-  })
+  it.live(
+    "the run finishes its current state before pausing if one branch is waiting for a rate-limited branch",
+    () => {
+      const { call } = reading()
+      const isRead = Deferred.makeUnsafe<void>()
+      const Read = Document.split("Read", {
+        a: () => call(1),
+        b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
+        index: () => Deferred.await(isRead)
+      })
+        .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+        .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
+        .join(Join.all, toFile)
+      return play(Document.implement({ Read, File }), function* () {
+        expect(yield* pauseSoon(1)).toBe("paused in File")
+      })
+    }
+  )
 })

@@ -153,19 +153,17 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
     })
   )
 
-  it.live(
-    "a run with a rare tag value starts without the worker first claiming hundreds of queued runs with another value",
-    () =>
-      Effect.gen(function* () {
-        const { Copy, begun, hasBegun, outside, start, taken, working } = yield* limited({ concurrency: 3 })
-        const large = Array.from({ length: 300 }, (_, n) => n)
-        yield* outside(Effect.forEach(large, (n) => start(n), { concurrency: 50 }))
-        const small = yield* outside(Durable.start(Copy, { shop: "s-2", n: 1000 }))
-        yield* working(hasBegun(4))
-        expect(begun).toContain(1000)
-        expect(taken.lastIndexOf(small)).toBeLessThan(50)
-        expect(yield* outside(Durable.counts(Copy))).toEqual({ running: 4, queued: 297 })
-      })
+  it.live("a run starts promptly even if hundreds of runs with another tag value were queued first", () =>
+    Effect.gen(function* () {
+      const { Copy, begun, hasBegun, outside, start, taken, working } = yield* limited({ concurrency: 3 })
+      const large = Array.from({ length: 300 }, (_, n) => n)
+      yield* outside(Effect.forEach(large, (n) => start(n), { concurrency: 50 }))
+      const small = yield* outside(Durable.start(Copy, { shop: "s-2", n: 1000 }))
+      yield* working(hasBegun(4))
+      expect(begun).toContain(1000)
+      expect(taken.lastIndexOf(small)).toBeLessThan(50)
+      expect(yield* outside(Durable.counts(Copy))).toEqual({ running: 4, queued: 297 })
+    })
   )
 
   it.live.each([1e9, 2 ** 31, Number.MAX_SAFE_INTEGER, 1e30])("a very large limit of %d lets all runs start", (limit) =>
@@ -182,7 +180,7 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
     })
   )
 
-  it.live("a rate window that ends beyond the largest `Date` queues the run until that largest date", () =>
+  it.live("a run is queued until the latest possible `Date` if the rate window ends even later", () =>
     Effect.gen(function* () {
       const { Copy, hasBegun, start, working } = yield* limited({ rate: { limit: 1, window: Number.MAX_SAFE_INTEGER } })
       yield* working(
@@ -211,24 +209,22 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
       })
     )
 
-    it.live(
-      "a new start does not replace the input of a queued run if a run created by `fork` is queued behind it",
-      () =>
-        Effect.gen(function* () {
-          const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
-          yield* working(
-            Effect.gen(function* () {
-              yield* Effect.andThen(start(0), hasBegun(1))
-              yield* start(1)
-              yield* Copy.fork({ shop: "s-1", n: 2 })
-              const last = yield* start(3)
-              expect(yield* start(4)).toBe(last)
-              yield* gate.open
-              yield* reaches(last, "done")
-              expect(begun).toEqual([0, 1, 2, 4])
-            })
-          )
-        })
+    it.live("a queued run keeps its input once `fork` has queued another run behind it", () =>
+      Effect.gen(function* () {
+        const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
+        yield* working(
+          Effect.gen(function* () {
+            yield* Effect.andThen(start(0), hasBegun(1))
+            yield* start(1)
+            yield* Copy.fork({ shop: "s-1", n: 2 })
+            const last = yield* start(3)
+            expect(yield* start(4)).toBe(last)
+            yield* gate.open
+            yield* reaches(last, "done")
+            expect(begun).toEqual([0, 1, 2, 4])
+          })
+        )
+      })
     )
 
     it.live("a new run does not start ahead of an older run that is paused", () =>
@@ -249,7 +245,7 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
       })
     )
 
-    it.live("a run delayed with `at` receives the input of a newer run that has overtaken it", () =>
+    it.live("a run delayed with `at` uses the input of a newer run that executed first", () =>
       Effect.gen(function* () {
         const { inHour, skipHour, withClock } = yield* skipping
         const { Copy, begun, gate, start, working } = yield* latest
@@ -325,20 +321,16 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
   })
 })
 
-it.live(
-  "with `latest`, a new start does not replace the input of a run queued ahead of one started in a transaction",
-  () =>
-    Effect.gen(function* () {
-      const sql = yield* connect(server().url)
-      const journal = yield* openWith(sql, { schema: newSchema() })
-      const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
-      const last = yield* outside(
-        start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2)))
-      )
-      yield* gate.open
-      yield* working(reaches(last, "done"))
-      expect(begun).toEqual([0, 1, 2])
-    })
+it.live("with `latest`, a queued run keeps its input once a transaction has queued another run behind it", () =>
+  Effect.gen(function* () {
+    const sql = yield* connect(server().url)
+    const journal = yield* openWith(sql, { schema: newSchema() })
+    const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
+    const last = yield* outside(start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2))))
+    yield* gate.open
+    yield* working(reaches(last, "done"))
+    expect(begun).toEqual([0, 1, 2])
+  })
 )
 
 it.effect.each<readonly [TagOptions, number]>([

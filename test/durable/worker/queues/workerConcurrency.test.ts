@@ -121,39 +121,40 @@ describe("a run that waits in memory for a retry inside a guard", () => {
     }).pipe(Effect.provide(Layer.provide(Durable.layer(render, { concurrency: 1 }), slowJournal())), passing)
   }
 
-  it.live("the retry does not execute at the same time as the run that has taken over its slot", () =>
-    play((work) => work)
-  )
+  it.live("the retry waits for a free slot if another run has taken the only one", () => play((work) => work))
 
-  it.live("the run does not deadlock with another run that has taken its slot and needs the guard's permit", () => {
+  it.live("the run does not deadlock with a second run that needs the same semaphore", () => {
     const permit = Semaphore.makeUnsafe(1)
     return play((work) => permit.withPermit(work))
   })
 })
 
-it.live("a parent that calls its own workflow needs a free slot again for its next step", () => {
-  class Tree extends Workflow.define("Tree")
-    .failure(CompensationFailed)
-    .state("Grow", Schema.Int, ["Prune"])
-    .state("Prune", Schema.Void, ["Done"])
-    .exit("Done")
-    .start("Grow") {}
-  const meter = makeMeter()
-  const tree = Tree.implement({
-    Grow: Tree.forEach(
-      "Grow",
-      ({ payload }) => (payload > 0 ? [payload - 1] : []),
-      Workflow.call(Tree, ({ item }) => item)
-    ).join(Join.all, ({ to }) => to.Prune()),
-    Prune: ({ to }) => Effect.as(meter.work(1000), to.Done())
-  })
-  return Effect.gen(function* () {
-    yield* Effect.forEach(ids, (id) => Durable.start(Tree, 2, { id }))
-    yield* Effect.forEach(ids, (id) => Durable.wait(Tree, id))
-    expect(meter.peak).toBe(1)
-  }).pipe(
-    Effect.provide(Layer.provide(Durable.layer(tree, { concurrency: 1 }), slowJournal())),
-    passing,
-    Random.withSeed(1)
-  )
-})
+it.live(
+  "a recursive workflow stays within the worker's `concurrency` when parents continue after their children",
+  () => {
+    class Tree extends Workflow.define("Tree")
+      .failure(CompensationFailed)
+      .state("Grow", Schema.Int, ["Prune"])
+      .state("Prune", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Grow") {}
+    const meter = makeMeter()
+    const tree = Tree.implement({
+      Grow: Tree.forEach(
+        "Grow",
+        ({ payload }) => (payload > 0 ? [payload - 1] : []),
+        Workflow.call(Tree, ({ item }) => item)
+      ).join(Join.all, ({ to }) => to.Prune()),
+      Prune: ({ to }) => Effect.as(meter.work(1000), to.Done())
+    })
+    return Effect.gen(function* () {
+      yield* Effect.forEach(ids, (id) => Durable.start(Tree, 2, { id }))
+      yield* Effect.forEach(ids, (id) => Durable.wait(Tree, id))
+      expect(meter.peak).toBe(1)
+    }).pipe(
+      Effect.provide(Layer.provide(Durable.layer(tree, { concurrency: 1 }), slowJournal())),
+      passing,
+      Random.withSeed(1)
+    )
+  }
+)

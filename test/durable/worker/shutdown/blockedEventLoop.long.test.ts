@@ -8,7 +8,7 @@ import { newSchema, serverOfTests } from "../../postgres.ts"
 const server = serverOfTests()
 
 it.each(["a file", "a server"])(
-  "a step that blocks the event loop for longer than the lease ends up blocked, with a log message about `lease` (journal in %s)",
+  "a run becomes blocked if its step keeps freezing the event loop for longer than the lease (journal in %s)",
   async (kind) => {
     const folder = mkdtempSync(join(tmpdir(), "sluice-"))
     onTestFinished(() => rmSync(folder, { recursive: true }))

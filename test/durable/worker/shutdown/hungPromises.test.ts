@@ -161,7 +161,7 @@ const waits = expect.stringContaining("waits for the Promise of")
 
 describe.each(kinds)("a hung Promise in the state '%s'", (kind) => {
   it.effect.each(["cancelled", "failed"] as const)(
-    "the run is reported as stalled until the Promise settles, then is compensated and ends as %s",
+    "the run is reported as stalled until the Promise settles (final status: %s)",
     (status) =>
       Effect.gen(function* () {
         const { answer, boot, get, seen } = yield* started(kind, status === "failed" ? "1 second" : undefined)
@@ -216,7 +216,7 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
 
 describe.each(kinds)("a hung Promise in the state '%s' that a shutdown has abandoned", (kind) => {
   it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
-    "the run fails, and `toUndo` lists the abandoned call until `resolve` is called (the run was %s)",
+    "`toUndo` lists the failed run's abandoned call until `resolve` is called (scenario: %s)",
     (how) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
@@ -237,7 +237,7 @@ describe.each(kinds)("a hung Promise in the state '%s' that a shutdown has aband
       })
   )
 
-  it.effect("the step is compensated if the next process repeats the call and it succeeds after a cancellation", () =>
+  it.effect("a cancelled run compensates the step if the next process repeats the call successfully", () =>
     Effect.gen(function* () {
       const { answer, boot, get, seen } = yield* started(kind)
       yield* Effect.andThen((yield* boot).close, pass(2))
@@ -249,7 +249,7 @@ describe.each(kinds)("a hung Promise in the state '%s' that a shutdown has aband
   )
 })
 
-it.effect("a run fails rather than let a signal move it past a Promise that the previous process abandoned", () =>
+it.effect("a run fails if a signal would end a state whose Promise was abandoned during a shutdown", () =>
   Effect.gen(function* () {
     const { answer, asClient, boot, get, seen } = yield* started("Left")
     yield* Effect.andThen((yield* boot).close, pass(2))
@@ -265,7 +265,7 @@ it.effect.each([
   ["the run fails if that branch then loses a `Join.any`", "Race", "failed"],
   ["a successful retry with the same key completes the run", "Busy", "done"],
   ["the run fails even if a `catch` handles the repeated call's error", "Caught", "failed"]
-] as const)("after a shutdown abandons a hung Promise, %s", ([, kind, status]) =>
+] as const)("a run recovers after a shutdown abandons a hung Promise in one of its steps: %s", ([, kind, status]) =>
   Effect.gen(function* () {
     const { answer, boot, get, seen } = yield* started(kind)
     yield* Effect.andThen((yield* boot).close, pass(2))
@@ -318,7 +318,7 @@ describe("shutting down during a hung Promise whose step has `unfinished`", () =
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
 
   it.effect.each(covered)(
-    "a run cancelled in the state '%s' logs the abandoned call's key, and lists the call in `toUndo` until `resolve`",
+    "`toUndo` lists a cancelled run's abandoned call until `resolve` is called (state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -349,7 +349,7 @@ describe("shutting down during a hung Promise whose step has `unfinished`", () =
   )
 
   it.effect.each(["Race", "Busy"] as const)(
-    "the run gets past the state '%s' and completes, but `toUndo` still lists the abandoned call",
+    "`toUndo` still lists the abandoned call after the run completes (state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)

@@ -105,7 +105,7 @@ describe.each([
     )
 
   describe("parking during a rollback", () => {
-    test("the run is parked between compensation retries, and a compensation that has run out of retries is not tried again", () =>
+    test("a compensation that has used up its retries is not tried again when the run wakes up", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -180,7 +180,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2], "code 2"])
       }))
 
-    test("a split that times out while parked compensates its journaled branch once per attempt", () =>
+    test("a journaled branch is compensated once each time its parked split times out", () =>
       Effect.gen(function* () {
         const { lines, note, parcels, refund } = diary()
         const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
@@ -194,7 +194,7 @@ describe.each([
         expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
       }))
 
-    test("the losing attempt of a racing guard is compensated, and is not executed again when the run wakes up", () =>
+    test("an attempt that lost a race inside a guard is not repeated when the run wakes up", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const keys = new Set<string>()
@@ -213,7 +213,7 @@ describe.each([
         expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
       }))
 
-    test("a split that a timer has ended is not restarted, even if a signal for one of its branches is still buffered", () =>
+    test("a buffered signal does not restart a split that a timer has already ended", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
@@ -296,7 +296,7 @@ describe.each([
         expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
-    test("the run is parked while its items wait for children, and calls a failed child again only for a retry", () =>
+    test("a parked `forEach` calls a failed child again only when the item's retry is due", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.forEach(
@@ -349,7 +349,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3], "2 in time"])
       }))
 
-    test("the run is parked while one branch waits for a signal, even if another branch's result is not journaled", () =>
+    test("a split with an unjournaled branch result is still parked while it waits for a signal", () =>
       Effect.gen(function* () {
         const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(
           Join.all,
@@ -374,7 +374,7 @@ describe.each([
       expect([lines, calls, end]).toEqual([["send 1: 0"], [0, 1], "lamp"])
     }))
 
-  test("a branch that is still working is allowed to finish before the run is parked for another branch", () =>
+  test("a run is not parked until its busy branch has finished, even if the other branch is idle", () =>
     Effect.gen(function* () {
       const { lines, note, parcels } = diary()
       const Pay = Order.split("Pay", { parcel: parcelOf(1), pack: () => Effect.delay(note("packed"), "9 seconds") })
@@ -394,7 +394,7 @@ it.effect.each([
   ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
   ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
 ] as const)(
-  "a run whose guard %s still ends, although each `Durable.work` call is shorter than the compensation's retry delay",
+  "a guarded run still ends if compensation retries span several `Durable.work` calls (the guard %s)",
   ([, charges, guard, answer]) =>
     Effect.gen(function* () {
       const { lines, note, refund } = diary()
@@ -442,7 +442,7 @@ describe.each(["deaths", "deploys"])("a long-lived worker that goes through many
   )
 
   it.effect.each(["the same", "another"])(
-    "a parent keeps waiting for its child in %s journal, and still times out on schedule",
+    "a parent that waits for a child still times out on schedule (child in %s journal)",
     (where) =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
@@ -460,16 +460,14 @@ describe.each(["deaths", "deploys"])("a long-lived worker that goes through many
       })
   )
 
-  it.effect(
-    "a split keeps waiting for a signal without being blocked, even if another branch's result is not journaled",
-    () =>
-      Effect.gen(function* () {
-        const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
-          to.Ship("")
-        )
-        const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
-        expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
-      })
+  it.effect("a split with an unjournaled branch result does not become blocked while it waits for a signal", () =>
+    Effect.gen(function* () {
+      const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
+        to.Ship("")
+      )
+      const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
+      expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
+    })
   )
 })
 
@@ -515,7 +513,7 @@ it.effect("branch errors in a parked run's checkpoint are encoded with the journ
 it.effect.each(
   (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
 )(
-  "`Durable.work` gets past slow, failing compensations after $why, with $times retries, and `undoAgain` repeats them",
+  "a slow, failing compensation does not stop `Durable.work` from running the others (cause: $why, retries: $times)",
   ({ times, why }) =>
     Effect.gen(function* () {
       const [refunded, failed]: [Array<number>, Array<number>] = [[], []]

@@ -94,7 +94,7 @@ describe("healthy runs that are suspected of having crashed their process", () =
     }).pipe(Effect.scoped, Effect.replicateEffect(2))
 
   // The clock is frozen, so no suspect can become due just because time has passed.
-  it.effect("the runs execute one after another without delay, even if another process claims one of them", () =>
+  it.effect("the remaining runs execute without delay if another process claims one of the suspected runs", () =>
     Effect.gen(function* () {
       const open = yield* postgresJournal(() => server().url)
       const [real, other] = [yield* open, yield* open]
@@ -125,7 +125,7 @@ describe("healthy runs that are suspected of having crashed their process", () =
   it.effect.each([
     ["SQLite", sqliteJournal],
     ["PostgreSQL", postgresJournal(() => server().url)]
-  ] as const)("in %s, runs that have no concurrency slot yet return to their queue without being delayed", ([, make]) =>
+  ] as const)("in %s, runs that are queued for a concurrency slot get no extra delay", ([, make]) =>
     Effect.gen(function* () {
       const open = yield* make
       yield* Effect.gen(function* () {

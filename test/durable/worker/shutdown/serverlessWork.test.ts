@@ -102,7 +102,7 @@ describe.each([
       expect(yield* (yield* Journal).list({}, undefined, 10)).toEqual([])
     }))
 
-  test("old steps are deleted from the history by a later call, so that their replies can be read first", () =>
+  test("a call leaves old steps in the history for a later call to delete", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -153,7 +153,7 @@ describe.each([
       yield* Fiber.interrupt(calling)
     }))
 
-  test("nothing is written for a run that stays blocked, and the run continues once new code can decode its payload", () =>
+  test("a call writes nothing for a blocked run whose payload still cannot be decoded", () =>
     Effect.gen(function* () {
       const journal = yield* Journal
       const taking = (payload: Schema.Codec<number>) =>
@@ -180,7 +180,7 @@ describe.each([
       expect(yield* run).toMatchObject({ status: "done" })
     }))
 
-  test("a step still running at 90% of the timeout is interrupted with a warning, which does not count as a crash", () =>
+  test("interrupting a step at 90% of the timeout logs a warning and does not count as a crash", () =>
     Effect.gen(function* () {
       const begun = Latch.makeUnsafe()
       const endless = Task.implement({ Do: ({ to }) => Effect.as(Effect.andThen(begun.open, Effect.never), to.Done()) })
@@ -213,7 +213,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1, running: 1 })
     }))
 
-  test("a retry that would start in the second half of the timeout is left to the next call, keeping its attempt count", () =>
+  test("a retry is left to the next call if it is due after half of the timeout", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const failing = Task.implement({
@@ -298,7 +298,7 @@ describe.each([
     ["last", [30]],
     ["none", []]
   ] as const)
-    test(`a late call runs '${missed}' of a job's missed ticks, as the \`missed\` option says`, () =>
+    test(`a late call catches up on a job's missed ticks according to the option \`missed: '${missed}'\``, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         const layer = scheduled(recordingTask(seen), { missed, overlap: "queue" })
@@ -345,7 +345,7 @@ describe.each([
     return { Jobs, layer, operator }
   }
 
-  test("no wake-up time is returned while a job is tripped or paused, and the ticks from that period never run", () =>
+  test("a job skips its ticks while it is paused or has been stopped by `trip`", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const { Jobs, layer, operator } = steered((payload) =>

@@ -15,29 +15,24 @@ const server = serverOfTests()
 
 class Job extends Workflow.define("Job").signal("Go").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
 
-it.live(
-  "a deploy wakes the runs that the first process parked, even if that process was slow to store its fingerprint",
-  () =>
-    Effect.gen(function* () {
-      const journal = yield* Effect.flatten(memoryJournal)
-      const note: typeof journal.note = (name, text) =>
-        Effect.andThen(
-          name === fingerprintNoteName("Job", 1) ? Effect.sleep(200) : Effect.void,
-          journal.note(name, text)
-        )
-      const slow = Layer.succeed(Durable.Journal, { ...journal, note })
-      const Wait = Job.wait("Wait", { Go: ({ to }) => to.Done() })
-      const parked = until(Durable.get(Job, "j"), ({ status }) => status === "waiting")
-      yield* Effect.andThen(Durable.start(Job, undefined, { id: "j" }), parked).pipe(
-        Effect.provide(Layer.provide(Durable.layer(Job.implement({ Wait })), slow))
-      )
-      const withTimer = Durable.layer(Job.implement({ Wait: Wait.after(1, ({ to }) => to.Done()) }))
-      const ended = yield* Durable.wait(Job, "j").pipe(
-        Effect.provide(Layer.provide(withTimer, slow)),
-        Effect.timeout("20 seconds")
-      )
-      expect(ended._tag).toBe("Done")
-    })
+it.live("a deploy wakes parked runs even if the previous process was slow to store the workflow's fingerprint", () =>
+  Effect.gen(function* () {
+    const journal = yield* Effect.flatten(memoryJournal)
+    const note: typeof journal.note = (name, text) =>
+      Effect.andThen(name === fingerprintNoteName("Job", 1) ? Effect.sleep(200) : Effect.void, journal.note(name, text))
+    const slow = Layer.succeed(Durable.Journal, { ...journal, note })
+    const Wait = Job.wait("Wait", { Go: ({ to }) => to.Done() })
+    const parked = until(Durable.get(Job, "j"), ({ status }) => status === "waiting")
+    yield* Effect.andThen(Durable.start(Job, undefined, { id: "j" }), parked).pipe(
+      Effect.provide(Layer.provide(Durable.layer(Job.implement({ Wait })), slow))
+    )
+    const withTimer = Durable.layer(Job.implement({ Wait: Wait.after(1, ({ to }) => to.Done()) }))
+    const ended = yield* Durable.wait(Job, "j").pipe(
+      Effect.provide(Layer.provide(withTimer, slow)),
+      Effect.timeout("20 seconds")
+    )
+    expect(ended._tag).toBe("Done")
+  })
 )
 
 it.live.each([
@@ -45,7 +40,7 @@ it.live.each([
   { name: "a `TextStorage`", kind: storedJournal },
   { name: "SQLite", kind: sqliteJournal },
   { name: "PostgreSQL", kind: postgresJournal(() => server().url) }
-])("`awaitEnd` fails instead of hanging when its journal in $name is closed", ({ kind }) =>
+])("`awaitEnd` fails instead of hanging when the journal is closed (storage: $name)", ({ kind }) =>
   Effect.gen(function* () {
     const scope = yield* Scope.make()
     const journal = yield* Scope.provide(yield* kind, scope)
@@ -76,15 +71,13 @@ const park = (id: string) =>
 const ends = (id: string) =>
   Effect.map(Effect.timeout(Durable.wait(Job, id), "20 seconds"), ({ _tag }) => expect(_tag).toBe("Done"))
 
-it.live(
-  "runs parked by a short-lived deploy are woken when that deploy is reverted, even if it never woke any runs itself",
-  () =>
-    Effect.gen(function* () {
-      const journal = yield* Effect.flatten(memoryJournal)
-      yield* Effect.provide(Job.run(undefined), processOf(timed, journal))
-      yield* Effect.provide(park("j"), processOf(plain, { ...journal, wakeWaiting: () => Effect.never }))
-      yield* Effect.provide(ends("j"), processOf(timed, journal))
-    })
+it.live("reverting a short-lived deploy wakes the runs that were parked during that deploy", () =>
+  Effect.gen(function* () {
+    const journal = yield* Effect.flatten(memoryJournal)
+    yield* Effect.provide(Job.run(undefined), processOf(timed, journal))
+    yield* Effect.provide(park("j"), processOf(plain, { ...journal, wakeWaiting: () => Effect.never }))
+    yield* Effect.provide(ends("j"), processOf(timed, journal))
+  })
 )
 
 it.live("a run that an old process parks while a new process is already running gets the new version's timer", () =>

@@ -49,7 +49,7 @@ const votes: Record<string, Workflow.Workflow<typeof Vote, unknown, never>> = {
 
 describe.each([true, false])("signals for a delayed branch (durable: %s)", (isDurable) => {
   it.effect.each(Object.entries(votes))(
-    "a signal is kept for a branch that a %s is delaying, while a signal that matches no branch is dropped",
+    "a branch still receives a signal that arrived while a %s was delaying the branch",
     ([, vote]) =>
       Effect.gen(function* () {
         const run = yield* Effect.forkChild(Vote.run(undefined, { id: "v" }))

@@ -107,7 +107,7 @@ describe("`Durable.retry` from an earlier state", () => {
     Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
   )
 
-  it.effect("the retry is rejected if it would repeat a step that changed the same store key as a later signal", () =>
+  it.effect("the retry is rejected if a step to be repeated and a later signal changed the same store key", () =>
     Effect.map(retried(1000), (result) =>
       expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
     )
@@ -180,45 +180,42 @@ describe("the order of an approval signal and later signals", () => {
       Workflow.signal("Approve", ({ item, signal }) => signal === item)
     )
 
-  it.effect(
-    "a signal whose handler is waiting for a retry stays ahead of later signals, without waking the run repeatedly",
-    () =>
-      Effect.gen(function* () {
-        const payment = Payment.implement({
-          Decide: Payment.wait("Decide", { Approve: payOnAttempt(3) })
-            .retry(daily)
-            .on(changes)
-            .orDie()
-        })
-        let resumed = 0
-        const counting = Layer.effect(
+  it.effect("later signals do not overtake a signal whose handler is waiting for a retry", () =>
+    Effect.gen(function* () {
+      const payment = Payment.implement({
+        Decide: Payment.wait("Decide", { Approve: payOnAttempt(3) })
+          .retry(daily)
+          .on(changes)
+          .orDie()
+      })
+      let resumed = 0
+      const counting = Layer.effect(
+        Durable.Journal,
+        Effect.map(
           Durable.Journal,
-          Effect.map(
-            Durable.Journal,
-            (journal): Durable.Journal => ({
-              ...journal,
-              take: (...args) =>
-                Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (resumed += length)))
-            })
-          )
-        )
-        const paid = yield* beside(Durable.client(Payment), Layer.provide(Durable.layer(payment), counting), (up) =>
-          Effect.gen(function* () {
-            const kill = yield* up
-            const id = yield* Durable.start(Payment, [])
-            yield* Payment.signal(id, "Approve", "Ada")
-            yield* Effect.delay(Payment.signal(id, "Change", 1_000_000), "1 hour")
-            yield* Effect.delay(Effect.sync(kill), "1 hour")
-            return yield* Durable.wait(Payment, id)
+          (journal): Durable.Journal => ({
+            ...journal,
+            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (resumed += length)))
           })
         )
-        expect(paid?.payload).toBe(100)
-        expect(resumed).toBeLessThan(8)
-      })
+      )
+      const paid = yield* beside(Durable.client(Payment), Layer.provide(Durable.layer(payment), counting), (up) =>
+        Effect.gen(function* () {
+          const kill = yield* up
+          const id = yield* Durable.start(Payment, [])
+          yield* Payment.signal(id, "Approve", "Ada")
+          yield* Effect.delay(Payment.signal(id, "Change", 1_000_000), "1 hour")
+          yield* Effect.delay(Effect.sync(kill), "1 hour")
+          return yield* Durable.wait(Payment, id)
+        })
+      )
+      expect(paid?.payload).toBe(100)
+      expect(resumed).toBeLessThan(8)
+    })
   )
 
   it.effect.each([false, true])(
-    "buffered signals complete a join before a later signal changes the store (items load slowly: %s)",
+    "buffered approvals complete a join before a later signal is handled (items load slowly: %s)",
     (isSlow) =>
       Effect.gen(function* () {
         const payment = Payment.implement({
@@ -237,7 +234,7 @@ describe("the order of an approval signal and later signals", () => {
       })
   )
 
-  it.effect("a branch keeps its signal across a compensation, a delayed retry, a crash and `Durable.retry`", () =>
+  it.effect("a branch reuses the signal it received on every retry, even after a crash", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       const payment = Payment.implement({
@@ -262,7 +259,7 @@ describe("the order of an approval signal and later signals", () => {
     })
   )
 
-  it.live("a signal sent by another process is handled first, even if the worker has not been notified of it yet", () =>
+  it.live("an approval from another process is handled before a later signal, even if its notification is lost", () =>
     Effect.gen(function* () {
       const open = yield* sqliteJournal
       const [here, there] = [yield* open, yield* open]
@@ -466,7 +463,7 @@ describe("side effects of signal and timer handlers", () => {
   )
 
   it.effect.each([true, false])(
-    "a task that finished while a signal handler was running is compensated once after a crash (the handler rolls back: %s)",
+    "a task is compensated once if the process crashes during a concurrent signal handler (the handler rolls back: %s)",
     (stops) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -515,7 +512,7 @@ describe("side effects of signal and timer handlers", () => {
     })
   )
 
-  it.effect("store changes by signal handlers that made a transition survive `Durable.retry`", () =>
+  it.effect("`Durable.retry` keeps the store changes of signal handlers that made a transition", () =>
     Effect.gen(function* () {
       let isDown = true
       const Open = Till.wait("Open", {
@@ -569,46 +566,41 @@ describe("side effects of signal and timer handlers", () => {
   )
 })
 
-it.effect(
-  "a request that arrives during the delayed transition into its wait is discarded, without waking the run repeatedly",
-  () =>
-    Effect.gen(function* () {
-      class Deal extends Workflow.define("Deal")
-        .signal("Approve", Schema.Void, { reply: Schema.Boolean })
-        .state("Prepare", Schema.Void, ["Decide"])
-        .state("Decide", Schema.Void, ["Done"])
-        .exit("Done")
-        .start("Prepare") {}
-      const deal = Deal.implement({
-        Prepare: ({ to }) => to.Decide.after("1 hour"),
-        Decide: Deal.wait("Decide", { Approve: ({ to }) => to.Done().reply(true) })
-      })
-      let takes = 0
-      const limited = Layer.effect(
+it.effect("a request is discarded if it arrives during a delayed transition into the state that handles it", () =>
+  Effect.gen(function* () {
+    class Deal extends Workflow.define("Deal")
+      .signal("Approve", Schema.Void, { reply: Schema.Boolean })
+      .state("Prepare", Schema.Void, ["Decide"])
+      .state("Decide", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Prepare") {}
+    const deal = Deal.implement({
+      Prepare: ({ to }) => to.Decide.after("1 hour"),
+      Decide: Deal.wait("Decide", { Approve: ({ to }) => to.Done().reply(true) })
+    })
+    let takes = 0
+    const limited = Layer.effect(
+      Durable.Journal,
+      Effect.map(
         Durable.Journal,
-        Effect.map(
-          Durable.Journal,
-          (journal): Durable.Journal => ({
-            ...journal,
-            take: (...args) => Effect.suspend(() => (++takes > 100 ? Effect.never : journal.take(...args)))
-          })
-        )
-      )
-      const asked = yield* beside(Durable.client(Deal), Layer.provide(Durable.layer(deal), limited), (up, memory) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Deal, undefined)
-          yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 minute")))
-          // Simulates a sender that checked the run before it was parked.
-          const journal = make(memory)
-          yield* journal.send(
-            { workflow: "Deal", id },
-            { kind: "ask", name: "Approve", payload: "null", at: 0, id: "a" }
-          )
-          yield* Effect.andThen(up, Effect.sleep("1 minute"))
-          return yield* journal.asked((yield* journal.find("Deal", id))!.key, "Approve", "a")
+        (journal): Durable.Journal => ({
+          ...journal,
+          take: (...args) => Effect.suspend(() => (++takes > 100 ? Effect.never : journal.take(...args)))
         })
       )
-      expect(asked).toMatchObject({ isTaken: true, reply: undefined })
-      expect(takes).toBeLessThan(20)
-    })
+    )
+    const asked = yield* beside(Durable.client(Deal), Layer.provide(Durable.layer(deal), limited), (up, memory) =>
+      Effect.gen(function* () {
+        const id = yield* Durable.start(Deal, undefined)
+        yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 minute")))
+        // Simulates a sender that checked the run before it was parked.
+        const journal = make(memory)
+        yield* journal.send({ workflow: "Deal", id }, { kind: "ask", name: "Approve", payload: "null", at: 0, id: "a" })
+        yield* Effect.andThen(up, Effect.sleep("1 minute"))
+        return yield* journal.asked((yield* journal.find("Deal", id))!.key, "Approve", "a")
+      })
+    )
+    expect(asked).toMatchObject({ isTaken: true, reply: undefined })
+    expect(takes).toBeLessThan(20)
+  })
 )

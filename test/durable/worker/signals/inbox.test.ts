@@ -122,31 +122,28 @@ it.effect("an undecodable signal behind 200 others is set aside as soon as the r
   })
 })
 
-it.effect(
-  "a signal beyond the limit of 1,000 unread fails with `InboxFull`, which existing code catches as `JournalUnavailable`",
-  () => {
-    const { journal, outside } = setUp()
-    return Effect.gen(function* () {
-      yield* Durable.start(Tally, undefined, { id: "t" })
-      for (let n = 0; n < 1000; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
-      const error = yield* Effect.flip(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }))
-      expect(error).toBeInstanceOf(Durable.InboxFull)
-      expect(error).toMatchObject({ _tag: "JournalUnavailable", workflow: "Tally", runId: "t" })
-      expect(error.message).toBe(
-        "Run 't' of workflow 'Tally' has 1000 unread signals 'Add', which is the limit: send this one again later"
-      )
-      // Code written for the first release still handles every possible failure.
-      const handled = Effect.catchTags(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }), {
-        JournalUnavailable: () => Effect.succeed("later"),
-        RunNotFound: () => Effect.succeed("never")
-      })
-      expectTypeOf<Effect.Error<typeof handled>>().toBeNever()
-      expect(yield* handled).toBe("later")
-      // The limit is per signal name, so the signal that the run waits for still gets through.
-      yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
-      const looking = Effect.andThen(Effect.yieldNow, Durable.get(Tally, "t"))
-      const counts = Effect.repeat(looking, { until: ({ state }) => state === "Count" })
-      yield* Effect.provide(counts, Layer.provide(Durable.layer(tally()), journal))
-    }).pipe(Effect.provide(outside))
-  }
-)
+it.effect("sending a signal fails with `InboxFull` if the run has 1,000 unread signals of that name", () => {
+  const { journal, outside } = setUp()
+  return Effect.gen(function* () {
+    yield* Durable.start(Tally, undefined, { id: "t" })
+    for (let n = 0; n < 1000; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
+    const error = yield* Effect.flip(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }))
+    expect(error).toBeInstanceOf(Durable.InboxFull)
+    expect(error).toMatchObject({ _tag: "JournalUnavailable", workflow: "Tally", runId: "t" })
+    expect(error.message).toBe(
+      "Run 't' of workflow 'Tally' has 1000 unread signals 'Add', which is the limit: send this one again later"
+    )
+    // Code written for the first release still handles every possible failure.
+    const handled = Effect.catchTags(Durable.signal(Tally, "t", { signal: "Add", payload: 0 }), {
+      JournalUnavailable: () => Effect.succeed("later"),
+      RunNotFound: () => Effect.succeed("never")
+    })
+    expectTypeOf<Effect.Error<typeof handled>>().toBeNever()
+    expect(yield* handled).toBe("later")
+    // The limit is per signal name, so the signal that the run waits for still gets through.
+    yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+    const looking = Effect.andThen(Effect.yieldNow, Durable.get(Tally, "t"))
+    const counts = Effect.repeat(looking, { until: ({ state }) => state === "Count" })
+    yield* Effect.provide(counts, Layer.provide(Durable.layer(tally()), journal))
+  }).pipe(Effect.provide(outside))
+})

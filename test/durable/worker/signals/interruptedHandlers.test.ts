@@ -58,21 +58,23 @@ const retry = Durable.retry(Till, "t")
 describe.each(["cancel", "terminate"] as const)("a crash in a signal handler, followed by a %s and a retry", (name) => {
   const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.cancel(Till, "t", { compensate: false }))
 
-  it.effect("the next request gets a new idempotency key if the run was ended while its signals were being read", () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.hanging.add("Ann")
-      yield* office.process(tillOf(office), Effect.all([start(), ask("Ann"), notes()]), "crash")
-      office.paid.clear()
-      yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.andThen(minute, end))
-      yield* office.process(tillOf(office), Effect.andThen(retry, ask("Bob")))
-      assert.deepStrictEqual([...office.paid], ["Bob"])
-      office.bank.check("Ann", "Bob")
-    })
+  it.effect(
+    "a new request does not reuse the crashed handler's idempotency key if the run ended while reading signals",
+    () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("Ann")
+        yield* office.process(tillOf(office), Effect.all([start(), ask("Ann"), notes()]), "crash")
+        office.paid.clear()
+        yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.andThen(minute, end))
+        yield* office.process(tillOf(office), Effect.andThen(retry, ask("Bob")))
+        assert.deepStrictEqual([...office.paid], ["Bob"])
+        office.bank.check("Ann", "Bob")
+      })
   )
 
   it.effect(
-    "the next request gets a new idempotency key if a process shut down while reading signals for a migration",
+    "a new request does not reuse the crashed handler's idempotency key after a shutdown during a migration",
     () =>
       Effect.gen(function* () {
         const office = new Office()
@@ -86,16 +88,18 @@ describe.each(["cancel", "terminate"] as const)("a crash in a signal handler, fo
       })
   )
 
-  it.effect("the interrupted signal keeps its idempotency key, even if it is buffered behind many others", () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.hanging.add("Ann")
-      yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-      yield* office.process(Durable.client(Till), end)
-      yield* office.process(tillOf(office), Effect.andThen(minute, retry))
-      assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
-      office.bank.check("Ann")
-    })
+  it.effect(
+    "the signal being handled keeps its idempotency key, even if many other signals are buffered ahead of it",
+    () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("Ann")
+        yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+        yield* office.process(Durable.client(Till), end)
+        yield* office.process(tillOf(office), Effect.andThen(minute, retry))
+        assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
+        office.bank.check("Ann")
+      })
   )
 })
 

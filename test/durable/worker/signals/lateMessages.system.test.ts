@@ -69,7 +69,7 @@ it.live.each(["send", "messagesSince"] as const)(
     })
 )
 
-it.live("`Durable.work` finds a signal that was sent after 800 others that wake no run", () =>
+it.live("`Durable.work` finds a signal that is queued behind 800 signals that no run is waiting for", () =>
   Effect.gen(function* () {
     const journal = Layer.succeed(
       Durable.Journal,
@@ -91,7 +91,7 @@ it.live("`Durable.work` finds a signal that was sent after 800 others that wake 
 )
 
 it.live.each(["many others", "an unannounced one"])(
-  "a run's owner still receives a signal whose transaction commits late, after being overtaken by %s",
+  "a worker still receives a signal whose transaction commits after newer signals (overtaken by %s)",
   (by) =>
     Effect.gen(function* () {
       const schema = newSchema()

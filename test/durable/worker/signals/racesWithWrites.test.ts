@@ -83,7 +83,7 @@ const order = (commits: number, interfere: (process: Scope.Closeable) => Effect.
   })
 
 describe.each([1, 2, 3, 4, 5, 6])("an interruption just as journal write %s commits", (commits) => {
-  it.effect("a cancelled run is either compensated exactly once or completed, without needing another process", () =>
+  it.effect("a cancellation either rolls the run back exactly once or lets it complete", () =>
     Effect.gen(function* () {
       const { exit, left, log, status } = yield* order(commits, () => Durable.cancel(Order, "o"))
       assert.isDefined(exit)
@@ -171,7 +171,7 @@ class Watch extends Workflow.define("Watch")
   .start("Look") {}
 
 it.effect.each(["create", "take"] as const)(
-  "a cancellation takes effect even if it arrives while the worker is still waiting for the journal's '%s' to return the run",
+  "a cancellation takes effect even if it arrives during a slow '%s' call to the journal",
   (call) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -231,7 +231,7 @@ it.effect.each([true, false])(
     })
 )
 
-it.effect("a pending pause survives a shutdown, and a cancellation takes precedence over a later pause", () =>
+it.effect("a pending pause survives a shutdown, but does not override an earlier cancellation", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const journal = Layer.sync(Durable.Journal, () => make(memory))

@@ -12,27 +12,25 @@ class Plan extends Workflow.define("Plan")
   .exit("Paid")
   .start("Open") {}
 
-it.effect(
-  "a request that was queued behind another during a crash is not handled after the restart, and can be sent again",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const plan = Plan.implement({
-        Open: Plan.wait("Open", { Instalment: (c) => Effect.as(office.pay(c.signal, c), c.to.Book().reply("thanks")) }),
-        Book: ({ to }) => Effect.delay(Effect.succeed(office.paid.size < 2 ? to.Open() : to.Paid()), "1 second")
-      })
-      const layer = Durable.layer(plan, options)
-      const send = (id: string) => Durable.signal(Plan, "p", { signal: "Instalment", payload: id, id })
-      const both = Effect.gen(function* () {
-        yield* Durable.start(Plan, undefined, { id: "p" })
-        for (const id of ["first", "second"]) yield* Effect.andThen(minute, Effect.forkChild(send(id)))
-      })
-      office.hanging.add("first")
-      yield* office.process(layer, both, "crash")
-      yield* office.process(layer, Effect.void)
-      assert.deepStrictEqual([...office.paid], ["first"])
-      const [reply] = yield* office.process(layer, Effect.all([send("second"), minute], { concurrency: 2 }))
-      assert.strictEqual(reply, "thanks")
-      office.bank.check("first", "second")
+it.effect("a request that is still queued when the process crashes is handled only if it is sent again", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const plan = Plan.implement({
+      Open: Plan.wait("Open", { Instalment: (c) => Effect.as(office.pay(c.signal, c), c.to.Book().reply("thanks")) }),
+      Book: ({ to }) => Effect.delay(Effect.succeed(office.paid.size < 2 ? to.Open() : to.Paid()), "1 second")
     })
+    const layer = Durable.layer(plan, options)
+    const send = (id: string) => Durable.signal(Plan, "p", { signal: "Instalment", payload: id, id })
+    const both = Effect.gen(function* () {
+      yield* Durable.start(Plan, undefined, { id: "p" })
+      for (const id of ["first", "second"]) yield* Effect.andThen(minute, Effect.forkChild(send(id)))
+    })
+    office.hanging.add("first")
+    yield* office.process(layer, both, "crash")
+    yield* office.process(layer, Effect.void)
+    assert.deepStrictEqual([...office.paid], ["first"])
+    const [reply] = yield* office.process(layer, Effect.all([send("second"), minute], { concurrency: 2 }))
+    assert.strictEqual(reply, "thanks")
+    office.bank.check("first", "second")
+  })
 )

@@ -125,7 +125,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
         : shop.office.process(shop.layer(timers), start, end)
 
     it.effect.each(isEarlier ? continued : [...continued, ...reordered, ...replaced])(
-      "a run that started with the timers %j fires each timer correctly, under its own key, after the deploy",
+      "the right timers fire after the deploy, each with its own idempotency key (original timers: %j)",
       ([before, after, calls]) =>
         Effect.gen(function* () {
           const shop = new Shop()
@@ -144,29 +144,25 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
       [["fee 10", "drop 300"], ["drop 200"]],
       ...(isEarlier ? [longer] : []),
       [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
-    ])(
-      "a run with the timers %j is blocked by an ambiguous change until the old timers are restored",
-      ([before, after]) =>
-        Effect.gen(function* () {
-          const shop = new Shop()
-          yield* begin(shop, before)
-          assertBlocked(yield* shop.continue(after), /a deploy has moved or replaced it/)
-          const { status } = yield* shop.continue(before, true)
-          assert.deepStrictEqual([status, shop.calls.map((call) => call.split(" ")[0])], ["done", ["fee", "drop"]])
-        })
+    ])("an ambiguous change blocks the run until the old timers are restored: %j", ([before, after]) =>
+      Effect.gen(function* () {
+        const shop = new Shop()
+        yield* begin(shop, before)
+        assertBlocked(yield* shop.continue(after), /a deploy has moved or replaced it/)
+        const { status } = yield* shop.continue(before, true)
+        assert.deepStrictEqual([status, shop.calls.map((call) => call.split(" ")[0])], ["done", ["fee", "drop"]])
+      })
     )
   }
 )
 
-it.effect(
-  "a deploy that removes the last timer and adds an earlier one is treated as shortening both existing timers",
-  () =>
-    Effect.gen(function* () {
-      const shop = new Shop()
-      yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
-      const { status } = yield* shop.continue(["mail 10", "fee 20"])
-      assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
-    })
+it.effect("a deploy that changes timers from 20 and 100 to 10 and 20 counts as shortening both timers", () =>
+  Effect.gen(function* () {
+    const shop = new Shop()
+    yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
+    const { status } = yield* shop.continue(["mail 10", "fee 20"])
+    assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
+  })
 )
 
 describe.each(["first", "second"])("a deploy that replaces the %s timer of a wait with two new timers", (place) => {
@@ -203,7 +199,7 @@ describe.each(["first", "second"])("a deploy that replaces the %s timer of a wai
   ]
 
   for (const [status, what, before] of cases)
-    it.effect(`the run ends up ${status} if the old timer's handler ${what}`, () =>
+    it.effect(`the run's status becomes '${status}' if the handler of the replaced timer ${what}`, () =>
       Effect.gen(function* () {
         const office = new Office()
         const after = base.after("3 days", ({ stay }) => stay()).after("7 days", ({ stay }) => stay())
@@ -253,7 +249,7 @@ describe("a wait whose handler fails", () => {
   )
 })
 
-it.effect("a timer uses the new delay from a deploy while its task is waiting for a retry", () =>
+it.effect("a deploy can change a timer's delay while the state's task is waiting for a retry", () =>
   Effect.gen(function* () {
     const office = new Office()
     const layer = (limit: "100 seconds" | "110 seconds") => {

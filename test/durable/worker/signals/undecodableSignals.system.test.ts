@@ -50,44 +50,40 @@ const setUp = (kind: (typeof kinds)[keyof typeof kinds]) =>
   })
 
 describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name, kind) => {
-  it.live(
-    "an undecodable signal is set aside and reported, then delivered once and in order after compatible code is deployed",
-    () =>
-      Effect.gen(function* () {
-        const { beside, logged, outside } = yield* setUp(kind)
-        yield* outside(pay(20))
-        const run = yield* beside(
-          strict,
-          Effect.andThen(Effect.forEach([1, 30, 2], pay), Effect.andThen(hasPaid(2), hasAside(2)))
-        )
-        const reason = "Expected a value less than or equal to 10"
-        expect(run.setAside).toEqual(
-          [20, 30].map((payload) => ({ signal: "Pay", payload, reason, at: expect.toSatisfy(DateTime.isDateTime) }))
-        )
-        yield* beside(strict, Effect.andThen(pay(3), hasPaid(3)))
-        const warning = `Signal 'Pay' to run 'i' of workflow 'Invoice' is set aside: ${reason}. The run continues without it. Send a correct one, or deploy code that can read it`
-        expect(logged.filter((line) => line.includes("set aside"))).toEqual([warning, warning])
-        // The sender repeats one signal and sends a new one while no worker is running.
-        yield* outside(Effect.forEach([20, 4], pay))
-        expect(yield* beside(lenient, hasPaid(6))).not.toHaveProperty("setAside")
-        expect(yield* beside(lenient, close)).toEqual([1, 2, 3, 20, 30, 4])
-      })
+  it.live("an undecodable signal is set aside until code that can decode it is deployed", () =>
+    Effect.gen(function* () {
+      const { beside, logged, outside } = yield* setUp(kind)
+      yield* outside(pay(20))
+      const run = yield* beside(
+        strict,
+        Effect.andThen(Effect.forEach([1, 30, 2], pay), Effect.andThen(hasPaid(2), hasAside(2)))
+      )
+      const reason = "Expected a value less than or equal to 10"
+      expect(run.setAside).toEqual(
+        [20, 30].map((payload) => ({ signal: "Pay", payload, reason, at: expect.toSatisfy(DateTime.isDateTime) }))
+      )
+      yield* beside(strict, Effect.andThen(pay(3), hasPaid(3)))
+      const warning = `Signal 'Pay' to run 'i' of workflow 'Invoice' is set aside: ${reason}. The run continues without it. Send a correct one, or deploy code that can read it`
+      expect(logged.filter((line) => line.includes("set aside"))).toEqual([warning, warning])
+      // The sender repeats one signal and sends a new one while no worker is running.
+      yield* outside(Effect.forEach([20, 4], pay))
+      expect(yield* beside(lenient, hasPaid(6))).not.toHaveProperty("setAside")
+      expect(yield* beside(lenient, close)).toEqual([1, 2, 3, 20, 30, 4])
+    })
   )
 
-  it.live(
-    "a new process that can decode a set-aside signal wakes the run, even if the run's old steps were deleted",
-    () =>
-      Effect.gen(function* () {
-        const { beside, journal } = yield* setUp(kind)
-        yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
-        yield* beside(strict, Effect.andThen(Effect.forEach([1, 2], pay), hasPaid(2)))
-        const { key } = (yield* journal.find("Invoice", "i"))!
-        expect(yield* journal.trim(key, 2, 10)).toBe(2)
-        expect(yield* beside(lenient, Effect.andThen(hasPaid(3), close))).toEqual([1, 2, 20])
-      })
+  it.live("a signal that was set aside is still delivered after the run's old steps are deleted", () =>
+    Effect.gen(function* () {
+      const { beside, journal } = yield* setUp(kind)
+      yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
+      yield* beside(strict, Effect.andThen(Effect.forEach([1, 2], pay), hasPaid(2)))
+      const { key } = (yield* journal.find("Invoice", "i"))!
+      expect(yield* journal.trim(key, 2, 10)).toBe(2)
+      expect(yield* beside(lenient, Effect.andThen(hasPaid(3), close))).toEqual([1, 2, 20])
+    })
   )
 
-  it.live("a cancelled run keeps its set-aside signal, and handles it after a retry", () =>
+  it.live("a signal that was set aside is still delivered after the run is cancelled and retried", () =>
     Effect.gen(function* () {
       const { beside } = yield* setUp(kind)
       yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
@@ -102,22 +98,20 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
     })
   )
 
-  it.live(
-    'an undecodable request gets `NotWaiting`, and a set-aside `early: "drop"` signal is not delivered in a later step',
-    () =>
-      Effect.gen(function* () {
-        const { beside } = yield* setUp(kind)
-        const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
-        const sending = Effect.gen(function* () {
-          const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
-          expect(error._tag).toBe("NotWaiting")
-          yield* Effect.andThen(tip(20), hasAside(1))
-          yield* Effect.andThen(pay(1), hasPaid(1))
-          yield* Effect.andThen(tip(30), hasAside(2))
-        })
-        yield* beside(strict, sending)
-        expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
+  it.live('undecodable requests and `early: "drop"` signals are not carried over to a later step', () =>
+    Effect.gen(function* () {
+      const { beside } = yield* setUp(kind)
+      const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
+      const sending = Effect.gen(function* () {
+        const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
+        expect(error._tag).toBe("NotWaiting")
+        yield* Effect.andThen(tip(20), hasAside(1))
+        yield* Effect.andThen(pay(1), hasPaid(1))
+        yield* Effect.andThen(tip(30), hasAside(2))
       })
+      yield* beside(strict, sending)
+      expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
+    })
   )
 
   it.live("a signal with an unknown name stays in the inbox, even across a migration", () =>
@@ -163,30 +157,28 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
     })
   )
 
-  it.live(
-    "a set-aside payload and its reason are encoded by the journal's codec, and a process with the newer key delivers the signal",
-    () =>
-      Effect.gen(function* () {
-        const { beside, journal, outside } = yield* setUp(kind)
-        const codecOf = (key: string) => ({
-          key,
-          encode: (text: string) => btoa(key + text),
-          decode: (text: string) => atob(text).slice(key.length)
-        })
-        const [old, current] = [codecOf("old"), codecOf("present")]
-        yield* sendJson(encodedJournal(journal, current), "Pay", 5)
-        yield* sendJson(encodedJournal(journal, old), "Pay", "ten")
-        yield* beside(lenient, hasAside(2), (own) => encodedJournal(own, old))
-        const hiddenSignal = { signal: "Pay", payload: "<redacted>", reason: "<redacted>" }
-        expect((yield* outside(get)).setAside).toMatchObject([hiddenSignal, hiddenSignal])
-        yield* beside(
-          lenient,
-          until(get, ({ seq }) => seq === 1),
-          (own) => encodedJournal(own, [current, old])
-        )
-        const run = yield* Effect.provide(get, lenient.client(encodedJournal(journal, [current, old])))
-        expect(run).toMatchObject({ payload: [5], setAside: [{ payload: "ten", reason: "Expected number" }] })
+  it.live("a signal encoded with a newer codec key is set aside until a process has that key", () =>
+    Effect.gen(function* () {
+      const { beside, journal, outside } = yield* setUp(kind)
+      const codecOf = (key: string) => ({
+        key,
+        encode: (text: string) => btoa(key + text),
+        decode: (text: string) => atob(text).slice(key.length)
       })
+      const [old, current] = [codecOf("old"), codecOf("present")]
+      yield* sendJson(encodedJournal(journal, current), "Pay", 5)
+      yield* sendJson(encodedJournal(journal, old), "Pay", "ten")
+      yield* beside(lenient, hasAside(2), (own) => encodedJournal(own, old))
+      const hiddenSignal = { signal: "Pay", payload: "<redacted>", reason: "<redacted>" }
+      expect((yield* outside(get)).setAside).toMatchObject([hiddenSignal, hiddenSignal])
+      yield* beside(
+        lenient,
+        until(get, ({ seq }) => seq === 1),
+        (own) => encodedJournal(own, [current, old])
+      )
+      const run = yield* Effect.provide(get, lenient.client(encodedJournal(journal, [current, old])))
+      expect(run).toMatchObject({ payload: [5], setAside: [{ payload: "ten", reason: "Expected number" }] })
+    })
   )
 
   // Skipped for `TextStorage`, which rewrites all of its runs on every change.

@@ -36,7 +36,7 @@ it.live.each([
   { signal: "Accept", searches: ["take"] },
   { signal: "Pay", searches: ["take", "nextDue"] }
 ] as const)(
-  "after the signal $signal, the worker's only journal queries are $searches, and another run's timer still fires on time",
+  "a worker makes only the necessary journal queries after a signal (signal: $signal, queries: $searches)",
   ({ searches, signal }) => {
     const { calls, offers } = setUp()
     return Effect.gen(function* () {
