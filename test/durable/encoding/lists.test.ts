@@ -238,7 +238,7 @@ test("a list stays readable when the journal codec's key is rotated between appe
     yield* later(Effect.andThen(next(3, 4), expectLines([0, 1, 2, 3, 4])))
   }))
 
-test("a migration converts the whole list and writes it once, and later additions are appends", () => {
+test("a migrated list is rewritten only once, and later items are appended to it", () => {
   class Second extends Workflow.define("Chat", { version: 2 })
     .store({ lines: z.array(Line.extend({ by: z.string() })) }, { lines: [] })
     .signal("Next", z.number())
@@ -265,7 +265,7 @@ test("a migration converts the whole list and writes it once, and later addition
   return Effect.andThen(over(Durable.layer(chat), journal)(Effect.andThen(start, next(1, 2))), later)
 })
 
-test("a worker on the old version refuses to append to a list that the new version has converted and changed", () => {
+test("an old-version worker refuses to append to a list that a newer version has already migrated", () => {
   class Second extends Workflow.define("Chat", { version: 2 })
     .store({ lines: z.array(z.number()) }, { lines: [] })
     .signal("Next", z.number())
@@ -360,7 +360,7 @@ describe.each([
   ["grows and shrinks", (step: number) => 40_000 + 4000 * (step % 5), 0],
   ["grows a little", (step: number) => step, 0]
 ])("a payload that %s", (_, lengthAt, expected) => {
-  test(`two runs that park between steps log ${expected} warnings about a growing payload`, () => {
+  test(`the number of warnings about a growing payload is ${expected} after two runs`, () => {
     class Talk extends Workflow.define("Talk").state("Say", Line, ["Say", "Done"]).exit("Done").start("Say") {}
     const talk = Talk.implement({
       Say: ({ payload: { n }, to }) =>
@@ -384,7 +384,7 @@ describe.each<
   ["only shrinks", (lines) => lines.slice(1), 0],
   ["has a line replaced", (lines, n) => lines.with(0, line(n)), 0]
 ])("a long list that %s", (_, next, expected) => {
-  test(`a run that parks between steps logs ${expected} warnings about rewriting the list to drop old items`, () => {
+  test(`the number of warnings about rewriting the list to drop old items is ${expected}`, () => {
     class Talk extends Workflow.define("Talk")
       .store({ lines: Lines }, { lines: Array.makeBy(60, line) })
       .state("Say", z.int(), ["Say", "Done"])

@@ -63,7 +63,7 @@ it.each<readonly [Schema.Top, unknown, unknown]>([
   }
 )
 
-it("`Schema.Any` stores a Date as an ISO string, but throws if the Date is invalid or must be read back as a Date", () => {
+it("`Schema.Any` stores a valid Date as an ISO string, unless the schema requires a Date on reading", () => {
   const at = new Date(0)
   expect(readBack(Schema.Any, { log: [{ at, by: undefined }] })).toEqual({ log: [{ at: at.toJSON() }] })
   expect(() => textCodec(Schema.Any).encode(new Date(Number.NaN))).toThrow("another one")

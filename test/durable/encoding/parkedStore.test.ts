@@ -34,7 +34,7 @@ it.effect.each([
   { work: "poll", layer: Durable.layer(polling), status: "failed", line: "has failed" },
   { work: "retry", layer: Durable.layer(retrying), status: "waiting", line: "store key 'sums'" }
 ])(
-  "when a $work parks with an invalid value in its store, the problem is logged rather than silently ignored",
+  "an invalid store value is logged when a run is about to park (waiting for the next $work)",
   ({ layer, line, status }) => {
     const lines: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])

@@ -113,7 +113,7 @@ describe("reading a stored value whose schema has refinements", () => {
     ["a `stringFormat` with a pattern", z.stringFormat("sku", /^a+$/).refine(isOffered), "b"],
     ["the length in a `property`", zodDay.check(z.property("length", z.number().min(3).refine(Boolean))), "b"],
     ["the length of a `stringFormat`", z.stringFormat("day", isOffered).min(3), "b"]
-  ])("a stored value must still match %s, because that check is structural", (_, schema, value) => {
+  ])("structural checks still apply to a stored value: %s", (_, schema, value) => {
     expect(() => codecOf(schema).decode(JSON.stringify(value))).toThrow()
   })
 
@@ -147,7 +147,7 @@ describe("reading a stored value whose schema has refinements", () => {
     expect(() => codecOf(schema).decode('"a"')).toThrow("The schema is asynchronous")
   })
 
-  it("the error suggests a fix if a wrapped Valibot pipe converts a value after a refinement that now fails", () => {
+  it("the decoding error suggests a fix when a refinement fails before a transform in a wrapped Valibot pipe", () => {
     const codec = codecOf(toStandardJsonSchema(v.pipe(valibotDay, v.toDate())))
     expect(() => codec.decode('"2000"')).toThrow("put the pipe into a `v.object`")
   })
@@ -195,44 +195,39 @@ describe.each(bookings)("durable runs whose schemas have refinements and default
       }).pipe(Effect.provide(Durable.layer(trip())), inJournal)
   )
 
-  it.effect(
-    "a value that a refinement now rejects can still be compensated, retried and forked, but a new invalid value fails the run",
-    () => {
-      const refunds: Array<Date> = []
-      return Effect.gen(function* () {
-        for (const ref of ["fail", "move"]) yield* Durable.start(Trip, { ...booking, ref }, { id: ref })
-        yield* TestClock.adjust("1 minute")
-        yield* later
-        expect(yield* Durable.get(Trip, "fail")).toMatchObject({
-          status: "failed",
-          reason: expect.stringContaining("full")
-        })
-        expect((yield* Durable.get(Trip, "move")).reason).toContain("is not offered")
-        expect(refunds).toEqual([day, day])
-        yield* Durable.retry(Trip, "fail")
-        yield* Durable.fork(Trip, "fail", { from: 0, id: "fork" })
-        yield* later
-        expect(refunds).toEqual([day, day, day, day])
-      }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
-    }
-  )
+  it.effect("a run can still be compensated, retried and forked after a refinement starts to reject its input", () => {
+    const refunds: Array<Date> = []
+    return Effect.gen(function* () {
+      for (const ref of ["fail", "move"]) yield* Durable.start(Trip, { ...booking, ref }, { id: ref })
+      yield* TestClock.adjust("1 minute")
+      yield* later
+      expect(yield* Durable.get(Trip, "fail")).toMatchObject({
+        status: "failed",
+        reason: expect.stringContaining("full")
+      })
+      expect((yield* Durable.get(Trip, "move")).reason).toContain("is not offered")
+      expect(refunds).toEqual([day, day])
+      yield* Durable.retry(Trip, "fail")
+      yield* Durable.fork(Trip, "fail", { from: 0, id: "fork" })
+      yield* later
+      expect(refunds).toEqual([day, day, day, day])
+    }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
+  })
 
-  it.effect(
-    "a duplicate start or signal is still recognized after a refinement starts to reject its payload, but a new one is rejected",
-    () =>
-      Effect.gen(function* () {
-        const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
-        yield* Durable.start(Trip, booking, { id: "a" })
-        yield* change("first")
-        yield* withdraw
-        expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
-        yield* change("first")
-        expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
-        for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
-          expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
-            "is not offered"
-          )
-      }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
+  it.effect("a duplicate start or signal is still recognized after a refinement starts to reject its payload", () =>
+    Effect.gen(function* () {
+      const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
+      yield* Durable.start(Trip, booking, { id: "a" })
+      yield* change("first")
+      yield* withdraw
+      expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
+      yield* change("first")
+      expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
+      for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
+        expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
+          "is not offered"
+        )
+    }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
   )
 
   it.effect("two starts with the same id count as duplicates even if a computed default in their input differs", () =>
@@ -254,7 +249,7 @@ describe("a value that a refinement used to accept but now rejects", () => {
   const Booking = bookings[1]![1]
   const Day = z.string().refine(isOffered)
 
-  it.effect("the value can still be a journaled branch result, a child workflow's input and the child's result", () => {
+  it.effect("the value can still be passed through a journaled branch and a child workflow", () => {
     const Child = Workflow.define("Child").state("Wait", Booking, ["Back"]).exit("Back", Booking).start("Wait")
     const Parent = Workflow.define("Parent")
       .state("Plan", Booking, ["Each"])
@@ -317,7 +312,7 @@ describe("a value that a refinement used to accept but now rejects", () => {
     }).pipe(inSqlite)
   })
 
-  it.effect("a signal is set aside if its sender's schema lacked the refinement that rejects it", () => {
+  it.effect("a signal that carries the value is set aside if the sender's schema did not have the refinement", () => {
     const hearing = (on: z.ZodType<string, string>) =>
       Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
     const [Sender, W] = [hearing(z.string()), hearing(Day)]
@@ -331,7 +326,7 @@ describe("a value that a refinement used to accept but now rejects", () => {
 })
 
 it.effect(
-  "a refinement that now fails is evaluated fewer than 50 times per `forEach` item that passes its value on",
+  "a `forEach` over values that a refinement now rejects evaluates the refinement fewer than 50 times per item",
   () => {
     let asked = 0
     const Line = Schema.Struct({

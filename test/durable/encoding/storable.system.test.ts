@@ -249,7 +249,7 @@ describe.each([
   ["PostgreSQL", postgresJournal(() => server().url)]
 ] as const)("values across a restart (journal: %s)", (_, kind) => {
   it.live.each(libraries)(
-    "each value either survives intact or fails the run with `PayloadNotStorable` and its path (%s)",
+    "a value either survives a restart intact or fails its run with `PayloadNotStorable` (%s)",
     ([library, schemaOf]) =>
       Effect.gen(function* () {
         const cases = [...accepted, ...refused]

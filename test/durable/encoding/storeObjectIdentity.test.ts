@@ -91,20 +91,17 @@ describe.each(Object.entries(forms))("objects stored in %s", (_, form) => {
   describe.each(["memory", "a journal"])("object identity (run in %s)", (where) => {
     const { leaves, names, Payroll, Report, without } = payrollOf(form, where !== "memory")
 
-    it.effect(
-      "an object from `store.get` keeps its identity in later reads and updates, even next to an equal object",
-      () => {
-        const Pay = Payroll.task("Pay", function* ({ store, to }) {
-          const [first, second, third] = rows(yield* store.get("due"))
-          expect(names(yield* store.update("due", without(first)))).toBe("b,a")
-          expect(rows(yield* store.get("due")).indexOf(third!)).toBe(1)
-          yield* store.set("due", without(third)(yield* store.get("due")))
-          yield* store.update("due", without(second))
-          return to.Report()
-        })
-        return leaves("", Payroll.implement({ Pay, Report }))
-      }
-    )
+    it.effect("an object returned by `store.get` keeps its identity in later reads and updates", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        const [first, second, third] = rows(yield* store.get("due"))
+        expect(names(yield* store.update("due", without(first)))).toBe("b,a")
+        expect(rows(yield* store.get("due")).indexOf(third!)).toBe(1)
+        yield* store.set("due", without(third)(yield* store.get("due")))
+        yield* store.update("due", without(second))
+        return to.Report()
+      })
+      return leaves("", Payroll.implement({ Pay, Report }))
+    })
 
     it.effect("repeated calls of `store.get` return the same object", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
@@ -117,32 +114,29 @@ describe.each(Object.entries(forms))("objects stored in %s", (_, form) => {
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect(
-      "a `forEach` item taken from the store keeps its identity inside its branch, while a signal handler also reads the key",
-      () => {
-        const Pay = Payroll.forEach(
-          "Pay",
-          ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
-          function* ({ index, item, store }) {
-            expect(rows(yield* store.get("due"))).toContain(item)
-            yield* store.update("due", without(item))
-            yield* Effect.sleep(index === 2 ? "10 millis" : "2 seconds")
-          },
-          { name: ({ index }) => `row ${index}`, concurrency: 3 }
-        )
-          .journal(Schema.Void)
-          .join(Join.all, ({ to }) => to.Report())
-          .on({
-            *Go({ stay, store }) {
-              expect(names(yield* store.get("due"))).toBe(where === "memory" ? "" : "a,b")
-              return stay()
-            }
-          })
-        return leaves("", Payroll.implement({ Pay, Report }))
-      }
-    )
+    it.effect("a `forEach` item that was read from the store keeps its identity inside its branch", () => {
+      const Pay = Payroll.forEach(
+        "Pay",
+        ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
+        function* ({ index, item, store }) {
+          expect(rows(yield* store.get("due"))).toContain(item)
+          yield* store.update("due", without(item))
+          yield* Effect.sleep(index === 2 ? "10 millis" : "2 seconds")
+        },
+        { name: ({ index }) => `row ${index}`, concurrency: 3 }
+      )
+        .journal(Schema.Void)
+        .join(Join.all, ({ to }) => to.Report())
+        .on({
+          *Go({ stay, store }) {
+            expect(names(yield* store.get("due"))).toBe(where === "memory" ? "" : "a,b")
+            return stay()
+          }
+        })
+      return leaves("", Payroll.implement({ Pay, Report }))
+    })
 
-    it.effect("a signal handler can remove an object by identity while the running step changes the same key", () => {
+    it.effect("a signal handler can remove a stored object by identity while a step is also updating the store", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.update("due", without(rows(yield* store.get("due"))[0]))
         yield* Effect.sleep("2 seconds")
@@ -160,7 +154,7 @@ describe.each(Object.entries(forms))("objects stored in %s", (_, form) => {
   describe("mutating a stored object in place in a durable run", () => {
     const { leaves, names, Payroll, Report } = payrollOf(form, true)
 
-    it.effect("the mutation is not visible to a later `get`, an `update` or the next attempt", () => {
+    it.effect("mutating the result of `store.get` does not affect later reads, updates or attempts", () => {
       let earlier: Row | undefined
       const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
         rows(yield* store.get("due"))[0]!.to = "x"
@@ -190,25 +184,22 @@ describe.each(Object.entries(forms))("objects stored in %s", (_, form) => {
       return leaves("a,b,a", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect(
-      "mutations never leak across 20 attempts, and the last attempt can still remove an object by identity",
-      () => {
-        const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
-          const due = yield* store.get("due")
-          expect(names(due)).toBe("a,b,a")
-          const [third, , first] = rows(due).reverse()
-          expect(rows(yield* store.get("due"))).toContain(first)
-          first!.to = "x"
-          expect(names(yield* store.get("due"))).toBe("a,b,a")
-          if (attempt < 20) return yield* Effect.fail("busy")
-          yield* store.update("due", (due) => form.of(rows(due).filter((row) => row !== third)))
-          return to.Report()
-        }).retry({ times: 20 })
-        return leaves("a,b", Payroll.implement({ Pay, Report }))
-      }
-    )
+    it.effect("each of 20 attempts reads the store without the mutations made by earlier attempts", () => {
+      const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
+        const due = yield* store.get("due")
+        expect(names(due)).toBe("a,b,a")
+        const [third, , first] = rows(due).reverse()
+        expect(rows(yield* store.get("due"))).toContain(first)
+        first!.to = "x"
+        expect(names(yield* store.get("due"))).toBe("a,b,a")
+        if (attempt < 20) return yield* Effect.fail("busy")
+        yield* store.update("due", (due) => form.of(rows(due).filter((row) => row !== third)))
+        return to.Report()
+      }).retry({ times: 20 })
+      return leaves("a,b", Payroll.implement({ Pay, Report }))
+    })
 
-    it.effect("an object that one `update` mutates and removes keeps the change when it is added back", () => {
+    it.effect("a mutated object keeps its change when one `update` removes it and another adds it back", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.get("due")
         const taken: Array<Row> = []
@@ -222,38 +213,32 @@ describe.each(Object.entries(forms))("objects stored in %s", (_, form) => {
       return leaves("b,a,x", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect(
-      "a mutation inside `update` changes the store and the returned value, but not the result of an earlier `get`",
-      () => {
-        const Pay = Payroll.task("Pay", function* ({ store, to }) {
-          const before = yield* store.get("due")
-          const after = yield* store.update("due", (due) => {
-            rows(due)[0]!.to = "x"
-            return due
-          })
-          const taken = yield* store.modify("due", (due) => [Object.assign(rows(due)[1]!, { to: "y" }), due])
-          expect([names(before), names(after), taken.to]).toEqual(["a,b,a", "x,b,a", "y"])
-          expect(rows(yield* store.get("due"))).toContain(taken)
-          return to.Report()
+    it.effect("a mutation inside `update` changes the store, but not the result of an earlier `get`", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        const before = yield* store.get("due")
+        const after = yield* store.update("due", (due) => {
+          rows(due)[0]!.to = "x"
+          return due
         })
-        return leaves("x,y,a", Payroll.implement({ Pay, Report }))
-      }
-    )
+        const taken = yield* store.modify("due", (due) => [Object.assign(rows(due)[1]!, { to: "y" }), due])
+        expect([names(before), names(after), taken.to]).toEqual(["a,b,a", "x,b,a", "y"])
+        expect(rows(yield* store.get("due"))).toContain(taken)
+        return to.Report()
+      })
+      return leaves("x,y,a", Payroll.implement({ Pay, Report }))
+    })
   })
 })
 
-it.effect(
-  "in a durable run, each `store.get` returns a new array that does not contain the objects passed to `store.set`",
-  () => {
-    const { leaves, Payroll, Report } = payrollOf(forms["a list"]!, true)
-    const shared = { to: "x" }
-    const Pay = Payroll.task("Pay", function* ({ store, to }) {
-      yield* store.set("due", [shared])
-      const due = yield* store.get("due")
-      expect(due).not.toContain(shared)
-      expect(yield* store.get("due")).not.toBe(due)
-      return to.Report()
-    })
-    return leaves("x", Payroll.implement({ Pay, Report }))
-  }
-)
+it.effect("in a durable run, `store.get` returns a copy of the array that was passed to `store.set`", () => {
+  const { leaves, Payroll, Report } = payrollOf(forms["a list"]!, true)
+  const shared = { to: "x" }
+  const Pay = Payroll.task("Pay", function* ({ store, to }) {
+    yield* store.set("due", [shared])
+    const due = yield* store.get("due")
+    expect(due).not.toContain(shared)
+    expect(yield* store.get("due")).not.toBe(due)
+    return to.Report()
+  })
+  return leaves("x", Payroll.implement({ Pay, Report }))
+})

@@ -46,26 +46,24 @@ describe.each([
   ["in memory", Workflow.layer(implement(Bill))],
   ["in a journal", durably(Durable.layer(implement(Bill)))]
 ])("isolation between runs %s", (_, layer) => {
-  it.effect(
-    "runs do not share initial store values, or an input or signal object that the caller mutates and reuses",
-    () =>
-      Effect.gen(function* () {
-        const line = { cents: 0 }
-        const fibers = []
-        for (const cents of [10, 20]) {
-          line.cents = cents
-          const run = yield* Bill.fork(line)
-          line.cents = cents + 1
-          yield* run.signal("Line", line)
-          fibers.push(run.fiber)
-        }
-        line.cents = 99
-        return (yield* Fiber.joinAll(fibers)).map(({ payload }) => payload.join())
-      }).pipe(
-        Effect.provide(layer),
-        passing,
-        Effect.map((bills) => expect(bills).toEqual(["1,10,11", "1,20,21"]))
-      )
+  it.effect("each run gets its own copy of its input, signal payloads and initial store values", () =>
+    Effect.gen(function* () {
+      const line = { cents: 0 }
+      const fibers = []
+      for (const cents of [10, 20]) {
+        line.cents = cents
+        const run = yield* Bill.fork(line)
+        line.cents = cents + 1
+        yield* run.signal("Line", line)
+        fibers.push(run.fiber)
+      }
+      line.cents = 99
+      return (yield* Fiber.joinAll(fibers)).map(({ payload }) => payload.join())
+    }).pipe(
+      Effect.provide(layer),
+      passing,
+      Effect.map((bills) => expect(bills).toEqual(["1,10,11", "1,20,21"]))
+    )
   )
 })
 
@@ -185,7 +183,7 @@ describe.each(["10 millis", "1 minute"] as const)("a durable run with a retry de
     return Effect.map(play(batch), (left) => expect(left).toEqual(rows))
   })
 
-  it.effect("a `catch` handler receives the payload as the last attempt left it", () => {
+  it.effect("a `catch` handler sees the changes that the last attempt made to the payload", () => {
     const Pay = Batch.task("Pay", ({ attempt, payload }) => {
       payload.splice(0, attempt - 1)
       return Effect.fail("busy")

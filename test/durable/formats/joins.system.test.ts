@@ -19,7 +19,7 @@ it.live.each([
   ["SQLite", inFile(stored, "1 day")],
   ["PostgreSQL", Effect.suspend(() => inServer(stored, "1 day", server().url))]
 ] as const)(
-  "join summaries stored in %s stay readable, and an unfinished summary is completed when its run resumes",
+  "the branch outcomes that a fixture stored for a join stay readable when its run resumes (%s)",
   ([, copy]) =>
     Effect.gen(function* () {
       const asked = ["air succeeded x1", "rail failed x2 strike", "road interrupted x1"]

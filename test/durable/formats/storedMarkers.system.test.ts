@@ -30,23 +30,19 @@ describe.each([
   it.live.each([
     ["SQLite", inFile(stored, age)],
     ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)(
-    "in %s, each run resumes with its original idempotency keys, or is blocked before it could pay twice",
-    ([, copy]) =>
-      Effect.gen(function* () {
-        expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
-      }).pipe(Effect.scoped)
+  ] as const)("no run pays twice when the fixture is resumed in %s", ([, copy]) =>
+    Effect.gen(function* () {
+      expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
+    }).pipe(Effect.scoped)
   )
 
-  it.live(
-    "in browser storage, each run resumes with its original idempotency keys, or is blocked before it could pay twice",
-    () =>
-      Effect.gen(function* () {
-        expect(yield* Effect.provide(continued, inStorage(textOf(asTexts, age, "storage")))).toEqual(expected)
-      })
+  it.live("no run pays twice when the fixture is resumed in browser storage", () =>
+    Effect.gen(function* () {
+      expect(yield* Effect.provide(continued, inStorage(textOf(asTexts, age, "storage")))).toEqual(expected)
+    })
   )
 
-  it("in a Durable Object, each run resumes with its original idempotency keys, or is blocked before it could pay twice", async () => {
+  it("no run pays twice when the fixture is resumed in a Durable Object", async () => {
     await using object = await startObject()
     await object.call("query", textOf(asTexts, age, "object.sql"))
     expect(await object.call("continueMarks")).toEqual(expected)
@@ -63,7 +59,7 @@ it.live.each([
   "moving signals",
   "signals behind",
   "endedWithCaller"
-])("removing the stored marker %s changes how the runs resume, which shows that the fixture covers it", (mark) =>
+])("the fixture's runs resume differently if a stored marker is removed (%s)", (mark) =>
   Effect.gen(function* () {
     const filename = yield* copyOf(stored, age)
     const db = new DatabaseSync(filename)

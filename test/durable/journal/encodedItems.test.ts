@@ -97,7 +97,7 @@ const layerOf = (bank: Bank) => {
 it.effect.each([
   ["contains all of the run's data in plain text if there is no codec", {}, kinds],
   ["contains none of the run's data in plain text if there is a codec", { codec }, []]
-] as const)("after a `forEach` run has parked, resumed and rolled back, the SQLite file %s", ([, options, expected]) =>
+] as const)("the SQLite file of a rolled-back `forEach` run %s", ([, options, expected]) =>
   Effect.gen(function* () {
     const folder = mkdtempSync(join(tmpdir(), "sluice-encoded-"))
     yield* Effect.addFinalizer(() => Effect.sync(() => rmSync(folder, { recursive: true })))

@@ -73,39 +73,37 @@ it.live("with a codec, a run's payloads, signals, errors and operator names cann
   })
 )
 
-it.effect(
-  "executing an encoded write twice reuses the same underlying write, so the journal can recognize the retry",
-  () =>
-    Effect.gen(function* () {
-      const memory = make()
-      const called: Array<string> = []
-      const counting: typeof memory = {
-        ...memory,
-        commit: (change) => {
-          called.push("commit")
-          return memory.commit(change)
-        },
-        revise: (change, from) => {
-          called.push("revise")
-          return memory.revise(change, from)
-        },
-        send: (run, message) => {
-          called.push("send")
-          return memory.send(run, message)
-        }
+it.effect("executing the same write effect twice calls the underlying journal's method only once", () =>
+  Effect.gen(function* () {
+    const memory = make()
+    const called: Array<string> = []
+    const counting: typeof memory = {
+      ...memory,
+      commit: (change) => {
+        called.push("commit")
+        return memory.commit(change)
+      },
+      revise: (change, from) => {
+        called.push("revise")
+        return memory.revise(change, from)
+      },
+      send: (run, message) => {
+        called.push("send")
+        return memory.send(run, message)
       }
-      const journal = encodedJournal(counting, { encode: (text) => text, decode: (text) => text })
-      yield* journal.own(() => {})
-      const { key } = yield* journal.create(newRun("o-1"))
-      const writes: ReadonlyArray<Effect.Effect<unknown, Durable.JournalUnavailable>> = [
-        journal.commit({ run: key, seq: 0, next: to("Charge") }),
-        journal.revise({ run: key, seq: 1, standing: standing("paused") }, ["running"]),
-        journal.send({ workflow: "Order", id: "o-1" }, { kind: "signal", name: "Go", payload: "1", at: 3000 })
-      ]
-      assert.deepStrictEqual(called, [])
-      for (const write of writes) yield* Effect.andThen(write, write)
-      assert.deepStrictEqual(called, ["commit", "revise", "send"])
-    })
+    }
+    const journal = encodedJournal(counting, { encode: (text) => text, decode: (text) => text })
+    yield* journal.own(() => {})
+    const { key } = yield* journal.create(newRun("o-1"))
+    const writes: ReadonlyArray<Effect.Effect<unknown, Durable.JournalUnavailable>> = [
+      journal.commit({ run: key, seq: 0, next: to("Charge") }),
+      journal.revise({ run: key, seq: 1, standing: standing("paused") }, ["running"]),
+      journal.send({ workflow: "Order", id: "o-1" }, { kind: "signal", name: "Go", payload: "1", at: 3000 })
+    ]
+    assert.deepStrictEqual(called, [])
+    for (const write of writes) yield* Effect.andThen(write, write)
+    assert.deepStrictEqual(called, ["commit", "revise", "send"])
+  })
 )
 
 it.effect("a codec's key can be rotated repeatedly while runs are in progress, and older runs stay readable", () =>

@@ -176,7 +176,7 @@ class Jobs extends Scheduler.define("Jobs", { order: Scheduler.job(Order, { inpu
 
 long.describe("scheduled jobs and SQLite transactions", () => {
   it.live(
-    "controlling a job inside a transaction is rejected, but a detached fiber that outlives the transaction can trigger the job",
+    "triggering, pausing or cancelling a job is rejected inside a transaction, but works from a detached fiber",
     () =>
       Effect.gen(function* () {
         const sql = yield* SqlClient.SqlClient

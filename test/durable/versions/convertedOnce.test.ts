@@ -113,20 +113,18 @@ it.effect.each([
     added: { sum: 2, off: 1 }
   },
   { what: "a wider type", item: Schema.Struct({ sum: Schema.Finite }), added: { sum: 2.5 } }
-])(
-  "a migrated run that stays in its state can store a value with $what, without a conversion function",
-  ({ added, item }) =>
-    Effect.gen(function* () {
-      const { present, seen } = yield* deploy(item, {})
-      yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
-      expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
-    })
+])("a migrated run can store a value with $what before it leaves its current state", ({ added, item }) =>
+  Effect.gen(function* () {
+    const { present, seen } = yield* deploy(item, {})
+    yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
+    expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
+  })
 )
 
 it.effect.each(
   (["present", "client", "oldClient"] as const).flatMap((by) => [true, false].map((hasLeft) => ({ by, hasLeft })))
 )(
-  "retrying a migrated run converts its input only once and keeps what signals stored (retried by: $by, state left: $hasLeft)",
+  "retrying a migrated run converts its input only once (retried by: $by, run has left its state: $hasLeft)",
   ({ by, hasLeft }) =>
     Effect.gen(function* () {
       const processes = yield* deploy(Item, toCents)
@@ -173,20 +171,18 @@ it.effect("an old signal with a renamed field is converted, even though the new 
   })
 )
 
-it.effect(
-  "a compensation that needs a deleted migration waits until the migration is restored, and `checkRuns` reports the problem",
-  () =>
-    Effect.gen(function* () {
-      const { check, present, seen, withoutMigration } = yield* deploy(Item, toCents)
-      yield* present(go)
-      expect((yield* check).stranded).toMatchObject([
-        { only: "rollback", problem: expect.stringContaining("restore the migration") }
-      ])
-      yield* withoutMigration(cancel)
-      expect(seen.refunded).toBeUndefined()
-      yield* present((Cart) => Durable.undoAgain(Cart, "c"))
-      expect(seen.refunded).toBe(1200)
-    })
+it.effect("a compensation that needs a deleted migration can run only after the migration is restored", () =>
+  Effect.gen(function* () {
+    const { check, present, seen, withoutMigration } = yield* deploy(Item, toCents)
+    yield* present(go)
+    expect((yield* check).stranded).toMatchObject([
+      { only: "rollback", problem: expect.stringContaining("restore the migration") }
+    ])
+    yield* withoutMigration(cancel)
+    expect(seen.refunded).toBeUndefined()
+    yield* present((Cart) => Durable.undoAgain(Cart, "c"))
+    expect(seen.refunded).toBe(1200)
+  })
 )
 
 it.effect(
@@ -208,7 +204,7 @@ it.each<[string, unknown, unknown]>([
     { aB: 1 }
   ],
   ["a union", z.union([z.strictObject({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]), { a: 1, b: 2 }]
-])("a migration from a published definition leaves %s unchanged", (_, given, value) => {
+])("migrating from a published definition does not change a stored value (schema with %s)", (_, given, value) => {
   const schema = untyped<Schema.Top>(toEffectSchema(given))
   const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
   expect(codec.decode(convertStoredValue(published, codec, codec.encode(value)))).toEqual(value)
@@ -235,16 +231,13 @@ it.each<[string, unknown]>([
   ["Effect", Schema.Struct({ sum: Cents, at: Schema.Date })],
   ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
   ["Zod without a refinement", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
-])(
-  "migrating from a published definition throws rather than risk encoding a value twice with its codec (%s)",
-  (_, given) => {
-    const schema = untyped<Schema.Top>(toEffectSchema(given))
-    const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
-    const text = codec.encode({ sum: 1200, at })
-    const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
-    expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
-    expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
-    expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
-    expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
-  }
-)
+])("migrating from a published definition throws if a codec might encode a value twice (%s)", (_, given) => {
+  const schema = untyped<Schema.Top>(toEffectSchema(given))
+  const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
+  const text = codec.encode({ sum: 1200, at })
+  const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
+  expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
+  expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
+  expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
+  expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
+})

@@ -245,7 +245,7 @@ describe.each(Object.entries(changes))(
   "a deploy in which %s",
   (_, { cases = {}, problems = {}, table, withoutSignal }) => {
     it.effect(
-      "without a new version, compatible runs continue, and the others finish once the old code is restored",
+      "without a new version, any run that is incompatible with the new code waits until the old code is restored",
       () =>
         Effect.gen(function* () {
           const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)

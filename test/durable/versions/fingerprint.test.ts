@@ -60,7 +60,7 @@ describe("the fingerprint of a definition", () => {
     ])
   })
 
-  it('`early: "drop"` on a signal is not reported as a change from an older release\'s fingerprint, which lacks that option', () => {
+  it("a signal's `early` option is not reported as a change if the stored fingerprint predates that option", () => {
     const { graph } = order(charged).signal("Skip", Schema.Void, { early: "drop" }).start("Charge")
     const older = { ...graph, signals: graph.signals.map(({ early: _, ...signal }) => signal) }
     expect(describeChanges(storedFingerprint({ graph: older }), fingerprint(graph))).toEqual([])
@@ -100,7 +100,7 @@ describe("the fingerprint of a definition", () => {
       })
   )
 
-  it("changed `.journal` schemas of branches and items are reported, unless one fingerprint predates their recording", () => {
+  it("a changed `.journal` schema is reported only if both fingerprints include `.journal` schemas", () => {
     class Trip extends Workflow.define("Trip")
       .state("Book", Schema.Void, ["Pack"])
       .state("Pack", Schema.Void, ["Done"])

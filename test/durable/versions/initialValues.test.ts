@@ -25,7 +25,7 @@ it.effect.each([
   ["replaces an initial value that the new schema rejects", 10, null, { status: "done", store: { batch: 50 } }],
   ["keeps an initial value that the new schema accepts", 0, null, { status: "done", store: { batch: 0 } }],
   ["blocks a run that has itself set a value that the new schema rejects", 10, 5, { status: "blocked" }]
-] as const)("a migration with no conversion function for a store key %s", ([, least, input, expected]) =>
+] as const)("migrating a store key without a conversion function: %s", ([, least, input, expected]) =>
   Effect.gen(function* () {
     const Next = Workflow.define("Job", { version: 2 })
       .store({ batch: z.int().min(least) }, { batch: 50 })

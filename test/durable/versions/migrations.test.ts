@@ -120,7 +120,7 @@ describe("migrating a run of an older version", () => {
     })
   })
 
-  it("the journaled branch results of the current step are kept when its state is renamed", () => {
+  it("a run keeps its journaled branch results when a migration renames its current state", () => {
     const parts = [
       { ...part, undo: false },
       { ...part, n: 1, undo: true }
@@ -145,7 +145,7 @@ describe("migrating a pending signal", () => {
     ])
   })
 
-  it("a signal that is no longer declared is dropped, and a payload that no version can decode is left unchanged", () => {
+  it("migration drops an undeclared signal, but leaves an undecodable signal unchanged", () => {
     expect(migrations.migrateMessage({ ...message, name: "Withdrawal" })).toBeUndefined()
     const unreadable = { ...message, payload: "1" }
     expect(migrations.migrateMessage(unreadable)).toBe(unreadable)
@@ -206,7 +206,7 @@ describe("a branch that was completed two versions ago", () => {
   const trips = new Migrations(Trip.graph, [toV2, toV3], codecsOf(Trip.graph))
 
   it.each(["Book", "Rent"])(
-    "the compensation for a branch of '%s' gets the payload as of the version that last had the state",
+    "the branch's compensation receives its payload in the format of version 2 (state '%s')",
     (state) => {
       const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
       const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }
@@ -236,7 +236,7 @@ describe("validating a workflow's migrations", () => {
     ])
   })
 
-  it("`migrationProblems` reports a removed state that has no case, and a case for a state that never existed", () => {
+  it("`migrationProblems` reports a migration that omits a removed state or names an unknown state", () => {
     const migration: AnyMigration = { ...fromV2, cases: { states: { Typo: () => null } } }
     expect(migrationProblems(Order.graph, [migration])).toEqual([
       "the migration from version 2 to 3: state 'Pack' no longer exists: add `states: { Pack: ({ to }) => ... }`",

@@ -133,7 +133,7 @@ it.effect.each([
   ["is deleted", []],
   ["throws", [migrating(() => JSON.parse("?"))]]
 ] as const)(
-  "a run with an old `Durable.once` result stays blocked until its migration works again (the migration %s)",
+  "a run is blocked while its old `Durable.once` result cannot be migrated (the migration %s)",
   ([, broken]) =>
     Effect.gen(function* () {
       const { booked, process } = shop()
@@ -145,20 +145,18 @@ it.effect.each([
     }).pipe(database)
 )
 
-it.effect(
-  "a `Durable.once` result of unknown version blocks its run, and cancelling leaves the step listed in `toUndo`",
-  () =>
-    Effect.gen(function* () {
-      const { booked, process } = shop(true)
-      yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
-      assertBlocked(yield* process(V2, { migrations }, "retry"), /version 1 or of a later one/)
-      const { toUndo } = yield* process(V2, { migrations }, "cancel")
-      expect([booked, toUndo]).toMatchObject([[], [{ state: "Price" }]])
-    }).pipe(database)
+it.effect("a run is blocked if the workflow version of its `Durable.once` result is unknown", () =>
+  Effect.gen(function* () {
+    const { booked, process } = shop(true)
+    yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
+    assertBlocked(yield* process(V2, { migrations }, "retry"), /version 1 or of a later one/)
+    const { toUndo } = yield* process(V2, { migrations }, "cancel")
+    expect([booked, toUndo]).toMatchObject([[], [{ state: "Price" }]])
+  }).pipe(database)
 )
 
 it.effect.each([true, false])(
-  "an operator can get past a `Durable.once` result of unknown version by retrying with `from` (has compensation: %s)",
+  "`retry` with `from` skips a `Durable.once` result whose workflow version is unknown (has compensation: %s)",
   (hasRefund) =>
     Effect.gen(function* () {
       const { booked, process } = shop(hasRefund)
@@ -168,14 +166,12 @@ it.effect.each([true, false])(
     }).pipe(database)
 )
 
-it.effect(
-  "a step that was blocked by a broken migration is later compensated once, with its converted `Durable.once` result",
-  () =>
-    Effect.gen(function* () {
-      const { booked, process } = shop(true)
-      yield* process(V1, { end: "crashes" }, "start", "go")
-      assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
-      const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
-      expect([booked, toUndo]).toEqual([[-1200], []])
-    }).pipe(database)
+it.effect("a compensation receives the converted `Durable.once` result after a broken migration is fixed", () =>
+  Effect.gen(function* () {
+    const { booked, process } = shop(true)
+    yield* process(V1, { end: "crashes" }, "start", "go")
+    assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
+    const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
+    expect([booked, toUndo]).toEqual([[-1200], []])
+  }).pipe(database)
 )

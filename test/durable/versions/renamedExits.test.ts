@@ -18,7 +18,7 @@ it.effect.each(
     { version, payload: 0, state: "Refused", status: "undone" }
   ])
 )(
-  "in version $version, `wait` on a run that ended at the since-renamed exit $state names that exit instead of reporting a cancellation",
+  "`wait` names the exit at which a run ended, even after a rename (version $version, exit $state)",
   ({ payload, state, status, version }) =>
     Effect.gen(function* () {
       const office = new Office()

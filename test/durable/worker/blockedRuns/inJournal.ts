@@ -38,7 +38,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(ends).toEqual(["Discarded", "Discarded", "Kept"])
   })
 
-  it("a stream with `unlessBlocked` delivers its entries and then fails, and can be resumed after a retry", async () => {
+  it("a stream reader with `unlessBlocked` fails while the run is blocked, and can continue after a retry", async () => {
     const { carrier, orders } = await blocked()
     const tags: Array<string> = []
     const read = async (after?: number) => {
@@ -56,7 +56,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(tags).toEqual(["Emitted", "Kept"])
   })
 
-  it("a retried run queues for its tag's rate limit again, unless it is the last blocked run with that tag value", async () => {
+  it("retried runs wait for their tag's rate limit again, except for the last one to be retried", async () => {
     class Payment extends Workflow.define("Payment")
       .tag("bank", z.string(), { rate: { limit: 2, window: "1 hour" } })
       .failure(Rejected)
@@ -77,7 +77,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     await expect.poll(() => payments.get("a"), { timeout: 60_000, interval: 5 }).toMatchObject({ status: "queued" })
   })
 
-  it("`cancel` rolls back a blocked run, after which `wait` reports the cancellation and `retry` is rejected", async () => {
+  it("`cancel` rolls back a blocked run, which then cannot be retried", async () => {
     const { calls, orders } = await blocked()
     await orders.cancel("o")
     await expect(orders.wait("o", unlessBlocked)).rejects.toThrow("cancelled")

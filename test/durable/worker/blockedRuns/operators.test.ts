@@ -67,7 +67,7 @@ describe("`retry` with `from` on a run that is blocked in a payment step", () =>
     { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
     { to: "Void", trouble: "losing", kept: [], warns: false }
   ] as const)(
-    "moving the run to $to warns only if a possible payment is left behind (bank: $trouble, warning: $warns)",
+    "moving the run to $to warns only if a payment may need undoing (bank: $trouble, warning: $warns)",
     ({ kept, to, trouble, warns }) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -88,7 +88,7 @@ describe("`retry` with `from` on a run that is blocked in a payment step", () =>
   )
 
   it.live.each([1, 2])(
-    "a subscription blocked in month %i can be moved past the payment step, but not back to its start",
+    "a subscription run can skip its blocked payment step, but cannot restart that step (month %i)",
     (month) =>
       Effect.gen(function* () {
         class Plan extends Workflow.define("Plan")
@@ -128,27 +128,25 @@ describe("`retry` with a corrected list for a blocked `forEach`", () => {
   it.live.each([
     { list: ["c"], kept: ["a", "b", "c"] },
     { list: ["a", "b", "c"], kept: ["a", "a", "b", "b", "c"] }
-  ])(
-    "every item of $list runs, even if it ran before, and a warning says that work may be repeated",
-    ({ kept, list }) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        const All = Batch.forEach(
-          "All",
-          ({ payload }) => payload,
-          (context) => bank.pay(context.item, context)
-        )
-          .journal(Schema.String)
-          .join(Join.all, ({ to }) => to.Done())
-        bank.down.add("typo")
-        yield* bank.play(
-          Durable.layer(Batch.implement({ All }, block)),
-          Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
-          Durable.retry(Batch, "b", { from: { All: list } })
-        )
-        expect(bank.kept).toEqual(kept)
-        expect(bank.warnings).toEqual([expect.stringContaining("may repeat that work under new idempotency keys")])
-      })
+  ])("all items of the new list run, with a warning that work may be repeated (list: $list)", ({ kept, list }) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const All = Batch.forEach(
+        "All",
+        ({ payload }) => payload,
+        (context) => bank.pay(context.item, context)
+      )
+        .journal(Schema.String)
+        .join(Join.all, ({ to }) => to.Done())
+      bank.down.add("typo")
+      yield* bank.play(
+        Durable.layer(Batch.implement({ All }, block)),
+        Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
+        Durable.retry(Batch, "b", { from: { All: list } })
+      )
+      expect(bank.kept).toEqual(kept)
+      expect(bank.warnings).toEqual([expect.stringContaining("may repeat that work under new idempotency keys")])
+    })
   )
 })
 
@@ -236,24 +234,22 @@ describe("a blocked parent whose children have failed", () => {
   )
 })
 
-it.live(
-  "errors about a timed-out run suggest `resolve`, after which a signal can start a new run with the same id",
-  () =>
-    Effect.gen(function* () {
-      class Chat extends Workflow.define("Chat").signal("Message").state("Idle", Schema.Void, ["Idle"]).start("Idle") {}
-      const chat = Chat.implement({ Idle: Chat.wait("Idle", { Message: ({ to }) => to.Idle() }) }, block)
-      const send = Durable.signal(Chat, "c", { signal: "Message", start: { input: undefined } })
-      const expectAdvice = (call: Effect.Effect<unknown, Error, Chat>) =>
-        Effect.map(Effect.flip(call), ({ message }) => expect(message).toContain("`resolve`"))
-      const run = yield* new Bank().play(
-        Durable.layer(chat),
-        Effect.asVoid(Durable.start(Chat, undefined, { id: "c", timeout: "1 second" })),
-        expectAdvice(Durable.retry(Chat, "c")),
-        expectAdvice(send),
-        Durable.resolve(Chat, "c", "timed out"),
-        send,
-        Durable.get(Chat, "c")
-      )
-      expect(run).toMatchObject({ status: "waiting" })
-    })
+it.live("retrying or signalling a timed-out run fails with an error that suggests calling `resolve`", () =>
+  Effect.gen(function* () {
+    class Chat extends Workflow.define("Chat").signal("Message").state("Idle", Schema.Void, ["Idle"]).start("Idle") {}
+    const chat = Chat.implement({ Idle: Chat.wait("Idle", { Message: ({ to }) => to.Idle() }) }, block)
+    const send = Durable.signal(Chat, "c", { signal: "Message", start: { input: undefined } })
+    const expectAdvice = (call: Effect.Effect<unknown, Error, Chat>) =>
+      Effect.map(Effect.flip(call), ({ message }) => expect(message).toContain("`resolve`"))
+    const run = yield* new Bank().play(
+      Durable.layer(chat),
+      Effect.asVoid(Durable.start(Chat, undefined, { id: "c", timeout: "1 second" })),
+      expectAdvice(Durable.retry(Chat, "c")),
+      expectAdvice(send),
+      Durable.resolve(Chat, "c", "timed out"),
+      send,
+      Durable.get(Chat, "c")
+    )
+    expect(run).toMatchObject({ status: "waiting" })
+  })
 )

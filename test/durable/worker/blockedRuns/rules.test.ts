@@ -86,7 +86,7 @@ it.effect("the SQL of a `Durable.once` step is committed only once after the run
 )
 
 it.effect.each(["retry", "cancel"] as const)(
-  "a migration leaves a run blocked, and a later `%s` uses the failed step's original idempotency key",
+  "a blocked run keeps its failed step's idempotency key across a migration (followed by `%s`)",
   (act) =>
     Effect.gen(function* () {
       class Next extends Workflow.define("Bill", { version: 2 })
@@ -128,46 +128,43 @@ it.effect("a scheduled job keeps starting new runs while an earlier run is block
   )
 })
 
-it.effect(
-  "`wait` with `unlessBlocked` reports a grandchild that becomes blocked, and reports the cancellation once the top run is cancelled",
-  () => {
-    class Middle extends Workflow.define("Middle")
-      .failure(Schema.Unknown)
-      .state("Call", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Call") {}
-    class Top extends Workflow.define("Top")
-      .failure(Schema.Unknown)
-      .state("Call", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Call") {}
-    const top = Top.implement({ Call: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Done() }) })
-    const middle = Middle.implement({ Call: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
-    const late = Bill.implement(
-      { Pay: ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "20 seconds"), to.Paid()) },
-      block
-    )
-    const waited = Effect.gen(function* () {
-      const waiting = yield* Effect.forkChild(Effect.exit(Durable.wait(Top, "t", { unlessBlocked: true })), {
-        startImmediately: true
-      })
-      return String(yield* Effect.andThen(minute, Fiber.join(waiting)))
+it.effect("`wait` with `unlessBlocked` fails when a grandchild of the run becomes blocked", () => {
+  class Middle extends Workflow.define("Middle")
+    .failure(Schema.Unknown)
+    .state("Call", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Call") {}
+  class Top extends Workflow.define("Top")
+    .failure(Schema.Unknown)
+    .state("Call", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Call") {}
+  const top = Top.implement({ Call: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Done() }) })
+  const middle = Middle.implement({ Call: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
+  const late = Bill.implement(
+    { Pay: ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "20 seconds"), to.Paid()) },
+    block
+  )
+  const waited = Effect.gen(function* () {
+    const waiting = yield* Effect.forkChild(Effect.exit(Durable.wait(Top, "t", { unlessBlocked: true })), {
+      startImmediately: true
     })
-    const playing = Effect.gen(function* () {
-      yield* Durable.start(Top, undefined, { id: "t" })
-      expect(yield* waited).toContain("of workflow 'Bill' is blocked: state 'Pay' has failed")
-      yield* Durable.cancel(Top, "t")
-      expect(yield* waited).toContain("Interrupt")
-      expect(yield* Durable.counts(Bill)).toEqual({ cancelled: 1 })
-    })
-    return new Office().process(
-      Durable.layer(top).pipe(Layer.provide(Durable.layer(middle)), Layer.provideMerge(Durable.layer(late))),
-      playing
-    )
-  }
-)
+    return String(yield* Effect.andThen(minute, Fiber.join(waiting)))
+  })
+  const playing = Effect.gen(function* () {
+    yield* Durable.start(Top, undefined, { id: "t" })
+    expect(yield* waited).toContain("of workflow 'Bill' is blocked: state 'Pay' has failed")
+    yield* Durable.cancel(Top, "t")
+    expect(yield* waited).toContain("Interrupt")
+    expect(yield* Durable.counts(Bill)).toEqual({ cancelled: 1 })
+  })
+  return new Office().process(
+    Durable.layer(top).pipe(Layer.provide(Durable.layer(middle)), Layer.provideMerge(Durable.layer(late))),
+    playing
+  )
+})
 
-it.effect("`skipSignal` is rejected if the task failed and merely interrupted the signal's handler", () => {
+it.effect("`skipSignal` is rejected if the run was blocked by its task rather than by a signal handler", () => {
   const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "90 seconds"), to.Paid())).on({
     Note: ({ stay }) => Effect.delay(Effect.succeed(stay()), "40 seconds")
   })
@@ -179,38 +176,35 @@ it.effect("`skipSignal` is rejected if the task failed and merely interrupted th
   return new Office().process(Durable.layer(Bill.implement({ Pay }, block)), playing)
 })
 
-it.effect(
-  "retrying a parent that is blocked by its child's failed compensation repeats the compensation and completes the run",
-  () => {
-    class Top extends Workflow.define("Top")
-      .failure(Schema.Unknown)
-      .state("Call", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Call") {}
-    const ledger: Array<string> = []
-    let isDown = true
-    const refund = Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.sync(() => void ledger.push("refund"))))
-    const Pay = Bill.task("Pay", ({ to }) =>
-      Effect.as(
-        Effect.sync(() => ledger.push("pay")),
-        to.Paid()
-      )
-    ).compensate({ Paid: () => refund })
-    const Call = Top.split("Call", {
-      bill: Workflow.call(Bill, () => 1),
-      stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
-    })
-      .join(Join.all, ({ to }) => to.Done())
-      .catch(({ to }) => to.Done())
-    const playing = Effect.gen(function* () {
-      yield* Effect.andThen(Durable.start(Top, undefined, { id: "t" }), minute)
-      assertBlocked(yield* Durable.get(Top, "t"), /CompensationFailed/)
-      isDown = false
-      yield* Effect.andThen(Durable.retry(Top, "t"), minute)
-      expect((yield* Durable.get(Top, "t")).status).toBe("done")
-      expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
-    })
-    const bills = Durable.layer(Bill.implement({ Pay }, block))
-    return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
-  }
-)
+it.effect("retrying a blocked parent repeats its child's failed compensation", () => {
+  class Top extends Workflow.define("Top")
+    .failure(Schema.Unknown)
+    .state("Call", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Call") {}
+  const ledger: Array<string> = []
+  let isDown = true
+  const refund = Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.sync(() => void ledger.push("refund"))))
+  const Pay = Bill.task("Pay", ({ to }) =>
+    Effect.as(
+      Effect.sync(() => ledger.push("pay")),
+      to.Paid()
+    )
+  ).compensate({ Paid: () => refund })
+  const Call = Top.split("Call", {
+    bill: Workflow.call(Bill, () => 1),
+    stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
+  })
+    .join(Join.all, ({ to }) => to.Done())
+    .catch(({ to }) => to.Done())
+  const playing = Effect.gen(function* () {
+    yield* Effect.andThen(Durable.start(Top, undefined, { id: "t" }), minute)
+    assertBlocked(yield* Durable.get(Top, "t"), /CompensationFailed/)
+    isDown = false
+    yield* Effect.andThen(Durable.retry(Top, "t"), minute)
+    expect((yield* Durable.get(Top, "t")).status).toBe("done")
+    expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
+  })
+  const bills = Durable.layer(Bill.implement({ Pay }, block))
+  return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
+})

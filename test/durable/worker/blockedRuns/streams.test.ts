@@ -41,7 +41,7 @@ for (const [kind, newJournal] of Object.entries({
   "without stamps": () => Struct.omit(make(new MemoryDatabase()), ["stamps"])
 }))
   it.live(
-    `all readers with \`unlessBlocked\` get the entries, then fail within seconds of a child blocking (journal ${kind})`,
+    `every stream reader with \`unlessBlocked\` fails within seconds when the run's child is blocked (journal ${kind})`,
     () => {
       const read = Effect.gen(function* () {
         const tags: Array<string> = []

@@ -133,7 +133,7 @@ describe.each(durableHosts)("a child that an operator cancels (host: %s)", (host
   )
 
   it.effect.each([{ compensate: false }, { isRefused: true }])(
-    "the other children are unaffected if the cancelled child's payment is not undone: %o",
+    "the other children keep their payments even if the cancelled child is not refunded (%o)",
     (how) =>
       Effect.gen(function* () {
         const bank = new Bank()

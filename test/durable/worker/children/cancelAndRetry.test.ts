@@ -203,7 +203,7 @@ describe.each(durableHosts)("retrying after an operator has cancelled a child (h
     })
   )
 
-  it.effect("a parent that is called again with a different input is blocked before it calls the cancelled child", () =>
+  it.effect("the child's parent is blocked if the grandparent calls it again with a different input", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!

@@ -60,30 +60,23 @@ const terminatedAfter = (
   }).pipe(passing)
 
 describe("retrying a parent that was terminated while its cancelled child was rolling back", () => {
-  it.effect(
-    "the parent fails with `RunCancelled` and the child is undone, if the child's compensation had not started",
-    () => terminatedAfter(2, (id) => Durable.retry(Batch, id))
+  it.effect("the retry undoes a child whose compensation had not started yet", () =>
+    terminatedAfter(2, (id) => Durable.retry(Batch, id))
   )
 
-  it.effect(
-    "the parent fails with `RunCancelled`, and `undoAgain` undoes the child if its compensation fails at first",
-    () =>
-      terminatedAfter(2, (id, _, partner) =>
-        Effect.gen(function* () {
-          partner.isRefusing = true
-          yield* Durable.retry(Batch, id)
-          yield* minute
-          partner.isRefusing = false
-          yield* Durable.undoAgain(Batch, id)
-        })
-      )
+  it.effect("`undoAgain` undoes the child if the child's compensation fails during the retry", () =>
+    terminatedAfter(2, (id, _, partner) =>
+      Effect.gen(function* () {
+        partner.isRefusing = true
+        yield* Durable.retry(Batch, id)
+        yield* minute
+        partner.isRefusing = false
+        yield* Durable.undoAgain(Batch, id)
+      })
+    )
   )
 
-  it.effect(
-    "the parent fails with `RunCancelled` after an operator has repeated the child's interrupted compensation",
-    () =>
-      terminatedAfter(12, (id, child) =>
-        Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)])
-      )
+  it.effect("the parent fails with `RunCancelled` if an operator has already finished the child's rollback", () =>
+    terminatedAfter(12, (id, child) => Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)]))
   )
 })

@@ -37,7 +37,7 @@ it.effect.each([
   ["23 hours", "Shipped"],
   ["25 hours", "Expired"]
 ] as const)(
-  "a signal sent after %s to a child with a one-day deadline leads the parent to %s, even if no worker was running",
+  "a child's one-day deadline applies to signals sent while no worker is running (sent after %s, parent's exit: %s)",
   ([after, exit]) =>
     Effect.gen(function* () {
       yield* Durable.start(Order, undefined, { id: "o" })

@@ -130,7 +130,7 @@ describe.each([
 ] as const)(
   "retrying a child that has a final state (parent's step: %s, child's behaviour: %s)",
   (place, way, charges, end) => {
-    it.effect("an in-memory parent never charges under a second idempotency key", () =>
+    it.effect("an in-memory parent never charges the customer twice", () =>
       Effect.gen(function* () {
         const { inMemory, keys } = setUp()
         const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
@@ -140,7 +140,7 @@ describe.each([
     )
 
     it.effect.each([false, true])(
-      "a durable parent never charges under a second idempotency key (with crashes: %s)",
+      "a durable parent never charges the customer twice (with crashes: %s)",
       (hasCrashes) =>
         Effect.gen(function* () {
           const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
@@ -186,7 +186,7 @@ it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
 ] as const)(
-  "an operator can skip past a child's final steps with `from`, or repeat them deliberately with `visit` (journal: %s)",
+  "retrying a parent with `from` skips its child's final steps, whereas `visit` repeats them (journal: %s)",
   ([, kind]) =>
     Effect.gen(function* () {
       const { durable, keys } = setUp()

@@ -110,35 +110,29 @@ describe("an in-memory child whose durable parent's process crashes", () => {
     })
   )
 
-  it.effect(
-    "the child's payment is neither repeated nor refunded when the parent continues, even if a deploy made the child durable",
-    () =>
-      Effect.gen(function* () {
-        for (const provide of [Workflow.layer, Durable.layer]) {
-          const bank = partner()
-          const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
-          const next = Layer.provide(Durable.layer(order), (provide as typeof Durable.layer)(charging(bank)))
-          expect(yield* killed(first, "continue", next)).toMatchObject({ status: "done", left: 0 })
-          expect([bank.charges.size, bank.refunds]).toEqual([1, []])
-        }
-      })
-  )
-
-  it.effect(
-    "the child's payment is refunded if a deploy makes the child durable and its new run fails before paying",
-    () =>
-      Effect.gen(function* () {
+  it.effect("the child's payment is neither repeated nor refunded when the parent resumes", () =>
+    Effect.gen(function* () {
+      for (const provide of [Workflow.layer, Durable.layer]) {
         const bank = partner()
         const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
-        const free = charging({ ...bank, charge: () => Effect.die("sold out") })
-        expect(
-          yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))
-        ).toMatchObject({
-          status: "failed",
-          left: 0
-        })
-        expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+        const next = Layer.provide(Durable.layer(order), (provide as typeof Durable.layer)(charging(bank)))
+        expect(yield* killed(first, "continue", next)).toMatchObject({ status: "done", left: 0 })
+        expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+      }
+    })
+  )
+
+  it.effect("the child's earlier payment is refunded if the child restarts as a durable run and fails", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+      const free = charging({ ...bank, charge: () => Effect.die("sold out") })
+      expect(yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))).toMatchObject({
+        status: "failed",
+        left: 0
       })
+      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+    })
   )
 
   it.effect.each(["shutdown", "termination"])(
@@ -221,21 +215,19 @@ describe("an in-memory child whose durable parent's process crashes", () => {
     })
   )
 
-  it.effect(
-    "the parent fails with an error naming the idempotency key if a compensation needs a value that could not be stored",
-    () =>
-      Effect.gen(function* () {
-        const { charge, charges } = partner()
-        const payment = Payment.implement({
-          Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
-            .compensate({ card: ({ value }) => value.cancel() })
-            .join(Join.all, (context) => next(context)),
-          ...slowly
-        })
-        const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
-        expect(ended).toMatchObject({ status: "failed", left: 1 })
-        expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
+  it.effect("the parent's error names the work to undo by hand if a compensation's value could not be stored", () =>
+    Effect.gen(function* () {
+      const { charge, charges } = partner()
+      const payment = Payment.implement({
+        Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
+          .compensate({ card: ({ value }) => value.cancel() })
+          .join(Join.all, (context) => next(context)),
+        ...slowly
       })
+      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+      expect(ended).toMatchObject({ status: "failed", left: 1 })
+      expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
+    })
   )
 
   it.effect(
@@ -294,33 +286,31 @@ describe.each([
       call.guard((work) => Effect.race(work, Effect.delay(work, 10))),
       Effect.never
     ]
-  ] as const)(
-    "the parent fails despite %s, and `undoAgain` on the parent completes the child's refund",
-    ([, Pay, confirm]) =>
-      Effect.gen(function* () {
-        const { charge, charges, refund } = partner()
-        let refunds = 0
-        const payment = Payment.implement({
-          Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate({
-            Confirm: (context) => (refunds++ === 0 ? Effect.die("down") : refund(context))
-          }),
-          Confirm: (context) => Effect.andThen(confirm, pay(context)),
-          Settle: pay
-        })
-        const layer = Layer.provide(Durable.layer(Order.implement({ Pay })), provide(payment))
-        const seen = yield* beside(Durable.client(Order), layer, (up) =>
-          Effect.gen(function* () {
-            const id = yield* Durable.start(Order, undefined)
-            yield* Effect.andThen(up, Effect.sleep("5 seconds"))
-            yield* Effect.ignore(Durable.cancel(Order, id))
-            yield* Effect.exit(Durable.wait(Order, id))
-            const before = [(yield* Durable.get(Order, id)).status, charges.size]
-            yield* Durable.undoAgain(Order, id)
-            yield* Effect.exit(Durable.wait(Order, id))
-            return [...before, charges.size, (yield* Durable.toUndo(Order, id)).length]
-          })
-        )
-        expect(seen).toEqual(["failed", 1, 0, 0])
+  ] as const)("`undoAgain` on the failed parent completes the child's refund (after %s)", ([, Pay, confirm]) =>
+    Effect.gen(function* () {
+      const { charge, charges, refund } = partner()
+      let refunds = 0
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate({
+          Confirm: (context) => (refunds++ === 0 ? Effect.die("down") : refund(context))
+        }),
+        Confirm: (context) => Effect.andThen(confirm, pay(context)),
+        Settle: pay
       })
+      const layer = Layer.provide(Durable.layer(Order.implement({ Pay })), provide(payment))
+      const seen = yield* beside(Durable.client(Order), layer, (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+          yield* Effect.ignore(Durable.cancel(Order, id))
+          yield* Effect.exit(Durable.wait(Order, id))
+          const before = [(yield* Durable.get(Order, id)).status, charges.size]
+          yield* Durable.undoAgain(Order, id)
+          yield* Effect.exit(Durable.wait(Order, id))
+          return [...before, charges.size, (yield* Durable.toUndo(Order, id)).length]
+        })
+      )
+      expect(seen).toEqual(["failed", 1, 0, 0])
+    })
   )
 })
