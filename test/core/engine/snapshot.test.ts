@@ -35,7 +35,7 @@ const request = Request.implement({
 const at = (millis: number) => DateTime.makeUnsafe(millis)
 
 describe("the `snapshot` of a run handle", () => {
-  it.effect("the snapshot shows the current state, the awaited signals and the deadline, and finally the outcome", () =>
+  it.effect("the snapshot reflects a run's progress from running to waiting to done", () =>
     Effect.gen(function* () {
       const run = yield* request.fork("a", { id: "r" })
       const always = { id: "r", version: 1, input: "a", tags: {}, startedAt: at(0), attempt: 1 }

@@ -6,7 +6,7 @@ const isHidden = process.env.SLUICE_HIDE_SOURCES === "true"
 
 const compile = (source: string) => new Function(`return ${source}`)()
 
-it("a handler is assumed to read every context property only if its source code is unavailable", () => {
+it("source analysis assumes that a handler reads every context property if the handler's source is unavailable", () => {
   const handler = compile("({ to }) => to.Done()")
   expect(analyzeContextUsage(handler).mayRead("run")).toBe(isHidden)
   expect(analyzeContextUsage(handler.bind(undefined)).mayRead("run")).toBe(true)
@@ -22,6 +22,9 @@ it.each([
   ["({payload:e})=>refund({...e},e.receipt)", undefined],
   ["({payload:e})=>refund(e[t])", undefined],
   ["({payload:e})=>e.refund()", undefined]
-])("source analysis of the minified compensation `%s` reports the payload fields it reads as %j", (source, fields) => {
-  expect(fieldsRead(compile(source), "payload")).toEqual(isHidden ? undefined : fields)
-})
+])(
+  "source analysis finds the payload fields that a minified compensation reads (source: `%s`, fields: %j)",
+  (source, fields) => {
+    expect(fieldsRead(compile(source), "payload")).toEqual(isHidden ? undefined : fields)
+  }
+)

@@ -97,29 +97,27 @@ describe("a signal handler that returns `stay()`", () => {
     })
   )
 
-  it.effect(
-    "a retry receives the signal whose handler failed, but not earlier signals that were handled with `stay()`",
-    () =>
-      Effect.gen(function* () {
-        const seen: Array<number> = []
-        const flaky = Payments.implement({
-          Approve: Payments.wait("Approve", {
-            Approval: ({ attempt, payload, signal, stay, to }) => {
-              seen.push(signal.of)
-              if (signal.of !== payload[0]) return stay()
-              return attempt === 1 ? Effect.fail(new Boom({ id: "once" })) : to.Pay(payload)
-            }
-          })
-            .after("1 day", ({ to }) => to.Late(0))
-            .retry({ times: 1 }),
-          Pay
+  it.effect("a retried wait does not receive signals again that it already handled with `stay()`", () =>
+    Effect.gen(function* () {
+      const seen: Array<number> = []
+      const flaky = Payments.implement({
+        Approve: Payments.wait("Approve", {
+          Approval: ({ attempt, payload, signal, stay, to }) => {
+            seen.push(signal.of)
+            if (signal.of !== payload[0]) return stay()
+            return attempt === 1 ? Effect.fail(new Boom({ id: "once" })) : to.Pay(payload)
+          }
         })
-        const handle = yield* flaky.fork([7])
-        for (const sum of [1, 2, 7]) yield* handle.signal("Approval", { of: sum })
-        yield* TestClock.adjust(10)
-        expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
-        expect(seen).toEqual([1, 2, 7, 7])
+          .after("1 day", ({ to }) => to.Late(0))
+          .retry({ times: 1 }),
+        Pay
       })
+      const handle = yield* flaky.fork([7])
+      for (const sum of [1, 2, 7]) yield* handle.signal("Approval", { of: sum })
+      yield* TestClock.adjust(10)
+      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+      expect(seen).toEqual([1, 2, 7, 7])
+    })
   )
 
   it.effect("a wait can pass over 2,000 signals with `stay()` and still handle the next signal", () =>
@@ -171,31 +169,27 @@ describe("the deadline of a wait that is entered again", () => {
       return (yield* Stream.runCollect(handle.events)).at(-1)?.time
     })
 
-  it.effect(
-    'the time limit restarts on each entry by default, but counts from the first entry with `since: "first"`',
-    () =>
-      Effect.gen(function* () {
-        expect(yield* endOf(payments)).toBe(44 * 3_600_000 + 20)
-        const begun = yield* Clock.currentTimeMillis
-        expect((yield* endOf(inAll))! - begun).toBe(24 * 3_600_000)
-      })
+  it.effect('a wait\'s time limit restarts on each entry unless `since: "first"` is set', () =>
+    Effect.gen(function* () {
+      expect(yield* endOf(payments)).toBe(44 * 3_600_000 + 20)
+      const begun = yield* Clock.currentTimeMillis
+      expect((yield* endOf(inAll))! - begun).toBe(24 * 3_600_000)
+    })
   )
 
-  it.effect(
-    'with `since: "first"`, a wait whose deadline has passed expires immediately unless a signal is already queued',
-    () =>
-      Effect.gen(function* () {
-        const slow = Payments.implement({
-          Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
-          Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
-            succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
-          )
-        })
-        const handle = yield* slow.fork([1, 2, 3])
-        for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
-        yield* TestClock.adjust("2 days")
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
+  it.effect('a wait with `since: "first"` still handles queued signals after its deadline has passed', () =>
+    Effect.gen(function* () {
+      const slow = Payments.implement({
+        Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
+        Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
+          succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
+        )
       })
+      const handle = yield* slow.fork([1, 2, 3])
+      for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
+      yield* TestClock.adjust("2 days")
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
+    })
   )
 
   it('the graph records `since: "first"`, and `implement` rejects an unknown value for `since`', () => {

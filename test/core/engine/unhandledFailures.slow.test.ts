@@ -269,41 +269,39 @@ describe("logging for interrupted runs", () => {
       })
   )
 
-  it.effect(
-    "a child's failed compensation is logged once if the parent is interrupted, but not if the parent times out",
-    () =>
-      Effect.gen(function* () {
-        class Caller extends Workflow.define("Caller")
-          .state("Book", Schema.Number, ["Done"])
-          .exit("Done", Schema.String)
-          .start("Book") {}
-        class Called extends Workflow.define("Called")
-          .state("Charge", Schema.Number, ["Ship"])
-          .state("Ship", Schema.Number, ["Shipped"])
-          .exit("Shipped", Schema.String)
-          .failure(CompensationFailed)
-          .start("Charge") {}
-        const Book = Caller.task(
-          "Book",
-          Workflow.call(Called, ({ payload }) => payload, {
-            Shipped: ({ result, to }) => to.Done(result)
-          })
-        )
-        const services = Workflow.layer(
-          Called.implement({
-            Charge: Called.task("Charge", ({ payload, to }) => to.Ship(payload)).compensate({ Ship: () => noRefund }),
-            Ship: ({ to }) => Effect.as(Effect.never, to.Shipped("never"))
-          })
-        )
-        const caller = Caller.implement({ Book })
-        const options = { id: "c-1" }
-        const interrupted = yield* logged(
-          settle(Effect.timeoutOption(Effect.provide(caller.run(0, options), services), 10))
-        )
-        expect(interrupted.map(summarize)).toEqual([{ ...notUndone, run: "Caller c-1" }])
-        const timedOut = caller.run(0, { ...options, timeout: 10 })
-        expect(yield* logged(settle(Effect.provide(timedOut, services)))).toEqual([])
-      })
+  it.effect("a child's failed compensation is logged once when its parent is interrupted from outside", () =>
+    Effect.gen(function* () {
+      class Caller extends Workflow.define("Caller")
+        .state("Book", Schema.Number, ["Done"])
+        .exit("Done", Schema.String)
+        .start("Book") {}
+      class Called extends Workflow.define("Called")
+        .state("Charge", Schema.Number, ["Ship"])
+        .state("Ship", Schema.Number, ["Shipped"])
+        .exit("Shipped", Schema.String)
+        .failure(CompensationFailed)
+        .start("Charge") {}
+      const Book = Caller.task(
+        "Book",
+        Workflow.call(Called, ({ payload }) => payload, {
+          Shipped: ({ result, to }) => to.Done(result)
+        })
+      )
+      const services = Workflow.layer(
+        Called.implement({
+          Charge: Called.task("Charge", ({ payload, to }) => to.Ship(payload)).compensate({ Ship: () => noRefund }),
+          Ship: ({ to }) => Effect.as(Effect.never, to.Shipped("never"))
+        })
+      )
+      const caller = Caller.implement({ Book })
+      const options = { id: "c-1" }
+      const interrupted = yield* logged(
+        settle(Effect.timeoutOption(Effect.provide(caller.run(0, options), services), 10))
+      )
+      expect(interrupted.map(summarize)).toEqual([{ ...notUndone, run: "Caller c-1" }])
+      const timedOut = caller.run(0, { ...options, timeout: 10 })
+      expect(yield* logged(settle(Effect.provide(timedOut, services)))).toEqual([])
+    })
   )
 
   it.for(["run", "fork"])(
@@ -333,7 +331,7 @@ describe("starting a workflow with compensations from inside a handler", () => {
   class Shop extends Workflow.define("Shop").state("Sell", Schema.Void, ["Sold"]).exit("Sold").start("Sell") {}
 
   it.effect.each([0, 10])(
-    "a single warning recommends `Workflow.call`, because the inner run will not be rolled back (duration: %i ms)",
+    "starting the inner workflow logs a single warning that recommends `Workflow.call` (duration: %i ms)",
     (millis) =>
       Effect.gen(function* () {
         const workflow = booking(Effect.succeed("box"))

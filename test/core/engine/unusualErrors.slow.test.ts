@@ -37,7 +37,7 @@ const endedWith = (exit: Exit.Exit<unknown, unknown>): ReadonlyArray<unknown> =>
 const isOnly = (values: ReadonlyArray<unknown>, value: unknown) => values.length === 1 && Object.is(values[0], value)
 
 describe.for(strangeErrors)("an unusual error value: %s", ([, error]) => {
-  it.effect("a run fails or dies with exactly this value, even with observers, metrics and tracing enabled", () =>
+  it.effect("a run preserves its handler's error value, even with observers, metrics and tracing enabled", () =>
     Effect.gen(function* () {
       const ways: ReadonlyArray<Effect.Effect<never, unknown>> = [
         Effect.fail(error),
@@ -66,7 +66,7 @@ describe.for(strangeErrors)("an unusual error value: %s", ([, error]) => {
     })
   )
 
-  it.effect("`CompensationFailed` preserves this value when a compensation fails or dies with it", () =>
+  it.effect("`CompensationFailed` preserves the error value of a compensation that fails or dies", () =>
     Effect.gen(function* () {
       for (const undo of [Effect.fail(error), Effect.die(error)]) {
         const workflow = Two.implement({

@@ -25,7 +25,7 @@ class Shop extends Workflow.define("Shop")
 type Context = Pick<Workflow.Context<typeof Shop, "Open">, "store" | "to">
 
 it.effect.each(["retry", "timeout", "beside work"] as const)(
-  "an in-place store update is reverted when its signal handler fails, so it is not applied twice (%s)",
+  "an in-place store update is reverted when the signal handler that made it fails (%s)",
   (kind) => {
     let calls = 0
     const done = ({ store, to }: Context) => Effect.map(store.get("cart"), (cart) => to.Done(cart))
@@ -54,33 +54,30 @@ it.effect.each(["retry", "timeout", "beside work"] as const)(
   }
 )
 
-it.effect(
-  "`store.set` in a concurrent signal handler does not copy the value, and the main handler's update applies once",
-  () => {
-    let reads = 0
-    const cart = Object.defineProperty(empty(), "probe", { enumerable: true, get: () => reads++ })
-    const Open = Shop.task("Open", ({ store }) =>
-      store
-        .set("cart", cart)
-        .pipe(Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds")), Effect.andThen(Effect.never))
-    )
-      .on({
-        Add: ({ store }) => Effect.andThen(store.set("cart", cart), Effect.delay(Effect.fail("busy"), "5 seconds"))
-      })
-      .catch(({ to }) => to.Done(undefined))
-    return Effect.gen(function* () {
-      const run = yield* Shop.implement({ Open }).fork()
-      yield* TestClock.adjust(1)
-      yield* run.signal("Add")
-      yield* TestClock.adjust("1 second")
-      expect(reads).toBe(0)
-      yield* TestClock.adjust("1 minute")
-      expect(cart.lines).toEqual(add(empty()).lines)
+it.effect("`store.set` does not copy its value in a signal handler that runs concurrently with a step", () => {
+  let reads = 0
+  const cart = Object.defineProperty(empty(), "probe", { enumerable: true, get: () => reads++ })
+  const Open = Shop.task("Open", ({ store }) =>
+    store
+      .set("cart", cart)
+      .pipe(Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds")), Effect.andThen(Effect.never))
+  )
+    .on({
+      Add: ({ store }) => Effect.andThen(store.set("cart", cart), Effect.delay(Effect.fail("busy"), "5 seconds"))
     })
-  }
-)
+    .catch(({ to }) => to.Done(undefined))
+  return Effect.gen(function* () {
+    const run = yield* Shop.implement({ Open }).fork()
+    yield* TestClock.adjust(1)
+    yield* run.signal("Add")
+    yield* TestClock.adjust("1 second")
+    expect(reads).toBe(0)
+    yield* TestClock.adjust("1 minute")
+    expect(cart.lines).toEqual(add(empty()).lines)
+  })
+})
 
-it("`MutationSnapshot` reverts a long series of in-place updates without copying a row for every update", () => {
+it("the number of copies that `MutationSnapshot` makes of an object does not grow with the number of updates", () => {
   const copiesFor = (updates: number) => {
     let copies = 0
     const ownKeys = (row: object) => {

@@ -832,26 +832,24 @@ describe("waiting on a machine that suspends or changes its clock", () => {
 
   const kinds = ["pause", "wait", "transition"] as const
 
-  it.effect.each(kinds)(
-    "a %s that ends at an instant finishes within a minute of it, even if the machine was suspended",
-    (kind) =>
-      Effect.gen(function* () {
-        const { handle, sleep } = yield* started(kind, instant(8 * 3_600_000))
-        yield* TestClock.adjust("1 hour")
-        yield* sleep(6 * 60)
-        yield* TestClock.adjust("59 minutes")
-        expect(isRunning(handle)).toBe(true)
-        yield* TestClock.adjust("1 minute")
-        expect(isRunning(handle)).toBe(false)
+  it.effect.each(kinds)("a fixed end time is noticed within a minute, even if the machine was suspended (%s)", (kind) =>
+    Effect.gen(function* () {
+      const { handle, sleep } = yield* started(kind, instant(8 * 3_600_000))
+      yield* TestClock.adjust("1 hour")
+      yield* sleep(6 * 60)
+      yield* TestClock.adjust("59 minutes")
+      expect(isRunning(handle)).toBe(true)
+      yield* TestClock.adjust("1 minute")
+      expect(isRunning(handle)).toBe(false)
 
-        const other = yield* started(kind, instant(3 * 3_600_000))
-        yield* other.sleep(12 * 60)
-        yield* TestClock.adjust("1 minute")
-        expect(isRunning(other.handle)).toBe(false)
-      })
+      const other = yield* started(kind, instant(3 * 3_600_000))
+      yield* other.sleep(12 * 60)
+      yield* TestClock.adjust("1 minute")
+      expect(isRunning(other.handle)).toBe(false)
+    })
   )
 
-  it.effect.each(kinds)("a %s with a duration counts the time for which the machine was suspended", (kind) =>
+  it.effect.each(kinds)("time that the machine spends suspended counts towards a duration (%s)", (kind) =>
     Effect.gen(function* () {
       const { handle, sleep } = yield* started(kind, "2 days")
       yield* TestClock.adjust("1 hour")
@@ -875,18 +873,16 @@ describe("waiting on a machine that suspends or changes its clock", () => {
     })
   )
 
-  it.effect.each(kinds)(
-    "a %s that ends at an instant keeps waiting for that instant when the system clock is set back",
-    (kind) =>
-      Effect.gen(function* () {
-        const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
-        yield* TestClock.adjust("1 hour")
-        yield* sleep(-60)
-        yield* TestClock.adjust("119 minutes")
-        expect(isRunning(handle)).toBe(true)
-        yield* TestClock.adjust("1 minute")
-        expect(isRunning(handle)).toBe(false)
-      })
+  it.effect.each(kinds)("a fixed end time is still respected after the system clock is set back (%s)", (kind) =>
+    Effect.gen(function* () {
+      const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
+      yield* TestClock.adjust("1 hour")
+      yield* sleep(-60)
+      yield* TestClock.adjust("119 minutes")
+      expect(isRunning(handle)).toBe(true)
+      yield* TestClock.adjust("1 minute")
+      expect(isRunning(handle)).toBe(false)
+    })
   )
 
   it.effect("a signal is handled immediately, without waiting for the next periodic check of the clock", () =>
@@ -920,7 +916,7 @@ describe("waiting on a machine that suspends or changes its clock", () => {
   )
 
   it.effect.each(["an arrow", "a function", "a method"] as const)(
-    "a day-long pause sets only one timer on a test clock whose `currentTimeMillisUnsafe` is %s",
+    "a day-long pause sets only one timer on a customized test clock (`currentTimeMillisUnsafe` is %s)",
     (form) =>
       Effect.gen(function* () {
         const test = yield* Clock.Clock

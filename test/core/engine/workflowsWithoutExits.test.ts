@@ -120,7 +120,7 @@ describe("tooling for a workflow without exits", () => {
     })
   )
 
-  it("under every generated scenario, the run either ends or is left waiting", () =>
+  it("a run either ends or is left waiting in every randomly generated test scenario", () =>
     fc.assert(
       fc.asyncProperty(scenarios(lamp), async ({ input, options }) => {
         const report = await Effect.runPromise(Testing.run(lamp, input, options))

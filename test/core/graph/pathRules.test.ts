@@ -41,7 +41,7 @@ describe("checking `.never` path rules in `.start`", () => {
     ],
     [{ reach: "Edit", after: "Edit" }, "'Edit' can be reached after 'Edit': Edit → Approve → Edit"],
     [{ reach: "Check" }, "'Check' can be reached: Check"]
-  ])("`.start` throws an error showing a shortest violating path if the rule %j is broken", (rule, message) => {
+  ])("the error for a broken rule shows the shortest path that breaks it: %j", (rule, message) => {
     expect(problemsOf(draft, [rule])).toEqual([`rule broken: ${message}`])
   })
 

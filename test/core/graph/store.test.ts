@@ -159,28 +159,26 @@ describe("store operations", () => {
     })
   )
 
-  it.effect(
-    "`keys` lists the keys that have a value in declaration order, and `clear` restores the initial values",
-    () =>
-      Effect.gen(function* () {
-        const result = yield* withStore((store) =>
-          Effect.gen(function* () {
-            const before = yield* store.keys
-            yield* store.append("lines", 1)
-            yield* store.set("owner", "Ada")
-            yield* store.set("total", 7)
-            const filled = yield* store.keys
-            yield* store.clear
-            return { before, filled, cleared: yield* store.keys, total: yield* store.get("total") }
-          })
-        )
-        expect(result).toEqual({
-          before: ["total", "notes", "limit"],
-          filled: ["total", "notes", "owner", "lines", "limit"],
-          cleared: ["total", "notes", "limit"],
-          total: 0
+  it.effect("`keys` lists the keys that currently have a value, both before and after `clear`", () =>
+    Effect.gen(function* () {
+      const result = yield* withStore((store) =>
+        Effect.gen(function* () {
+          const before = yield* store.keys
+          yield* store.append("lines", 1)
+          yield* store.set("owner", "Ada")
+          yield* store.set("total", 7)
+          const filled = yield* store.keys
+          yield* store.clear
+          return { before, filled, cleared: yield* store.keys, total: yield* store.get("total") }
         })
+      )
+      expect(result).toEqual({
+        before: ["total", "notes", "limit"],
+        filled: ["total", "notes", "owner", "lines", "limit"],
+        cleared: ["total", "notes", "limit"],
+        total: 0
       })
+    })
   )
 
   it.effect("a store operation is a lazy Effect, which applies again each time it is run", () =>
@@ -358,7 +356,7 @@ describe("`append` and in-place mutation", () => {
     })
   )
 
-  it.effect("`append` never mutates an array passed to `set`, or its own arguments when it runs twice", () =>
+  it.effect("`append` never mutates its own arguments or an array that was passed to `set`", () =>
     Effect.gen(function* () {
       const given = [1]
       const lines = yield* withStore(

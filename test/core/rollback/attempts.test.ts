@@ -45,7 +45,7 @@ const twice = (log: Array<string>) =>
     .join(Join.all, ({ to }) => to.Next("joined"))
 
 describe("compensations inside a guard", () => {
-  it.effect("a split that a guard or a timeout interrupts has its completed branch undone before the retry", () =>
+  it.effect("an interrupted split undoes its completed branches before it is retried", () =>
     Effect.gen(function* () {
       const again = { times: 1 }
       const cutOff = failAfter(50, "cut off")
@@ -87,28 +87,26 @@ describe("compensations inside a guard", () => {
     return { log, task: task.guard(guard) }
   }
 
-  it.effect(
-    "when a guard executes a task twice, the result it returns is kept and any other completed execution is undone",
-    () =>
-      Effect.gen(function* () {
-        const kept = [
-          { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
-          { guard: starts((effect) => Effect.tap(effect, () => effect)), log: ["do 1", "do 2", "undo 2"], gives: 1 },
-          {
-            guard: starts((effect) =>
-              Effect.map(Effect.all([effect, effect], { concurrency: 2 }), ([, second]) => second)
-            ),
-            log: ["do 1", "do 2", "undo 1"],
-            gives: 2
-          },
-          { guard: starts((effect) => Effect.raceFirst(effect, effect)), log: ["do 1"], gives: 1 }
-        ]
-        for (const { guard, log, gives } of kept) {
-          const outcome = yield* valueOf(job(guard.task).run())
-          expect(guard.log).toEqual(log)
-          expect(outcome).toMatchObject({ payload: gives })
-        }
-      })
+  it.effect("a guard that executes a task twice has the unused execution undone", () =>
+    Effect.gen(function* () {
+      const kept = [
+        { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
+        { guard: starts((effect) => Effect.tap(effect, () => effect)), log: ["do 1", "do 2", "undo 2"], gives: 1 },
+        {
+          guard: starts((effect) =>
+            Effect.map(Effect.all([effect, effect], { concurrency: 2 }), ([, second]) => second)
+          ),
+          log: ["do 1", "do 2", "undo 1"],
+          gives: 2
+        },
+        { guard: starts((effect) => Effect.raceFirst(effect, effect)), log: ["do 1"], gives: 1 }
+      ]
+      for (const { guard, log, gives } of kept) {
+        const outcome = yield* valueOf(job(guard.task).run())
+        expect(guard.log).toEqual(log)
+        expect(outcome).toMatchObject({ payload: gives })
+      }
+    })
   )
 
   it.effect("when a guard executes a task twice and the run fails later, both executions are undone", () =>
@@ -134,29 +132,27 @@ describe("compensations inside a guard", () => {
     })
   )
 
-  it.effect(
-    "a child workflow that times out and cannot roll back fails its parent with `CompensationFailed`, bypassing `retry` and `catch`",
-    () =>
-      Effect.gen(function* () {
-        const call = Job.task(
-          "Work",
-          Workflow.call(Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
-        )
-        const catching = [
-          call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
-          call
-            .guard((effect) => Effect.timeout(effect, "50 millis"))
-            .retry({ times: 2 })
-            .catch(({ to }) => to.Aside("caught")),
-          call.timeout("50 millis").catch(({ to }) => to.Aside("caught"))
-        ]
-        for (const Work of catching) {
-          const exit = yield* settle(Effect.provide(job(Work).run(), sub))
-          const failure = Exit.isFailure(exit) ? Cause.squash(exit.cause) : undefined
-          expect(failure).toBeInstanceOf(CompensationFailed)
-          expect((failure as CompensationFailed).failures).toMatchObject([{ workflow: "Sub", state: "One" }])
-        }
-      })
+  it.effect("a timed-out child's failed rollback fails the parent, bypassing `retry` and `catch`", () =>
+    Effect.gen(function* () {
+      const call = Job.task(
+        "Work",
+        Workflow.call(Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
+      )
+      const catching = [
+        call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
+        call
+          .guard((effect) => Effect.timeout(effect, "50 millis"))
+          .retry({ times: 2 })
+          .catch(({ to }) => to.Aside("caught")),
+        call.timeout("50 millis").catch(({ to }) => to.Aside("caught"))
+      ]
+      for (const Work of catching) {
+        const exit = yield* settle(Effect.provide(job(Work).run(), sub))
+        const failure = Exit.isFailure(exit) ? Cause.squash(exit.cause) : undefined
+        expect(failure).toBeInstanceOf(CompensationFailed)
+        expect((failure as CompensationFailed).failures).toMatchObject([{ workflow: "Sub", state: "One" }])
+      }
+    })
   )
 })
 
@@ -262,24 +258,22 @@ describe("signals received by a failed attempt", () => {
     })
   )
 
-  it.effect(
-    "a signal consumed by an attempt that times out, by `.timeout` or in a guard, is delivered to the retry again",
-    () =>
-      Effect.gen(function* () {
-        const wait = Job.wait("Work", {
-          Go: ({ attempt, signal, to }) => succeedAfter(attempt === 1 ? 100 : 10, to.Next(signal))
-        })
-        const ways: ReadonlyArray<Effect.Effect<Workflow.RunHandle<typeof Job, unknown>, never, Scope.Scope>> = [
-          job(wait.timeout("50 millis").retry({ times: 1 })).fork(),
-          job(wait.guard((effect) => Effect.timeout(effect, "50 millis")).retry({ times: 1 })).fork()
-        ]
-        for (const forked of ways) {
-          const handle = yield* forked
-          yield* handle.signal("Go", 1)
-          yield* TestClock.adjust("1 hour")
-          expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: 1 }))
-        }
+  it.effect("a signal is delivered again to the retry if the attempt that consumed it times out", () =>
+    Effect.gen(function* () {
+      const wait = Job.wait("Work", {
+        Go: ({ attempt, signal, to }) => succeedAfter(attempt === 1 ? 100 : 10, to.Next(signal))
       })
+      const ways: ReadonlyArray<Effect.Effect<Workflow.RunHandle<typeof Job, unknown>, never, Scope.Scope>> = [
+        job(wait.timeout("50 millis").retry({ times: 1 })).fork(),
+        job(wait.guard((effect) => Effect.timeout(effect, "50 millis")).retry({ times: 1 })).fork()
+      ]
+      for (const forked of ways) {
+        const handle = yield* forked
+        yield* handle.signal("Go", 1)
+        yield* TestClock.adjust("1 hour")
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: 1 }))
+      }
+    })
   )
 })
 

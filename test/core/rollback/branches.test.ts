@@ -180,7 +180,7 @@ describe("uninterruptible branches that finish late", () => {
     })
   )
 
-  it.effect("a branch that succeeds after the run is interrupted or its state times out is undone", () =>
+  it.effect("a branch is undone if it succeeds after an interruption or a timeout", () =>
     Effect.gen(function* () {
       const stubborn = (ledger: Ledger) =>
         Round.split("Work", { slow: () => succeedAfter(50, "slow"), never: () => Effect.as(Effect.never, "never") })
@@ -200,7 +200,7 @@ describe("uninterruptible branches that finish late", () => {
     })
   )
 
-  it.effect("a `forEach` item that succeeds after losing `Join.any` is undone before the winning item", () =>
+  it.effect("a losing `forEach` item that succeeds late is undone before the item that won the `Join.any`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(

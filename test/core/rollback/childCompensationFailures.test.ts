@@ -46,29 +46,27 @@ describe("a parent that cannot undo the steps of a completed child", () => {
       })
   )
 
-  it.effect(
-    "child steps skipped because `compensationTimeout` expired are listed in `untried` under the child's workflow name",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const run = journey(ledger, sleep, refused).run("Rome", { compensationTimeout: "1 second" })
-        const busy = Layer.provide(stay(bookedTable), Desk.busy)
-        const failure = errorOf(yield* settle(Effect.provide(run, busy))) as CompensationFailed
-        expect(failure).toMatchObject({
-          failures: [{ workflow: "Stay", state: "Table" }],
-          untried: [
-            { workflow: "Stay", state: "Room", target: "Table", payload: "room in Rome" },
-            { workflow: "Journey", state: "Flight", target: "Sleep", payload: "Rome" }
-          ]
-        })
-        expect(failure.failures.map(({ cause }) => Cause.squash(cause))).toEqual([
-          new CompensationTimeout({ state: "Table", duration: Duration.seconds(1) })
-        ])
+  it.effect("the parent's error lists child steps as `untried` if the rollback times out before reaching them", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const run = journey(ledger, sleep, refused).run("Rome", { compensationTimeout: "1 second" })
+      const busy = Layer.provide(stay(bookedTable), Desk.busy)
+      const failure = errorOf(yield* settle(Effect.provide(run, busy))) as CompensationFailed
+      expect(failure).toMatchObject({
+        failures: [{ workflow: "Stay", state: "Table" }],
+        untried: [
+          { workflow: "Stay", state: "Room", target: "Table", payload: "room in Rome" },
+          { workflow: "Journey", state: "Flight", target: "Sleep", payload: "Rome" }
+        ]
       })
+      expect(failure.failures.map(({ cause }) => Cause.squash(cause))).toEqual([
+        new CompensationTimeout({ state: "Table", duration: Duration.seconds(1) })
+      ])
+    })
   )
 
   it.effect(
-    "failed compensations of a grandchild's items are reported with the grandchild's workflow name and the item index",
+    "a failed `forEach` compensation in a grandchild workflow is reported with its workflow name and item index",
     () =>
       Effect.gen(function* () {
         class Inner extends Workflow.define("Inner")
@@ -158,7 +156,7 @@ describe("a failed child whose own rollback fails", () => {
       })
   )
 
-  it.effect("if the parent's rollback fails as well, its `CompensationFailed` has the child's error as its cause", () =>
+  it.effect("the child's error becomes the cause of the parent's `CompensationFailed` if both rollbacks fail", () =>
     Effect.gen(function* () {
       const workflow = Round.implement({
         Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
@@ -202,36 +200,32 @@ describe("an interrupted child whose own rollback fails", () => {
     })
   )
 
-  it.effect(
-    "a parent whose state times out fails with the child's `CompensationFailed` instead of catching `StateTimeout`",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const call = sleep.timeout("1 second").catchTag("StateTimeout", ({ to }) => to.Home("late"))
-        const run = journey(ledger, call, refused).run("Rome")
-        const exit = yield* settle(Effect.provide(run, closed(silentTable)))
-        expect(hasCompensationFailure("Stay", causeOf(exit))).toBe(true)
-        expect(ledger.undone).toEqual(["flight"])
-      })
+  it.effect("a parent's catch handler for `StateTimeout` does not hide the child's `CompensationFailed` error", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const call = sleep.timeout("1 second").catchTag("StateTimeout", ({ to }) => to.Home("late"))
+      const run = journey(ledger, call, refused).run("Rome")
+      const exit = yield* settle(Effect.provide(run, closed(silentTable)))
+      expect(hasCompensationFailure("Stay", causeOf(exit))).toBe(true)
+      expect(ledger.undone).toEqual(["flight"])
+    })
   )
 
-  it.effect(
-    "when compensations fail in both a parent and a child running in one of its branches, the parent reports both",
-    () =>
-      Effect.gen(function* () {
-        const work = Round.split("Work", {
-          good: () => "good",
-          stay: () => Stay.run("Rome"),
-          bad: () => failAfter(50, "bad")
-        })
-          .compensate({ good: () => Effect.fail("no") })
-          .join(Join.all, ({ to }) => to.After("joined"))
-        const ledger = new Ledger()
-        const exit = yield* settle(Effect.provide(round(ledger, work).run("x"), closed(silentTable)))
-        expect(errorOf(exit)).toMatchObject({ workflow: "Round", failures: [{ workflow: "Round", branch: "good" }] })
-        expect(hasCompensationFailure("Stay", causeOf(exit))).toBe(true)
-        expect(ledger.undone).toEqual(["before"])
+  it.effect("a parent reports both its own failed compensation and that of its interrupted child", () =>
+    Effect.gen(function* () {
+      const work = Round.split("Work", {
+        good: () => "good",
+        stay: () => Stay.run("Rome"),
+        bad: () => failAfter(50, "bad")
       })
+        .compensate({ good: () => Effect.fail("no") })
+        .join(Join.all, ({ to }) => to.After("joined"))
+      const ledger = new Ledger()
+      const exit = yield* settle(Effect.provide(round(ledger, work).run("x"), closed(silentTable)))
+      expect(errorOf(exit)).toMatchObject({ workflow: "Round", failures: [{ workflow: "Round", branch: "good" }] })
+      expect(hasCompensationFailure("Stay", causeOf(exit))).toBe(true)
+      expect(ledger.undone).toEqual(["before"])
+    })
   )
 })
 

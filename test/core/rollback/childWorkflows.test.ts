@@ -29,7 +29,7 @@ const withStay = <A, E>(ledger: Ledger, table: Table, run: Effect.Effect<A, E, S
   Effect.provide(run, Layer.provide(stay(table), Desk.writing(ledger)))
 
 describe("rolling back a child workflow that has completed", () => {
-  it.effect("when the parent fails, the child's steps are undone between the parent's later and earlier steps", () =>
+  it.effect("a failed parent undoes its own steps and its child's steps together, in reverse order", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = withStay(ledger, bookedTable, journey(ledger, sleep, refused).run("Rome"))
@@ -88,44 +88,42 @@ describe("rolling back a child workflow that has completed", () => {
       })
   )
 
-  it.effect(
-    "the child's compensations receive the child's input, run id and store, and the cause of the parent's failure",
-    () =>
-      Effect.gen(function* () {
-        const seen: Array<unknown> = []
-        class Inner extends Workflow.define("Inner")
-          .failure(CompensationFailed)
-          .store({ note: Schema.String })
-          .state("Only", Schema.String, ["Done"])
-          .exit("Done", Schema.Number)
-          .start("Only") {}
-        class Outer extends Workflow.define("Outer")
-          .state("Call", Schema.Number, ["Last"])
-          .state("Last", Schema.Number, ["Done"])
-          .exit("Done", Schema.Number)
-          .start("Call") {}
-        const inner = Workflow.layer(
-          Inner.implement({
-            Only: Inner.task("Only", function* ({ payload, store, to }) {
-              yield* store.set("note", "kept")
-              return to.Done(payload.length)
-            }).compensate({
-              Done: ({ cause, input, payload, run, store }) =>
-                Effect.map(store.getOption("note"), (note) => {
-                  seen.push({ input, payload, id: run.id, note: Option.getOrNull(note), why: Cause.squash(cause) })
-                })
-            })
+  it.effect("a child's compensation receives the child's own context and the cause of the parent's failure", () =>
+    Effect.gen(function* () {
+      const seen: Array<unknown> = []
+      class Inner extends Workflow.define("Inner")
+        .failure(CompensationFailed)
+        .store({ note: Schema.String })
+        .state("Only", Schema.String, ["Done"])
+        .exit("Done", Schema.Number)
+        .start("Only") {}
+      class Outer extends Workflow.define("Outer")
+        .state("Call", Schema.Number, ["Last"])
+        .state("Last", Schema.Number, ["Done"])
+        .exit("Done", Schema.Number)
+        .start("Call") {}
+      const inner = Workflow.layer(
+        Inner.implement({
+          Only: Inner.task("Only", function* ({ payload, store, to }) {
+            yield* store.set("note", "kept")
+            return to.Done(payload.length)
+          }).compensate({
+            Done: ({ cause, input, payload, run, store }) =>
+              Effect.map(store.getOption("note"), (note) => {
+                seen.push({ input, payload, id: run.id, note: Option.getOrNull(note), why: Cause.squash(cause) })
+              })
           })
-        )
-        const outer = Outer.implement({
-          Call: Workflow.call(Inner, ({ payload }) => "x".repeat(payload), {
-            Done: ({ result, to }) => to.Last(result)
-          }),
-          Last: ({ payload, to }) => (payload < 0 ? Effect.succeed(to.Done(0)) : Effect.fail(boom))
         })
-        yield* settle(Effect.provide(outer.run(3, { id: "run-1" }), inner))
-        expect(seen).toEqual([{ input: "xxx", payload: 3, id: "run-1/Call", note: "kept", why: boom }])
+      )
+      const outer = Outer.implement({
+        Call: Workflow.call(Inner, ({ payload }) => "x".repeat(payload), {
+          Done: ({ result, to }) => to.Last(result)
+        }),
+        Last: ({ payload, to }) => (payload < 0 ? Effect.succeed(to.Done(0)) : Effect.fail(boom))
       })
+      yield* settle(Effect.provide(outer.run(3, { id: "run-1" }), inner))
+      expect(seen).toEqual([{ input: "xxx", payload: 3, id: "run-1/Call", note: "kept", why: boom }])
+    })
   )
 })
 
@@ -173,26 +171,24 @@ describe("rolling back a child workflow that fails", () => {
 })
 
 describe("a child workflow that reaches a rollback exit", () => {
-  it.effect(
-    "the child undoes its steps before the parent continues, and a later parent failure does not undo them again",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const full: Table = ({ to }) => Effect.succeed(to.Full("full"))
-        const call = Journey.task(
-          "Sleep",
-          Workflow.call(Stay, ({ payload }) => payload, {
-            Booked: ({ result, to }) => to.Car(result),
-            Full: ({ result, to }) => to.Home([result, ...ledger.undone])
-          })
-        )
-        const home = journey(ledger, call, refused)
-        expect((yield* valueOf(withStay(ledger, full, home.run("Rome")))).payload).toEqual(["full", "room in Rome"])
-        const failing = new Ledger()
-        const lost = journey(failing, sleep, refused, Effect.fail(boom))
-        expect(yield* failureOf(withStay(failing, full, lost.run("Rome")))).toBe(boom)
-        expect(failing.undone).toEqual(["room in Rome", "flight"])
-      })
+  it.effect("the child's steps are undone exactly once, before the parent continues", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const full: Table = ({ to }) => Effect.succeed(to.Full("full"))
+      const call = Journey.task(
+        "Sleep",
+        Workflow.call(Stay, ({ payload }) => payload, {
+          Booked: ({ result, to }) => to.Car(result),
+          Full: ({ result, to }) => to.Home([result, ...ledger.undone])
+        })
+      )
+      const home = journey(ledger, call, refused)
+      expect((yield* valueOf(withStay(ledger, full, home.run("Rome")))).payload).toEqual(["full", "room in Rome"])
+      const failing = new Ledger()
+      const lost = journey(failing, sleep, refused, Effect.fail(boom))
+      expect(yield* failureOf(withStay(failing, full, lost.run("Rome")))).toBe(boom)
+      expect(failing.undone).toEqual(["room in Rome", "flight"])
+    })
   )
 })
 

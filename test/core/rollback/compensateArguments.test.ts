@@ -6,7 +6,7 @@ class Sale extends Workflow.define("Sale").state("Pay", Schema.Int, ["Paid"]).ex
 
 const refund = async (): Promise<void> => {}
 
-it("`.compensate` on a task or split throws if it gets a bare function instead of functions by target or branch", () => {
+it("`.compensate` on a task or split throws if it is given a function instead of a record", () => {
   // @ts-expect-error Only a forEach takes a function.
   expect(() => Sale.task("Pay", ({ to }) => to.Paid()).compensate(refund)).toThrow("by target")
   // @ts-expect-error Only a forEach takes a function.

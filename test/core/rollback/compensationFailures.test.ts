@@ -47,45 +47,41 @@ describe("the `CompensationFailed` error", () => {
     })
   )
 
-  it.effect(
-    "`failures` lists each step that could not be undone, latest first, and the remaining compensations still run",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const noLanding = new Error("no landing")
-        const workflow = trip({ hotel: () => Effect.fail(noRefund), flight: () => Effect.die(noLanding) }, failing)
-        const { failures } = compensationFailure(yield* settle(workflow.run("4A")))
-        expect(failures.map(({ cause, ...step }) => ({ ...step, why: Cause.squash(cause) }))).toEqual([
-          { workflow: "Trip", state: "Hotel", target: "Car", payload: "room 7", why: noRefund },
-          { workflow: "Trip", state: "Flight", target: "Hotel", payload: "seat 4A", why: noLanding }
-        ])
-        yield* settle(trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, failing).run("4A"))
-        expect(ledger.undone).toEqual(["flight"])
-      })
+  it.effect("the `failures` field lists every step that could not be undone, latest first", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const noLanding = new Error("no landing")
+      const workflow = trip({ hotel: () => Effect.fail(noRefund), flight: () => Effect.die(noLanding) }, failing)
+      const { failures } = compensationFailure(yield* settle(workflow.run("4A")))
+      expect(failures.map(({ cause, ...step }) => ({ ...step, why: Cause.squash(cause) }))).toEqual([
+        { workflow: "Trip", state: "Hotel", target: "Car", payload: "room 7", why: noRefund },
+        { workflow: "Trip", state: "Flight", target: "Hotel", payload: "seat 4A", why: noLanding }
+      ])
+      yield* settle(trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, failing).run("4A"))
+      expect(ledger.undone).toEqual(["flight"])
+    })
   )
 
-  it.effect(
-    "a failed compensation of a branch or item is reported with the branch name or item index, and its result",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const split = Round.split("Work", { a: () => succeedAfter(10, "A"), b: () => succeedAfter(20, "B") })
-          .compensate({ a: () => Effect.fail(noRefund), b: ({ value }) => ledger.undo(value) })
-          .join(Join.all, ({ to }) => to.After("joined"))
-        const branches = compensationFailure(yield* settle(round(ledger, split, Effect.fail(boom)).run("x"))).failures
-        expect(branches).toMatchObject([{ workflow: "Round", state: "Work", branch: "a", payload: "A" }])
-        expect(branches[0]).not.toHaveProperty("target")
-        const forEach = Round.forEach(
-          "Work",
-          () => ["A", "B"],
-          ({ item }) => item
-        )
-          .compensate(({ index, value }) => (index === 1 ? Effect.fail(noRefund) : ledger.undo(value)))
-          .join(Join.all, ({ to }) => to.After("joined"))
-        const items = compensationFailure(yield* settle(round(ledger, forEach, Effect.fail(boom)).run("x"))).failures
-        expect(items).toMatchObject([{ workflow: "Round", state: "Work", branch: 1, payload: "B" }])
-        expect(ledger.undone).toEqual(["B", "before", "A", "before"])
-      })
+  it.effect("a failed compensation of a branch or item is identified by its branch name or item index", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const split = Round.split("Work", { a: () => succeedAfter(10, "A"), b: () => succeedAfter(20, "B") })
+        .compensate({ a: () => Effect.fail(noRefund), b: ({ value }) => ledger.undo(value) })
+        .join(Join.all, ({ to }) => to.After("joined"))
+      const branches = compensationFailure(yield* settle(round(ledger, split, Effect.fail(boom)).run("x"))).failures
+      expect(branches).toMatchObject([{ workflow: "Round", state: "Work", branch: "a", payload: "A" }])
+      expect(branches[0]).not.toHaveProperty("target")
+      const forEach = Round.forEach(
+        "Work",
+        () => ["A", "B"],
+        ({ item }) => item
+      )
+        .compensate(({ index, value }) => (index === 1 ? Effect.fail(noRefund) : ledger.undo(value)))
+        .join(Join.all, ({ to }) => to.After("joined"))
+      const items = compensationFailure(yield* settle(round(ledger, forEach, Effect.fail(boom)).run("x"))).failures
+      expect(items).toMatchObject([{ workflow: "Round", state: "Work", branch: 1, payload: "B" }])
+      expect(ledger.undone).toEqual(["B", "before", "A", "before"])
+    })
   )
 
   it.effect("a defect or `RunTimeout` that triggered the rollback becomes the `cause` of `CompensationFailed`", () =>
@@ -364,22 +360,20 @@ describe("a join whose branches cannot be undone", () => {
     })
   )
 
-  it.effect(
-    "compensations of earlier states receive the original error as their cause, not the error of the failed compensation",
-    () =>
-      Effect.gen(function* () {
-        const causes: Array<Cause.Cause<unknown>> = []
-        const workflow = Round.implement({
-          Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
-            Work: ({ cause }) => void causes.push(cause)
-          }),
-          Work: stuck().catch(({ to }) => to.Recovered("never")),
-          After: ({ payload, to }) => to.Done(payload),
-          Recovered: ({ payload, to }) => to.Done(payload)
-        })
-        yield* settle(workflow.run("x"))
-        expect(causes.flatMap((cause) => cause.reasons)).toMatchObject([{ _tag: "Fail", error: { id: "b" } }])
+  it.effect("later compensations still receive the run's original error after a branch's compensation fails", () =>
+    Effect.gen(function* () {
+      const causes: Array<Cause.Cause<unknown>> = []
+      const workflow = Round.implement({
+        Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
+          Work: ({ cause }) => void causes.push(cause)
+        }),
+        Work: stuck().catch(({ to }) => to.Recovered("never")),
+        After: ({ payload, to }) => to.Done(payload),
+        Recovered: ({ payload, to }) => to.Done(payload)
       })
+      yield* settle(workflow.run("x"))
+      expect(causes.flatMap((cause) => cause.reasons)).toMatchObject([{ _tag: "Fail", error: { id: "b" } }])
+    })
   )
 
   it.effect("a run that is interrupted before any branch has succeeded ends without `CompensationFailed`", () =>

@@ -50,7 +50,7 @@ const runInto = (length: number, form: Form, trouble: Trouble & { readonly endin
 
 describe("rolling back a chain of steps", () => {
   it.effect.each(chains)(
-    "a chain of $length steps written as $name undoes exactly its completed steps, wherever it fails, dies, times out or is interrupted",
+    "a run undoes exactly its completed steps, wherever and however it is stopped ($length steps, $name)",
     ({ form, length }) =>
       Effect.gen(function* () {
         const all = Array.from({ length }, (_, index) => `Step ${index + 1}`)

@@ -61,14 +61,17 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("a rollback exit passes an empty cause to the compensations, and ignores the `rollback` predicate", () =>
-    Effect.gen(function* () {
-      const causes: Array<Cause.Cause<unknown>> = []
-      const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) => Effect.sync(() => void causes.push(cause))
-      const workflow = trip({ hotel: seeing, flight: seeing }, cancelled, { rollback: () => false })
-      yield* valueOf(workflow.run("4A"))
-      expect(causes.map((cause) => cause.reasons)).toEqual([[], []])
-    })
+  it.effect(
+    "a rollback exit runs the compensations with an empty cause, even if the `rollback` predicate returns false",
+    () =>
+      Effect.gen(function* () {
+        const causes: Array<Cause.Cause<unknown>> = []
+        const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) =>
+          Effect.sync(() => void causes.push(cause))
+        const workflow = trip({ hotel: seeing, flight: seeing }, cancelled, { rollback: () => false })
+        yield* valueOf(workflow.run("4A"))
+        expect(causes.map((cause) => cause.reasons)).toEqual([[], []])
+      })
   )
 
   it.effect("a fully synchronous run undoes its steps when it reaches a rollback exit", () =>
@@ -115,18 +118,16 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect(
-    "a compensation that fails at a rollback exit fails the run with a `CompensationFailed` whose cause is empty",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const workflow = trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, cancelled)
-        const failure = errorOf(yield* settle(workflow.run("4A", { id: "run-1" }))) as CompensationFailed
-        expect(failure).toBeInstanceOf(CompensationFailed)
-        expect(failure.cause.reasons).toEqual([])
-        expect(failure).toMatchObject({ workflow: "Trip", runId: "run-1", failures: [{ state: "Hotel" }], untried: [] })
-        expect(ledger.undone).toEqual(["flight"])
-      })
+  it.effect("a run fails with `CompensationFailed` if a compensation fails at a rollback exit", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const workflow = trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, cancelled)
+      const failure = errorOf(yield* settle(workflow.run("4A", { id: "run-1" }))) as CompensationFailed
+      expect(failure).toBeInstanceOf(CompensationFailed)
+      expect(failure.cause.reasons).toEqual([])
+      expect(failure).toMatchObject({ workflow: "Trip", runId: "run-1", failures: [{ state: "Hotel" }], untried: [] })
+      expect(ledger.undone).toEqual(["flight"])
+    })
   )
 
   it.effect("`CompensationFailed` names the rollback exit in its `exit` field and in its message", () =>
@@ -138,16 +139,14 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect(
-    "if a failure triggered the rollback, `CompensationFailed` has no `exit`, and its cause names the failed state",
-    () =>
-      Effect.gen(function* () {
-        const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
-        const failing = trip(undos, () => Effect.fail(new Boom({ id: "no car" })))
-        const error = errorOf(yield* settle(failing.run("4A", { id: "t-1" }))) as CompensationFailed
-        expect(error.exit).toBeUndefined()
-        expect(Option.getOrThrow(Workflow.failureContext(error.cause))).toMatchObject({ runId: "t-1", state: "Car" })
-      })
+  it.effect("`CompensationFailed` has no `exit` field if the rollback was triggered by a failure", () =>
+    Effect.gen(function* () {
+      const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
+      const failing = trip(undos, () => Effect.fail(new Boom({ id: "no car" })))
+      const error = errorOf(yield* settle(failing.run("4A", { id: "t-1" }))) as CompensationFailed
+      expect(error.exit).toBeUndefined()
+      expect(Option.getOrThrow(Workflow.failureContext(error.cause))).toMatchObject({ runId: "t-1", state: "Car" })
+    })
   )
 
   it.effect("`compensationTimeout` limits the rollback at a rollback exit", () =>

@@ -44,7 +44,7 @@ it("a child's failed compensation fails the parent if `Join.any` would otherwise
   expect(refunds).toEqual(["full", "free"])
 })
 
-it("a child's failed compensation is logged as a warning when `Join.allSettled` or a catch handler receives the error", async () => {
+it("a child's failed compensation is logged as a warning if the parent handles the error", async () => {
   const warnings = ["Compensations of a child workflow failed"]
   const error = { _tag: "CompensationFailed" }
   const settled = Job.implement({ Work: asking("stuck").join(Join.allSettled, done) })

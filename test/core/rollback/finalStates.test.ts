@@ -25,7 +25,7 @@ const undoneAfter = (signals: ReadonlyArray<Sent>, hours = 1) =>
 
 describe("states marked `final`", () => {
   it.effect.each<ReadonlyArray<Sent>[]>([[[]], [["Break"]], [["Refuse"]]])(
-    "a rollback undoes only the steps since the last final state, when the run ends after the signals %j",
+    "a rollback undoes only the steps since the last `final` state (last signals: %j)",
     ([end]) =>
       Effect.map(undoneAfter(["Settle", "Renew", "Settle", "Renew", ...end!]), (undone) =>
         assert.deepStrictEqual(undone, refundsOf(3))
@@ -74,7 +74,7 @@ it.effect.each(["Kept", "Done"] as const)(
 )
 
 it.effect.each(basketCases)(
-  "a parent's rollback skips the steps that its children have made final: %s",
+  "a parent's rollback skips the steps that a child completed before reaching a `final` state or exit: %s",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []

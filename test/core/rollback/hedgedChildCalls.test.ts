@@ -88,33 +88,31 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
   "a hedge (a second, concurrent attempt) around %s",
   (around) => {
     describe.each(["memory", "journal"] as const)("with the parent run in %s", (parent) => {
-      it.effect("a faster second child wins if neither child uses an idempotency key", () =>
+      it.effect("the faster of two child runs wins if neither uses an idempotency key", () =>
         Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
           expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
         )
       )
 
-      it.effect("only one charge is made if the second child reads its idempotency key first", () =>
+      it.effect("a payment is charged only once if the second child run reads its idempotency key first", () =>
         Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
           expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
         )
       )
 
-      it.effect(
-        "only one charge is made if the first child reads its idempotency key while the second is still running",
-        () =>
-          Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
-            expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
-          )
+      it.effect("a payment is charged only once if the first child run reads its idempotency key first", () =>
+        Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
+          expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
+        )
       )
 
-      it.effect("only one charge is made if both children read their idempotency keys at the same moment", () =>
+      it.effect("a payment is charged only once if both child runs read their idempotency keys simultaneously", () =>
         Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
       )
 
       // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
       if (around === "a call of a call" && parent === "journal") return
-      it.effect("a durable child is not started a second time, and a warning is logged", () =>
+      it.effect("hedging a durable child logs a warning instead of starting a second child run", () =>
         Effect.map(play(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
           expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
         )
@@ -141,32 +139,30 @@ describe("a guard around a child workflow call", () => {
     })
   )
 
-  it.effect(
-    "when a guard races two calls, only one of them uses the idempotency key in the handler for the child's outcome",
-    () =>
-      Effect.gen(function* () {
-        const charged: Array<readonly [string, number]> = []
-        let asked = 0
-        const lookup = Lookup.implement({
-          Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), "2 seconds"),
-          Use: ({ payload, to }) => to.Found(payload)
-        })
-        const Find = Search.task(
-          "Find",
-          Workflow.call(Lookup, () => undefined, {
-            Found: ({ result, run, to }) => {
-              charged.push([run.idempotencyKey, result])
-              return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
-            }
-          })
-        ).guard(hedge)
-        expect(yield* running(Search.implement({ Find }), lookup)).toMatchObject({ payload: 1 })
-        expect(charged).toHaveLength(1)
+  it.effect("only one exit handler obtains an idempotency key when a guard races two child calls", () =>
+    Effect.gen(function* () {
+      const charged: Array<readonly [string, number]> = []
+      let asked = 0
+      const lookup = Lookup.implement({
+        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), "2 seconds"),
+        Use: ({ payload, to }) => to.Found(payload)
       })
+      const Find = Search.task(
+        "Find",
+        Workflow.call(Lookup, () => undefined, {
+          Found: ({ result, run, to }) => {
+            charged.push([run.idempotencyKey, result])
+            return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
+          }
+        })
+      ).guard(hedge)
+      expect(yield* running(Search.implement({ Find }), lookup)).toMatchObject({ payload: 1 })
+      expect(charged).toHaveLength(1)
+    })
   )
 
   it.effect.each(["a hedge", "a timeout and a retry"] as const)(
-    "a handler abandoned by %s cannot obtain a second idempotency key by reading it late",
+    "an abandoned handler cannot obtain a new idempotency key later (abandoned by %s)",
     (policy) =>
       Effect.gen(function* () {
         const late: Array<() => string> = []
@@ -196,32 +192,30 @@ describe("a guard around a child workflow call", () => {
       })
   )
 
-  it.effect(
-    "a split with a child call and a branch that waits for a signal still completes when a guard races two attempts",
-    () =>
-      Effect.gen(function* () {
-        class Vote extends Workflow.define("Vote")
-          .signal("Yes", Schema.Void)
-          .state("Count", Schema.Void, ["Done"])
-          .exit("Done")
-          .start("Count") {}
-        const times = [60, 1]
-        const lookup = Lookup.implement({
-          Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(1)), times.shift()! * 1000),
-          Use: ({ run, to }) => to.Found(run.idempotencyKey.length)
-        })
-        const Count = Vote.split("Count", {
-          yes: Workflow.signal("Yes"),
-          found: Workflow.call(Lookup, () => undefined)
-        })
-          .join(Join.all, ({ to }) => to.Done())
-          .guard(hedge)
-        const voting = Effect.flatMap(Vote.implement({ Count }).fork(), (run) =>
-          Effect.andThen(Effect.delay(run.signal("Yes"), 1500), Fiber.join(run.fiber))
-        )
-        expect(yield* passing(Effect.provide(voting, [Workflow.layer(lookup), Logger.layer([])]))).toMatchObject({
-          _tag: "Done"
-        })
+  it.effect("a hedged split completes when one branch calls a child and another waits for a signal", () =>
+    Effect.gen(function* () {
+      class Vote extends Workflow.define("Vote")
+        .signal("Yes", Schema.Void)
+        .state("Count", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Count") {}
+      const times = [60, 1]
+      const lookup = Lookup.implement({
+        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(1)), times.shift()! * 1000),
+        Use: ({ run, to }) => to.Found(run.idempotencyKey.length)
       })
+      const Count = Vote.split("Count", {
+        yes: Workflow.signal("Yes"),
+        found: Workflow.call(Lookup, () => undefined)
+      })
+        .join(Join.all, ({ to }) => to.Done())
+        .guard(hedge)
+      const voting = Effect.flatMap(Vote.implement({ Count }).fork(), (run) =>
+        Effect.andThen(Effect.delay(run.signal("Yes"), 1500), Fiber.join(run.fiber))
+      )
+      expect(yield* passing(Effect.provide(voting, [Workflow.layer(lookup), Logger.layer([])]))).toMatchObject({
+        _tag: "Done"
+      })
+    })
   )
 })
