@@ -7,7 +7,7 @@ import { execute } from "../support/children.ts"
 const root = join(import.meta.dirname, "../..")
 const read = (path: string) => readFileSync(join(root, path), "utf8")
 
-it("the example prints what its README shows: one charge and one refund, although its process is killed during both", async () => {
+it("the plain-orders example prints the output that its README shows", async () => {
   const args = ["--import", "./test/support/register.mjs", "examples/plain-orders/main.ts"]
   const output = await execute(process.execPath, args, { cwd: root })
   expect(read("examples/plain-orders/README.md")).toContain(`\`\`\`text\n${output}\`\`\``)

@@ -102,7 +102,7 @@ describe("`npm run playground`", () => {
 })
 
 describe("loading the playground", () => {
-  it("the page shows the example and a progress bar while the compiler downloads, and reports a failed download", async () => {
+  it("the page shows the progress of the compiler download, and reports when the download fails", async () => {
     const loading = await newPage()
     const heldRequests: Array<Route> = []
     await loading.route("**/compiler.js", (route) => void heldRequests.push(route))
@@ -144,7 +144,7 @@ describe("the playground's examples", () => {
     expect(await textOf("#timeline")).toContain("↺ Charge")
   })
 
-  it("the Approval example waits for a signal, and the Approve and Reject buttons each send theirs", async () => {
+  it("the Approve and Reject buttons send their signals to the waiting Approval example", async () => {
     await click(page, "Approval")
     await waitForRun(page, "Waiting in Review")
     await page.locator("#diagram .current", { hasText: "Review" }).waitFor()
@@ -164,7 +164,7 @@ describe("the playground's examples", () => {
     ["Rule", "'Delivered' can be reached without 'Charge -> Ship': Pack → Ship → Delivered"],
     ["Saga", "Argument of type 'string' is not assignable"],
     ["Approval", "'name' does not exist in type"]
-  ])("the edit that the %s example suggests gives a compiler error", async (title, message) => {
+  ])("making the edit suggested in the %s example causes a compiler error", async (title, message) => {
     await click(page, title)
     await replaceProgram(page, brokenSource(title))
     await waitForCompiler(page, /\d error/)
@@ -287,7 +287,7 @@ describe("the playground's layout", () => {
   })
 })
 
-it("the page has requested only its own files, and has thrown no error", () => {
+it("the playground makes no external requests and throws no errors during these tests", () => {
   expect(requests).toContain(`${url}compiler.js`)
   expect(requests.filter((request) => !request.replace(/^blob:/, "").startsWith(url))).toEqual([])
   expect(pageErrors).toEqual([])

@@ -127,23 +127,21 @@ describe("example workflows that handle signals and timers", () => {
       })
   )
 
-  it.effect(
-    "a delivery workflow sends one reminder, and a signal can extend its deadline while the delivery is in progress",
-    () =>
-      Effect.gen(function* () {
-        const reminded: Array<string> = []
-        const delivery = makeDelivery(Effect.sleep("10 days"), (order) => Effect.sync(() => void reminded.push(order)))
-        const at = (day: number) =>
-          Schema.decodeSync(Schema.DateTimeUtcFromString)(new Date(day * 86_400_000).toISOString())
-        const late = yield* delivery.fork({ order: "pen", until: at(3) })
-        const extended = yield* delivery.fork({ order: "book", until: at(3) })
-        yield* TestClock.adjust("2 days")
-        yield* extended.signal("Extend", at(20))
-        yield* TestClock.adjust("10 days")
-        assert.deepStrictEqual(yield* Fiber.join(late.fiber), { _tag: "Late", payload: "pen" })
-        assert.deepStrictEqual(yield* Fiber.join(extended.fiber), { _tag: "Delivered", payload: "book" })
-        assert.deepStrictEqual(reminded, ["pen", "book"])
-      })
+  it.effect("a signal can extend the deadline of a delivery that is in progress", () =>
+    Effect.gen(function* () {
+      const reminded: Array<string> = []
+      const delivery = makeDelivery(Effect.sleep("10 days"), (order) => Effect.sync(() => void reminded.push(order)))
+      const at = (day: number) =>
+        Schema.decodeSync(Schema.DateTimeUtcFromString)(new Date(day * 86_400_000).toISOString())
+      const late = yield* delivery.fork({ order: "pen", until: at(3) })
+      const extended = yield* delivery.fork({ order: "book", until: at(3) })
+      yield* TestClock.adjust("2 days")
+      yield* extended.signal("Extend", at(20))
+      yield* TestClock.adjust("10 days")
+      assert.deepStrictEqual(yield* Fiber.join(late.fiber), { _tag: "Late", payload: "pen" })
+      assert.deepStrictEqual(yield* Fiber.join(extended.fiber), { _tag: "Delivered", payload: "book" })
+      assert.deepStrictEqual(reminded, ["pen", "book"])
+    })
   )
 
   it.effect("a media player's playback and volume workflows run side by side, and each handles its own signals", () =>
@@ -159,7 +157,7 @@ describe("example workflows that handle signals and timers", () => {
     })
   )
 
-  it.effect("a `Cancel` signal interrupts a save in progress, and restores the name from before the edit", () =>
+  it.effect("a `Cancel` signal interrupts a save in progress and discards the edit", () =>
     Effect.gen(function* () {
       const saved: Array<string> = []
       const friend = makeFriend((name) =>

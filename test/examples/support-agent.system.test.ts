@@ -27,7 +27,7 @@ const startServer = async (...args: ReadonlyArray<string>) => {
   return child
 }
 
-it("in Chromium, the chat shows exactly the right text after a reload, interrupted answers, a server crash and a refund", async () => {
+it("the chat page in Chromium shows the right text despite reloads, interruptions and a server crash", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-agent-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const args = [String(await freePort()), join(folder, "agent.db")]
@@ -77,7 +77,7 @@ it("in Chromium, the chat shows exactly the right text after a reload, interrupt
   )
 })
 
-it("behind nginx, both the example's page and the guide's client code recover from a 502 and show the whole answer", async () => {
+it("chat clients behind nginx show the whole answer after a server restart causes a 502", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-agent-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const port = await freePort()
@@ -125,7 +125,7 @@ it("behind nginx, both the example's page and the guide's client code recover fr
   )
 })
 
-it("a language model that is down is tried five times, and the chat then continues until it is closed", async () => {
+it("a chat stays open after five failed attempts to reach the language model", async () => {
   const asked: Array<number> = []
   const chat = makeChat(
     async ({ length }) => (asked.push(length) <= 5 ? Promise.reject(new Error("503")) : { text: "Hello" }),
@@ -148,7 +148,7 @@ const refund = makeRefund(
 )
 const claim = { chat: "c-1", order: "17", cents: 4900 }
 
-it("an approved refund is paid once and reported once, wherever its process crashes", async () => {
+it("an approved refund is paid and reported exactly once, no matter when the process crashes", async () => {
   const report = await toPromise(
     Testing.crashes(refund, claim, {
       reset: () => ledger.clear(),
@@ -163,11 +163,8 @@ it("an approved refund is paid once and reported once, wherever its process cras
 it.each([
   ["1 day", "declined"],
   ["4 days", "not decided in time"]
-] as const)(
-  "a refund whose `Decline` signal is sent after %s is not paid, and the customer is told why",
-  async (at, result) => {
-    ledger.clear()
-    await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))
-    expect([...ledger.values()]).toEqual([`The refund of order 17 was ${result}.`])
-  }
-)
+] as const)("the customer is told why a refund was not paid (`Decline` sent after %s)", async (at, result) => {
+  ledger.clear()
+  await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))
+  expect([...ledger.values()]).toEqual([`The refund of order 17 was ${result}.`])
+})

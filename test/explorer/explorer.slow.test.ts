@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import { search } from "./search.ts"
 
-it("in random workflows, the effects on external services match the run's outcome for every explored order of events", () => {
+it("a random workflow's side effects match its outcome in every explored order of events", () => {
   // With this seed, just 14 workflows cover every kind of work with every policy that can wrap it.
   expect([...search(4393, { shapes: 14, processes: 40, surprises: 3 })]).toEqual([])
 })

@@ -30,25 +30,22 @@ const down = Effect.fail(new Unavailable({ carrier: "Heron" }))
 const shipment: Shipment = { number: "H-1", carrier: "Heron", daysLeft: 2 }
 
 describe("a circuit breaker around a poll", () => {
-  it.effect(
-    "failed polls open the circuit for their key, which rejects later polls without affecting other keys",
-    () => {
-      const { asked, services } = openCarriers(down, down, down, down, delivered)
-      const gullShipment = { ...shipment, carrier: "Gull" }
-      return Effect.gen(function* () {
-        yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-1" }))
-        yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-2" }))
-        yield* TestClock.adjust("1 hour")
-        yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-3" }))
-        yield* TestClock.adjust("20 minutes")
-        expect(asked).toEqual(["G-1", "G-2", "G-1", "G-2"])
-        expect(yield* parcel.run(shipment)).toMatchObject({ _tag: "Delivered" })
-        yield* TestClock.adjust("3 days")
-        // The next day, the first poll is the trial call. The others follow once its success has closed the circuit.
-        expect(asked.slice(4)).toEqual(["H-1", "G-1", "G-2", "G-3"])
-      }).pipe(Effect.provide(services))
-    }
-  )
+  it.effect("failed polls open the circuit only for their own key", () => {
+    const { asked, services } = openCarriers(down, down, down, down, delivered)
+    const gullShipment = { ...shipment, carrier: "Gull" }
+    return Effect.gen(function* () {
+      yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-1" }))
+      yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-2" }))
+      yield* TestClock.adjust("1 hour")
+      yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-3" }))
+      yield* TestClock.adjust("20 minutes")
+      expect(asked).toEqual(["G-1", "G-2", "G-1", "G-2"])
+      expect(yield* parcel.run(shipment)).toMatchObject({ _tag: "Delivered" })
+      yield* TestClock.adjust("3 days")
+      // The next day, the first poll is the trial call. The others follow once its success has closed the circuit.
+      expect(asked.slice(4)).toEqual(["H-1", "G-1", "G-2", "G-3"])
+    }).pipe(Effect.provide(services))
+  })
 
   it.effect("a `PollExhausted` error that is caught inside the circuit breaker does not count as a failure", () => {
     const { asked, services } = openCarriers(onItsWay)

@@ -151,23 +151,21 @@ describe("a limit that changes while calls wait", () => {
       expect(yield* callsAfter(change)).toBe(19)
     })
 
-  it.effect(
-    "each tenant's options function is evaluated in the `AsyncLocalStorage` context of that tenant's call",
-    () =>
-      Effect.gen(function* () {
-        const plan = new AsyncLocalStorage<number>()
-        const run = Effect.runForkWith(yield* Effect.context())
-        const [small, large] = [1, 20].map((limit) => {
-          const optionsOf = () => ({
-            tenant: `${limit}`,
-            limits: { plan: { ...perSecond(plan.getStore()!), perTenant: true } }
-          })
-          return plan.run(limit, () => run(flood(5 * limit, optionsOf)))
+  it.effect("a function that computes the options sees the `AsyncLocalStorage` context of its caller", () =>
+    Effect.gen(function* () {
+      const plan = new AsyncLocalStorage<number>()
+      const run = Effect.runForkWith(yield* Effect.context())
+      const [small, large] = [1, 20].map((limit) => {
+        const optionsOf = () => ({
+          tenant: `${limit}`,
+          limits: { plan: { ...perSecond(plan.getStore()!), perTenant: true } }
         })
-        yield* TestClock.adjust("10 seconds")
-        expect([peakOf(yield* Fiber.join(small!)), peakOf(yield* Fiber.join(large!))]).toEqual([1, 20])
-        expect(Math.max(...(yield* Fiber.join(large!)))).toBeLessThan(5300)
-      }).pipe(Effect.provide(patientClock))
+        return plan.run(limit, () => run(flood(5 * limit, optionsOf)))
+      })
+      yield* TestClock.adjust("10 seconds")
+      expect([peakOf(yield* Fiber.join(small!)), peakOf(yield* Fiber.join(large!))]).toEqual([1, 20])
+      expect(Math.max(...(yield* Fiber.join(large!)))).toBeLessThan(5300)
+    }).pipe(Effect.provide(patientClock))
   )
 })
 

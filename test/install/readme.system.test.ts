@@ -54,7 +54,7 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(folder, { recursive: true }))
 
-it("after the README's installation commands, its programs print the output that it shows", async () => {
+it("the README's programs print the documented output in a freshly installed project", async () => {
   const project = join(folder, "shop")
   mkdirSync(project)
   await execute("sh", ["-ec", inProject!], { cwd: project, env })
@@ -65,7 +65,7 @@ it("after the README's installation commands, its programs print the output that
   expect(transcriptOf(results)).toBe(transcriptOf(commands))
 })
 
-it("the README's example runs in a clone made with `core.autocrlf`, and the scripts keep their line endings", async () => {
+it("the README's example runs in a Git clone made with `core.autocrlf` enabled", async () => {
   const line = inClone!.split("\n").find((line) => line.startsWith("npm run ad-exchange"))!
   expect(await execute("sh", ["-ec", line], { cwd: clone, env })).toMatch(/Filled|NoFill/)
   for (const file of [".ci/test", "src/index.ts"]) expect(readFileSync(join(clone, file), "utf8")).not.toContain("\r")

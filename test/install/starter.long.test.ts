@@ -21,7 +21,7 @@ const PATH = [dirname(process.execPath), ...others].join(delimiter)
 const env = { ...process.env, PATH, NO_COLOR: "1", npm_config_loglevel: "error" }
 const shell = (script: string, cwd: string) => execute("sh", ["-ec", script], { cwd, env })
 
-it("the guide's starter project installs, resumes after Ctrl-C, passes its test, and fails to compile with an illegal transition", async () => {
+it("the starter project installs, runs and type-checks as the guide describes", async () => {
   const [install, check] = blocks.filter(({ info }) => info === "sh").map(({ code }) => code.join("\n"))
   await shell(install!.replace("$(npm pack --silent ../sluice)", inject("packed")), folder)
   const shop = join(folder, "shop")

@@ -8,7 +8,7 @@ import { programs, root } from "../support/guide.ts"
 import { installed, makeProject } from "../types/project.ts"
 
 it.each(programs.filter(({ page }) => page === "docs/guide/testing.md"))(
-  "the guide's tsd test accepts the order workflow written with $form, and rejects a copy that can skip approval",
+  "the guide's tsd test fails only if the order workflow can skip approval (written with $form)",
   async ({ blocks, files }) => {
     const cwd = makeProject()
     onTestFinished(() => rmSync(cwd, { recursive: true }))

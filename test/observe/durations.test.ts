@@ -21,28 +21,26 @@ it.effect.each([
   [1500, "1.5 s"],
   [90_000, "1 min 30 s"],
   [93_600_000, "1 d 2 h"]
-] as const)(
-  "a duration of %i ms is written as '%s' throughout diagrams and timelines, whether configured or measured",
-  ([millis, text]) =>
-    Effect.gen(function* () {
-      const time = Duration.millis(millis)
-      const order = Order.implement({
-        Pack: Order.task("Pack", () => Effect.never).after(time, ({ to }) => to.Quote()),
-        Quote: Order.split("Quote", { air: () => Effect.void })
-          .join(Join.allSettled({ within: time }), ({ to }) => to.Hold())
-          .timeout(time),
-        Hold: Order.wait("Hold", { Go: ({ to }) => to.Done() }).after(time, ({ to }) => to.Done())
-      })
-      const run: Array<RunEvent> = []
-      const watching = Observer.layer((event) => Effect.sync(() => run.push(event)))
-      const fiber = yield* Effect.forkChild(Effect.provide(order.run(), watching))
-      yield* TestClock.adjust(2 * millis)
-      yield* Fiber.join(fiber)
-
-      const diagram = Diagram.mermaid(order, { run })
-      for (const word of ["took", "ended after", "within", "timeout", "at most"])
-        expect(diagram).toContain(`${word} ${text}`)
-      expect(Timeline.text(run)).toContain(`→ Quote after ${text}`)
-      expect(diagram + Timeline.text(run)).not.toMatch(/ \d+(ms|[smhd])\b/)
+] as const)("diagrams and timelines both write a duration of %i ms as '%s'", ([millis, text]) =>
+  Effect.gen(function* () {
+    const time = Duration.millis(millis)
+    const order = Order.implement({
+      Pack: Order.task("Pack", () => Effect.never).after(time, ({ to }) => to.Quote()),
+      Quote: Order.split("Quote", { air: () => Effect.void })
+        .join(Join.allSettled({ within: time }), ({ to }) => to.Hold())
+        .timeout(time),
+      Hold: Order.wait("Hold", { Go: ({ to }) => to.Done() }).after(time, ({ to }) => to.Done())
     })
+    const run: Array<RunEvent> = []
+    const watching = Observer.layer((event) => Effect.sync(() => run.push(event)))
+    const fiber = yield* Effect.forkChild(Effect.provide(order.run(), watching))
+    yield* TestClock.adjust(2 * millis)
+    yield* Fiber.join(fiber)
+
+    const diagram = Diagram.mermaid(order, { run })
+    for (const word of ["took", "ended after", "within", "timeout", "at most"])
+      expect(diagram).toContain(`${word} ${text}`)
+    expect(Timeline.text(run)).toContain(`→ Quote after ${text}`)
+    expect(diagram + Timeline.text(run)).not.toMatch(/ \d+(ms|[smhd])\b/)
+  })
 )

@@ -164,7 +164,7 @@ describe("a run drawn over a diagram", () => {
     expect(added("Approve")).toEqual(["took 10 ms", "failed: Refusal"])
   })
 
-  it("a state names its branches and items that failed, were interrupted or were undone", () => {
+  it("a state's node lists the branches and items that failed, were interrupted or were undone", () => {
     const run = new Script("Everything", "r-1").start("Gather").branch("user", "geo", "device", "inventory")
     run.at(10).failBranch("user", down).failBranch("device", down).stopBranch("inventory").succeed("geo")
     run.undo("Gather", { branch: "geo" }, 5).choose("Each").enter("Each").branch(0, 1, 2, 3, 4, 5, 6, 7, 8, 9)
@@ -212,7 +212,7 @@ describe("a run drawn over a diagram", () => {
     expect(added("Refused")).toEqual(["failed: CompensationFailed"])
   })
 
-  it("the fallback edge is highlighted if the run took it from a state with no direct edge to the fallback", () => {
+  it("the shared fallback edge is highlighted if the failed state has no direct edge to the fallback", () => {
     const run = new Script("Everything", "r-1").start("Choose").at(10).fail(down).to("Apologise").at(12).exit("Failed")
     const { statusOf, taken } = overlay(everything, run.events)
     expect(taken).toEqual(["to_Choose Choose", "Apologise Failed", "any Apologise"])
@@ -221,7 +221,7 @@ describe("a run drawn over a diagram", () => {
     expect(statusOf("to_Approve")).toBe("missed")
   })
 
-  it("a state's own edge to the fallback exit is highlighted instead of the shared fallback edge", () => {
+  it("a direct edge to the fallback exit is highlighted in preference to the shared fallback edge", () => {
     const runTo = (state: "Ask" | "Tell") =>
       new Script("Guarded", "r-1").start(state).at(10).fail(down).exit("GivenUp").events
     expect(overlay(Guarded, runTo("Ask")).taken).toEqual(["to_Ask Ask", "Ask GivenUp"])

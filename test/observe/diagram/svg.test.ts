@@ -106,7 +106,7 @@ describe("SVG diagrams", () => {
     })
   )
 
-  it.effect("a state whose name looks like the path of a child workflow's state gets its own node", () =>
+  it.effect("a state named 'BookFlight/Hold' is not confused with the state 'Hold' of a child workflow", () =>
     Effect.gen(function* () {
       const nested = {
         graph: { ...trip.graph, places: [...trip.graph.places, place("BookFlight/Hold"), place("~any")] }

@@ -359,7 +359,7 @@ describe("random workflows", () => {
     )
   })
 
-  it("any prefix of a run's events gives an SVG without overlaps and a text timeline of at most 100 columns", async () => {
+  it("the SVG and text timelines keep a valid layout at any point during a run", async () => {
     await fc.assert(
       fc.asyncProperty(scenario, fc.nat(100), async (random, percentage) => {
         const events = await collectEvents(random)

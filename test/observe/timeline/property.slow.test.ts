@@ -43,7 +43,7 @@ describe.each([
     )
   })
 
-  it("every lane has a bar, and every run gets its own lane unless it is collapsed with others", () => {
+  it("no lane is empty, and no run is missing unless the timeline is collapsed", () => {
     fc.assert(
       fc.property(arbitrary, (events) => {
         const { lanes } = readTimeline(Timeline.svg(events))

@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 import { findUnboundedUndoLoops } from "../../../src/operate/cli/unboundedUndoLoops.ts"
 import { billing, defineBilling, Payment, payment } from "../../support/billing.ts"
 
-it("a loop with compensations is reported as unbounded unless it passes through a final state", () => {
+it("a loop is reported for accumulating compensations unless one of its states is marked `final`", () => {
   const loopsOf = (final: boolean) =>
     findUnboundedUndoLoops(billing(Function.constVoid, defineBilling(final)).graph, [])
   assert.deepStrictEqual(loopsOf(false), [["Charge", "Pending", "Active"]])
@@ -25,7 +25,7 @@ it("a loop is not reported if its only compensation belongs to the transition th
   )
 })
 
-it("a loop that calls a child workflow with compensations is reported unless the child's exits are final", () => {
+it("a loop is reported for accumulating a child workflow's compensations unless the child's exits are marked `final`", () => {
   const Monthly = Workflow.define("Monthly").state("Renew", Schema.Void, ["Renew"]).start("Renew")
   const { graph } = Monthly.implement({
     Renew: Workflow.call(Payment, () => "paid" as const, {
