@@ -153,7 +153,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
     { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
     { way: "Charge", end: "rollback", status: "done", balance: 1 }
   ] as const)(
-    "if a cancellation is uncommitted when step $way finishes, a $end of the transaction leaves the run $status",
+    "a finishing run waits for the outcome of an uncommitted cancellation (step: $way, transaction: $end, final status: $status)",
     ({ balance, end, status, way }) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -182,7 +182,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
   )
 
   it.live.each(["Await", "Pack"] as const)(
-    "a signal sent before the timer of state %s is due wins, even if the signal is committed afterwards",
+    "a signal sent before a timer is due takes priority, even if it is committed later (state: %s)",
     (way) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -218,7 +218,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
     { way: "Pack", by: "its deadline", state: "Expired" },
     { way: "Seal", by: "its work", state: "Shipped" }
   ] as const)(
-    "an endless series of overlapping transactions does not stop state $way from ending through $by",
+    "a state can still end while transactions keep overlapping (state $way, ended by $by)",
     ({ by, state, way }) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -235,20 +235,18 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
       )
   )
 
-  it.live(
-    "a cancellation takes effect if it is sent while the run's completion is waiting for another open transaction",
-    () =>
-      withShop((shop) =>
-        Effect.gen(function* () {
-          yield* Durable.start(Order, "Charge", { id: "o" })
-          yield* shop.charging.await
-          const first = yield* leaveOpen(Order.signal("o", "Paid"))
-          yield* Effect.andThen(shop.charged.open, meanwhile)
-          const second = yield* leaveOpen(Durable.cancel(Order, "o"))
-          yield* Effect.all([first.commit, Effect.sleep(1000), second.commit])
-          expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
-        })
-      )
+  it.live("a run can still be cancelled while another open transaction delays its completion", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, "Charge", { id: "o" })
+        yield* shop.charging.await
+        const first = yield* leaveOpen(Order.signal("o", "Paid"))
+        yield* Effect.andThen(shop.charged.open, meanwhile)
+        const second = yield* leaveOpen(Durable.cancel(Order, "o"))
+        yield* Effect.all([first.commit, Effect.sleep(1000), second.commit])
+        expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+      })
+    )
   )
 
   const strict = [
@@ -257,7 +255,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
   ] as const
 
   it.live.each(strict)(
-    "a $message under $isolation isolation fails with `JournalUnavailable` if the run ended after the snapshot while other senders were active",
+    "a $message fails with `JournalUnavailable` if the run ended after the transaction's snapshot ($isolation isolation)",
     (given) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -306,26 +304,24 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
       )
   )
 
-  it.live(
-    "a duplicate signal that waits for an open transaction with the same signal id does not block other writes",
-    () =>
-      withShop((shop) =>
-        Effect.gen(function* () {
-          const sql = yield* SqlClient.SqlClient
-          const webhook = Durable.signal(Order, "o", { signal: "Paid", payload: undefined, id: "event-1" })
-          yield* Durable.start(Order, "Charge", { id: "o" })
-          yield* shop.charging.await
-          const { commit } = yield* leaveOpen(webhook)
-          const second = yield* Effect.forkChild(webhook)
-          yield* until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
-          yield* Effect.all([shop.charged.open, meanwhile, commit, Fiber.join(second)])
-          expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
-        })
-      )
+  it.live("a duplicate signal does not block other writes while it waits for the original to commit", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        const webhook = Durable.signal(Order, "o", { signal: "Paid", payload: undefined, id: "event-1" })
+        yield* Durable.start(Order, "Charge", { id: "o" })
+        yield* shop.charging.await
+        const { commit } = yield* leaveOpen(webhook)
+        const second = yield* Effect.forkChild(webhook)
+        yield* until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
+        yield* Effect.all([shop.charged.open, meanwhile, commit, Fiber.join(second)])
+        expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
+      })
+    )
   )
 
   it.live.each(["Charge", "Seal"] as const)(
-    "if the worker restarts while a cancellation is uncommitted, the new worker compensates step %s",
+    "a cancelled run is compensated even if the worker restarts before the cancellation commits (step: %s)",
     (way) =>
       withShop((shop, restart) =>
         Effect.gen(function* () {

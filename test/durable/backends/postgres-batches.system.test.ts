@@ -77,59 +77,55 @@ it.live.each([{ sizes: [1] }, { sizes: [1, 100_000] }, { sizes: [1, 2, 3, 4, 5, 
     })
 )
 
-it.live(
-  "a signal notifies only the process that owns the run, unless the signal wakes a waiting run, which notifies all workers",
-  () =>
-    Effect.gen(function* () {
-      const [owner, sender, other] = yield* Effect.replicateEffect(yield* inServer, 3)
-      const notifications: Array<Array<number | undefined>> = [[], [], []]
-      yield* Effect.forEach([owner!, sender!, other!], (journal, at) =>
-        journal.own((blocked) => notifications[at]!.push(blocked))
+it.live("a signal notifies all workers only if it wakes a waiting run", () =>
+  Effect.gen(function* () {
+    const [owner, sender, other] = yield* Effect.replicateEffect(yield* inServer, 3)
+    const notifications: Array<Array<number | undefined>> = [[], [], []]
+    yield* Effect.forEach([owner!, sender!, other!], (journal, at) =>
+      journal.own((blocked) => notifications[at]!.push(blocked))
+    )
+    // Notifications arrive in order, so once the notification for a newly blocked run arrives, all earlier ones have
+    // arrived too.
+    const countNotifications = Effect.gen(function* () {
+      const { key } = yield* sender!.create(newRun(crypto.randomUUID()))
+      yield* sender!.commit({ run: key, seq: 0, standing: standing("blocked") })
+      const lists = yield* until(Effect.succeed([notifications[0]!, notifications[2]!]), (lists) =>
+        lists.every((list) => list.includes(key))
       )
-      // Notifications arrive in order, so once the notification for a newly blocked run arrives, all earlier ones have
-      // arrived too.
-      const countNotifications = Effect.gen(function* () {
-        const { key } = yield* sender!.create(newRun(crypto.randomUUID()))
-        yield* sender!.commit({ run: key, seq: 0, standing: standing("blocked") })
-        const lists = yield* until(Effect.succeed([notifications[0]!, notifications[2]!]), (lists) =>
-          lists.every((list) => list.includes(key))
-        )
-        return lists.map((list) => list.splice(0).length - 1)
-      })
-      const send = (name: string) =>
-        Effect.andThen(
-          sender!.send({ workflow: "Order", id: "o" }, { kind: "signal", name, payload: "1", at: 1000 }),
-          countNotifications
-        )
-      const { key } = yield* owner!.create(newRun("o"))
-      yield* countNotifications
-      expect(yield* send("Note")).toEqual([1, 0])
-      yield* owner!.commit({ run: key, seq: 0, standing: standing("waiting", { waitsFor: ["Pay"] }) })
-      expect(yield* send("Note")).toEqual([0, 0])
-      expect(yield* send("Pay")).toEqual([1, 1])
+      return lists.map((list) => list.splice(0).length - 1)
     })
+    const send = (name: string) =>
+      Effect.andThen(
+        sender!.send({ workflow: "Order", id: "o" }, { kind: "signal", name, payload: "1", at: 1000 }),
+        countNotifications
+      )
+    const { key } = yield* owner!.create(newRun("o"))
+    yield* countNotifications
+    expect(yield* send("Note")).toEqual([1, 0])
+    yield* owner!.commit({ run: key, seq: 0, standing: standing("waiting", { waitsFor: ["Pay"] }) })
+    expect(yield* send("Note")).toEqual([0, 0])
+    expect(yield* send("Pay")).toEqual([1, 1])
+  })
 )
 
 it.live.each([
   ["only transitions", {}],
   ["a change of the store", { total: "7" }]
-] as const)(
-  "a join's summary is stored only if the accompanying transition succeeds, in a batch with %s",
-  ([, store]) =>
-    Effect.gen(function* () {
-      const journal = yield* owning
-      const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
-      const summary = (text: string) => ({ [lastJoinEntryName]: JSON.stringify([text]) })
-      // A run that parked during its split has already stored a summary for the same step.
-      yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
-      const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]
-      const results = yield* Effect.forEach(
-        runs,
-        ({ key }, at) => journal.commit({ run: key, seq: at === 1 ? 1 : 0, next, cells: cells[at] }),
-        concurrently
-      )
-      expect(results).toEqual(["Written", "Lost", "Written", "Written"])
-      const stored = yield* Effect.forEach(runs, ({ key }) => journal.cellsAt(key, 2))
-      expect(stored).toEqual([cells[0], {}, {}, cells[3]])
-    })
+] as const)("a join's summary is not stored if its transition is rejected (batch contains %s)", ([, store]) =>
+  Effect.gen(function* () {
+    const journal = yield* owning
+    const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
+    const summary = (text: string) => ({ [lastJoinEntryName]: JSON.stringify([text]) })
+    // A run that parked during its split has already stored a summary for the same step.
+    yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
+    const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]
+    const results = yield* Effect.forEach(
+      runs,
+      ({ key }, at) => journal.commit({ run: key, seq: at === 1 ? 1 : 0, next, cells: cells[at] }),
+      concurrently
+    )
+    expect(results).toEqual(["Written", "Lost", "Written", "Written"])
+    const stored = yield* Effect.forEach(runs, ({ key }) => journal.cellsAt(key, 2))
+    expect(stored).toEqual([cells[0], {}, {}, cells[3]])
+  })
 )

@@ -157,7 +157,7 @@ describe("failover to a replica", () => {
   ])
   for (const [route, fate, isBehind] of isLong ? all : all.slice(0, 1))
     it.live(
-      `when connected ${route}, surviving runs finish correctly if the replica ${isBehind ? "was behind" : "has everything"} and the old primary ${fate}`,
+      `runs that survive the failover finish correctly (connected ${route}, replica ${isBehind ? "was behind" : "has everything"}, old primary ${fate})`,
       () => failOver(route, fate, isBehind)
     )
 })
@@ -232,7 +232,7 @@ long.describe("restoring a backup while workers are running", () => {
   )
   for (const [kind, isPooled] of isLong ? all : all.slice(0, 1))
     it.live(
-      `runs that survive in ${kind} finish with their own data and idempotency keys (connected ${isPooled ? "through a pooler" : "directly"})`,
+      `runs restored from ${kind} finish with the correct data and idempotency keys (connected ${isPooled ? "through a pooler" : "directly"})`,
       () =>
         Effect.gen(function* () {
           const server = yield* started(() => startServer())

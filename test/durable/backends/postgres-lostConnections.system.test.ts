@@ -163,7 +163,7 @@ describe("lost responses from PostgreSQL", () => {
   it.live.each([
     ["no codec", undefined],
     ["a codec", { encode: (text: string) => text, decode: (text: string) => text }]
-  ] as const)("a transition whose response was lost reports success when it is retried, with %s", ([, codec]) =>
+  ] as const)("retrying a transition succeeds if the first response was lost (journal with %s)", ([, codec]) =>
     Effect.gen(function* () {
       const network = yield* forgetfulNetwork(server().url)
       const journal = yield* openIn(network.url, { schema: newSchema(), codec })

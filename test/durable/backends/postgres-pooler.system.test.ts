@@ -199,7 +199,7 @@ describe("the `sessions` option", () => {
     ["in session mode", undefined, false],
     ["in session mode", true, true]
   ] as const)(
-    "advisory locks are used according to `sessions`, or to pooler detection if it is unset (connection: %s, sessions: %s)",
+    "`sessions` overrides pooler detection in deciding whether to use advisory locks (connection: %s, sessions: %s)",
     ([route, sessions, hasLocks]) =>
       Effect.gen(function* () {
         const settings = { pool_mode: "session", default_pool_size: 20 }

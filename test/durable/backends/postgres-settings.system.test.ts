@@ -115,18 +115,16 @@ describe.each(["directly", "through a pooler"] as const)("PostgreSQL with unusua
       })
   )
 
-  it.live(
-    "a transaction is retried if the server's idle timeout ends it before Sluice has applied its own settings",
-    () =>
-      Effect.gen(function* () {
-        const { url } = yield* database([...settings["tiny limits for idle sessions"], ...settings["few digits"]])
-        const network = yield* forgetfulNetwork(url)
-        yield* network.delay("set_config(name, value, true)", 200)
-        const { run } = yield* client(network.url, { sessions: false })
-        yield* network.delay("set_config(name, value, true)", 200)
-        yield* run(start("late"))
-        expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "late" }])
-      })
+  it.live("a transaction is retried if the server's idle timeout ends it during setup", () =>
+    Effect.gen(function* () {
+      const { url } = yield* database([...settings["tiny limits for idle sessions"], ...settings["few digits"]])
+      const network = yield* forgetfulNetwork(url)
+      yield* network.delay("set_config(name, value, true)", 200)
+      const { run } = yield* client(network.url, { sessions: false })
+      yield* network.delay("set_config(name, value, true)", 200)
+      yield* run(start("late"))
+      expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "late" }])
+    })
   )
 
   it.live.each(isLong ? ["LATIN1", "SQL_ASCII"] : ["LATIN1"])(
@@ -183,33 +181,31 @@ describe.each(["directly", "through a pooler"] as const)("PostgreSQL with unusua
     })
   )
 
-  it.live(
-    "a start waits for an open transaction that starts the same id, and the transaction's `lock_timeout` is left unchanged",
-    () =>
-      Effect.gen(function* () {
-        const { direct, url } = yield* database(["lock_timeout = '20s'"])
-        const { run } = yield* worker(new Partner(), url)
-        const front = yield* program(Durable.client(Parcel), url, { prepare: false })
-        const [isStarted, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-        const transaction = PgClient.PgClient.use((sql) =>
-          Effect.all([start("order"), isStarted.open, mayEnd.await]).pipe(
-            Effect.andThen(sql`show lock_timeout`),
-            sql.withTransaction
-          )
+  it.live("starting a run waits for an open transaction that is starting the same id", () =>
+    Effect.gen(function* () {
+      const { direct, url } = yield* database(["lock_timeout = '20s'"])
+      const { run } = yield* worker(new Partner(), url)
+      const front = yield* program(Durable.client(Parcel), url, { prepare: false })
+      const [isStarted, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const transaction = PgClient.PgClient.use((sql) =>
+        Effect.all([start("order"), isStarted.open, mayEnd.await]).pipe(
+          Effect.andThen(sql`show lock_timeout`),
+          sql.withTransaction
         )
-        const open = yield* Effect.forkScoped(front.run(transaction))
-        yield* Effect.raceFirst(isStarted.await, Fiber.join(open))
-        const again = yield* Effect.forkScoped(run(start("order")))
-        yield* Effect.addFinalizer(() => mayEnd.open)
-        const waiting = query(direct, "select from pg_locks where not granted and locktype = 'transactionid'")
-        yield* until(waiting, ({ length }) => length > 0)
-        // Long enough for the journal's lock timeout to expire several times.
-        yield* Effect.sleep("400 millis")
-        yield* run(Effect.andThen(start("beside"), parked("beside")))
-        yield* mayEnd.open
-        expect(yield* Fiber.join(open)).toEqual([{ lock_timeout: "20s" }])
-        expect(yield* Fiber.join(again)).toBe("order")
-      })
+      )
+      const open = yield* Effect.forkScoped(front.run(transaction))
+      yield* Effect.raceFirst(isStarted.await, Fiber.join(open))
+      const again = yield* Effect.forkScoped(run(start("order")))
+      yield* Effect.addFinalizer(() => mayEnd.open)
+      const waiting = query(direct, "select from pg_locks where not granted and locktype = 'transactionid'")
+      yield* until(waiting, ({ length }) => length > 0)
+      // Long enough for the journal's lock timeout to expire several times.
+      yield* Effect.sleep("400 millis")
+      yield* run(Effect.andThen(start("beside"), parked("beside")))
+      yield* mayEnd.open
+      expect(yield* Fiber.join(open)).toEqual([{ lock_timeout: "20s" }])
+      expect(yield* Fiber.join(again)).toBe("order")
+    })
   )
 
   it.live.each(["sluice_step", "sluice_run"])(

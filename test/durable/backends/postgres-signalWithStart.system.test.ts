@@ -56,7 +56,7 @@ describe("sending a signal with `start` in an open transaction", () => {
     ["commit", "1: 1,2"],
     ["rollback", "2: 2"]
   ] as const)(
-    "the current run can still end, and a new run receives the committed signals after the transaction's %s",
+    "the current run can still end, and committed signals go to a new run (transaction outcome: %s)",
     ([outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, key, leaveOpen, next, send } = yield* begun
@@ -75,7 +75,7 @@ describe("sending a signal with `start` in an open transaction", () => {
     ["new", "commit", "1: 1,2"],
     ["new", "rollback", "2: 2"]
   ] as const)(
-    "while the signal is creating run '%s', a second signal with `start` waits for the %s but a cancellation does not",
+    "a second signal with `start` waits until the transaction ends (run id: '%s', transaction outcome: %s)",
     ([id, outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
@@ -112,7 +112,7 @@ describe("store lists with characters that the database encoding lacks", () => {
   const lines = Array.from({ length: 6 }, (_, n) => `${n} \\u00e4 \ud83d ${"€🙂".repeat(400)}`)
 
   it.live.each(["append", "update"] as const)(
-    "a list that two processes extend with `store.%s` keeps its order, and each item is written only once",
+    "a list keeps its order without duplicates when two processes extend it with `store.%s`",
     (how) =>
       Effect.gen(function* () {
         const chat = Chat.implement({

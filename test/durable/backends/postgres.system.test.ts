@@ -90,18 +90,16 @@ describe("run ownership between processes", () => {
     })
   )
 
-  it.effect(
-    "a process takes over a frozen process's runs, and the frozen process cannot write to them after it resumes",
-    () =>
-      Effect.gen(function* () {
-        const { journal, key, next, other } = yield* twoProcesses("200 millis")
-        yield* other.kill("SIGSTOP")
-        expect(yield* next).toMatchObject([{ id: "o-1", visit: { place: "Charge" } }])
-        yield* other.kill("SIGCONT")
-        yield* other.lost.await
-        expect(yield* other.journal.commit({ run: key, seq: 1, next: to("Refuse") })).toBe("Lost")
-        expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
-      })
+  it.effect("a frozen process can no longer write to runs that another process has taken over", () =>
+    Effect.gen(function* () {
+      const { journal, key, next, other } = yield* twoProcesses("200 millis")
+      yield* other.kill("SIGSTOP")
+      expect(yield* next).toMatchObject([{ id: "o-1", visit: { place: "Charge" } }])
+      yield* other.kill("SIGCONT")
+      yield* other.lost.await
+      expect(yield* other.journal.commit({ run: key, seq: 1, next: to("Refuse") })).toBe("Lost")
+      expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
+    })
   )
 
   it.effect(
@@ -115,7 +113,7 @@ describe("run ownership between processes", () => {
       })
   )
 
-  it.live("a process keeps its runs when its two sessions are repeatedly terminated, one at a time", () =>
+  it.live("a process keeps its runs as long as one of its two database sessions stays connected", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
@@ -153,7 +151,7 @@ describe("run ownership between processes", () => {
   )
 
   it.live(
-    "a process that lacks permission to terminate its stale sessions loses its runs, registers again and recovers them",
+    "a process recovers its runs after a network failure, even without permission to terminate its stale sessions",
     () =>
       Effect.gen(function* () {
         const { url } = server()
@@ -180,51 +178,49 @@ describe("run ownership between processes", () => {
       })
   )
 
-  it.live(
-    "a process from an older release, which holds only one lock, gets a few seconds to reconnect before it is declared dead",
-    () =>
-      Effect.gen(function* () {
-        const { url } = server()
-        const schema = newSchema()
-        const journal = yield* openIn(url, { schema })
-        const client = yield* connect(url)
-        const processes = `${quoteIdentifier(schema)}.sluice_process`
-        const [row] = yield* client.unsafe<{ n: number }>(
-          `insert into ${processes} (beats, beats_every, server) values (0, 3600000, pg_postmaster_start_time()) returning n`
-        )
-        const lock = `select pg_advisory_lock(${quoteLiteral(processes)}::regclass::oid::integer, ${row!.n})`
-        const sessions = yield* Effect.replicateEffect(
-          Effect.flatMap(connect(url), ({ reserve }) => reserve),
-          2
-        )
-        const [first, second] = sessions.map((session) => (sql: string) => session.execute(sql, [], undefined))
-        yield* first!(lock)
-        yield* becomeOwner(journal)
-        const isThere = Effect.map(
-          client.unsafe(`select from ${processes} where n = ${row!.n}`),
+  it.live("a process from an older release gets a few seconds to reconnect before it is declared dead", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const schema = newSchema()
+      const journal = yield* openIn(url, { schema })
+      const client = yield* connect(url)
+      const processes = `${quoteIdentifier(schema)}.sluice_process`
+      const [row] = yield* client.unsafe<{ n: number }>(
+        `insert into ${processes} (beats, beats_every, server) values (0, 3600000, pg_postmaster_start_time()) returning n`
+      )
+      const lock = `select pg_advisory_lock(${quoteLiteral(processes)}::regclass::oid::integer, ${row!.n})`
+      const sessions = yield* Effect.replicateEffect(
+        Effect.flatMap(connect(url), ({ reserve }) => reserve),
+        2
+      )
+      const [first, second] = sessions.map((session) => (sql: string) => session.execute(sql, [], undefined))
+      yield* first!(lock)
+      yield* becomeOwner(journal)
+      const isThere = Effect.map(
+        client.unsafe(`select from ${processes} where n = ${row!.n}`),
+        ({ length }) => length > 0
+      )
+
+      // Its connection is cut, and the next one gets the lock.
+      const waitsFor = (mode: string) =>
+        until(
+          client`select from pg_locks where locktype = 'advisory' and objid::integer = ${row!.n} and mode = ${mode} and not granted`,
           ({ length }) => length > 0
         )
+      const reconnecting = yield* Effect.forkChild(second!(lock))
+      yield* waitsFor("ExclusiveLock")
+      yield* Effect.ignore(first!("select pg_terminate_backend(pg_backend_pid())"))
+      yield* Fiber.join(reconnecting)
+      // The journal is watching the lock again, so it has not declared the process dead.
+      yield* waitsFor("ShareLock")
+      expect(yield* isThere).toBe(true)
 
-        // Its connection is cut, and the next one gets the lock.
-        const waitsFor = (mode: string) =>
-          until(
-            client`select from pg_locks where locktype = 'advisory' and objid::integer = ${row!.n} and mode = ${mode} and not granted`,
-            ({ length }) => length > 0
-          )
-        const reconnecting = yield* Effect.forkChild(second!(lock))
-        yield* waitsFor("ExclusiveLock")
-        yield* Effect.ignore(first!("select pg_terminate_backend(pg_backend_pid())"))
-        yield* Fiber.join(reconnecting)
-        // The journal is watching the lock again, so it has not declared the process dead.
-        yield* waitsFor("ShareLock")
-        expect(yield* isThere).toBe(true)
-
-        // It has seconds to connect again. A busy machine can only make that time longer.
-        const cutAt = performance.now()
-        yield* Effect.ignore(second!("select pg_terminate_backend(pg_backend_pid())"))
-        yield* until(isThere, (found) => !found)
-        expect(performance.now() - cutAt).toBeGreaterThan(2000)
-      })
+      // It has seconds to connect again. A busy machine can only make that time longer.
+      const cutAt = performance.now()
+      yield* Effect.ignore(second!("select pg_terminate_backend(pg_backend_pid())"))
+      yield* until(isThere, (found) => !found)
+      expect(performance.now() - cutAt).toBeGreaterThan(2000)
+    })
   )
 
   it.live("after a server restart, processes keep their runs and are notified of each other's writes again", () =>
@@ -280,41 +276,39 @@ describe("one workflow in several processes", () => {
   )
 })
 
-it.live(
-  "a run that an older worker blocks because of an unknown state is resumed by a newer worker that is already running",
-  () =>
-    Effect.gen(function* () {
-      class Longer extends Workflow.define("Order")
-        .signal("Approval", Schema.Void)
-        .state("Approve", Schema.String, ["Pack"])
-        .state("Pack", Schema.String, ["Pay"])
-        .state("Pay", Schema.String, ["Paid"])
-        .exit("Paid", Schema.String)
-        .start("Approve") {}
-      const longer = Longer.implement({
-        Approve: ({ payload, to }) => to.Pack(payload),
-        Pack: Longer.wait("Pack", { Approval: ({ payload, to }) => to.Pay(payload) }),
-        Pay: ({ payload, to }) => to.Paid(`${payload}, packed`)
-      })
-      const schema = newSchema()
-      const [before, next, outside] = yield* Effect.replicateEffect(openIn(server().url, { schema }), 3)
-      const taking = Semaphore.makeUnsafe(1)
-      const slow: Journal = { ...next!, take: (...given) => taking.withPermit(next!.take(...given)) }
-      yield* Layer.build(Layer.provide(Durable.layer(longer), Layer.succeed(Journal, slow)))
-      yield* Effect.gen(function* () {
-        const standing = (status: Durable.RunStatus) =>
-          Effect.eventually(Effect.filterOrFail(Durable.get(Longer, "o-1"), (run) => run.status === status))
-        yield* Durable.start(Longer, "lamp", { id: "o-1" })
-        yield* standing("waiting")
-        // This waits for a search that has started, and holds back all further ones.
-        yield* taking.take(1)
-        yield* Layer.build(Layer.provide(Durable.layer(order), Layer.succeed(Journal, before!)))
-        yield* Longer.signal("o-1", "Approval")
-        yield* standing("blocked")
-        yield* taking.release(1)
-        expect(yield* Durable.wait(Longer, "o-1")).toEqual({ _tag: "Paid", payload: "lamp, packed" })
-      }).pipe(Effect.provide(Layer.provide(Durable.client(Longer), Layer.succeed(Journal, outside!))))
+it.live("a newer worker resumes a run that an older worker blocked because of an unknown state", () =>
+  Effect.gen(function* () {
+    class Longer extends Workflow.define("Order")
+      .signal("Approval", Schema.Void)
+      .state("Approve", Schema.String, ["Pack"])
+      .state("Pack", Schema.String, ["Pay"])
+      .state("Pay", Schema.String, ["Paid"])
+      .exit("Paid", Schema.String)
+      .start("Approve") {}
+    const longer = Longer.implement({
+      Approve: ({ payload, to }) => to.Pack(payload),
+      Pack: Longer.wait("Pack", { Approval: ({ payload, to }) => to.Pay(payload) }),
+      Pay: ({ payload, to }) => to.Paid(`${payload}, packed`)
     })
+    const schema = newSchema()
+    const [before, next, outside] = yield* Effect.replicateEffect(openIn(server().url, { schema }), 3)
+    const taking = Semaphore.makeUnsafe(1)
+    const slow: Journal = { ...next!, take: (...given) => taking.withPermit(next!.take(...given)) }
+    yield* Layer.build(Layer.provide(Durable.layer(longer), Layer.succeed(Journal, slow)))
+    yield* Effect.gen(function* () {
+      const standing = (status: Durable.RunStatus) =>
+        Effect.eventually(Effect.filterOrFail(Durable.get(Longer, "o-1"), (run) => run.status === status))
+      yield* Durable.start(Longer, "lamp", { id: "o-1" })
+      yield* standing("waiting")
+      // This waits for a search that has started, and holds back all further ones.
+      yield* taking.take(1)
+      yield* Layer.build(Layer.provide(Durable.layer(order), Layer.succeed(Journal, before!)))
+      yield* Longer.signal("o-1", "Approval")
+      yield* standing("blocked")
+      yield* taking.release(1)
+      expect(yield* Durable.wait(Longer, "o-1")).toEqual({ _tag: "Paid", payload: "lamp, packed" })
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Longer), Layer.succeed(Journal, outside!))))
+  })
 )
 
 it.live("a worker whose clock is an hour ahead of the server does not wake a sleeping run early", () =>
@@ -486,66 +480,62 @@ describe("tables that a newer release has upgraded", () => {
     })
   )
 
-  it.live(
-    "runs in a release that is too old wait, and continue without repeating a step once writes are allowed again",
-    () =>
-      Effect.gen(function* () {
-        const client = yield* connect(server().url)
-        const schema = newSchema()
-        const journal = Layer.succeed(Journal, yield* openWith(client, { schema }))
-        const [hasBegun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-        let steps = 0
-        const transfer = Transfer.implement({
-          Book: ({ payload, to }) => {
-            steps++
-            return Effect.as(Effect.andThen(hasBegun.open, mayEnd.await), to.Booked(payload))
-          }
-        })
-        const logged: Array<unknown> = []
-        const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
-        yield* Effect.gen(function* () {
-          const id = yield* Durable.start(Transfer, 7)
-          yield* hasBegun.await
-          const setOldest = yield* upgrade(client, schema)
-          yield* setOldest(99)
-          yield* mayEnd.open
-          yield* until(Effect.void, () => String(logged).includes("runs wait for it: The journal has table format 99"))
-          expect(yield* Durable.get(Transfer, id)).toMatchObject({ status: "running", state: "Book" })
-          yield* setOldest(1)
-          expect(yield* Durable.wait(Transfer, id)).toEqual({ _tag: "Booked", payload: 7 })
-          expect(steps).toBe(1)
-        }).pipe(Effect.provide(Layer.provide(Durable.layer(transfer), [journal, logger])))
-      })
-  )
-})
-
-it.live(
-  "a process of the first release claims only runs in its own format, which is used as long as no newer worker is running",
-  () =>
+  it.live("a run on an outdated release waits until writes are allowed again, without repeating a step", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const schema = newSchema()
-      const journal = yield* openWith(client, { schema })
-      const start = (id: string) => journal.create(newRun(id, { origin: `${id}/k3f9a2c1`, wakeAt: 1000 }))
-      yield* start("before")
-      // These are the statements that the first release executed.
-      const [process] = yield* client.unsafe<{ n: number }>(
-        `insert into ${quoteIdentifier(schema)}.sluice_process (beats, beats_every, server)
-        values (0, 3600000, pg_postmaster_start_time()) returning n`
-      )
-      const take = client.unsafe(
-        `select run as n, level as priority, due as wake_at from ${quoteIdentifier(schema)}.sluice_take($1, $2, $3, $4, $5)`,
-        [process!.n, ["Order"], [1], 9000, 9]
-      )
-      const { key } = yield* start("alone")
-      expect(yield* take).toMatchObject([{ n: key }])
-      expect(yield* journal.find("Order", "alone")).toMatchObject({ origin: undefined })
-      yield* journal.own(() => {})
-      yield* start("beside")
-      expect(yield* take).toEqual([])
-      const taken = yield* journal.take({ Order: [1] }, 9000, 9)
-      expect(taken.flatMap(({ origin }) => origin ?? [])).toEqual(["before/k3f9a2c1", "beside/k3f9a2c1"])
+      const journal = Layer.succeed(Journal, yield* openWith(client, { schema }))
+      const [hasBegun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      let steps = 0
+      const transfer = Transfer.implement({
+        Book: ({ payload, to }) => {
+          steps++
+          return Effect.as(Effect.andThen(hasBegun.open, mayEnd.await), to.Booked(payload))
+        }
+      })
+      const logged: Array<unknown> = []
+      const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
+      yield* Effect.gen(function* () {
+        const id = yield* Durable.start(Transfer, 7)
+        yield* hasBegun.await
+        const setOldest = yield* upgrade(client, schema)
+        yield* setOldest(99)
+        yield* mayEnd.open
+        yield* until(Effect.void, () => String(logged).includes("runs wait for it: The journal has table format 99"))
+        expect(yield* Durable.get(Transfer, id)).toMatchObject({ status: "running", state: "Book" })
+        yield* setOldest(1)
+        expect(yield* Durable.wait(Transfer, id)).toEqual({ _tag: "Booked", payload: 7 })
+        expect(steps).toBe(1)
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(transfer), [journal, logger])))
     })
+  )
+})
+
+it.live("a worker from the first release can claim new runs only while no newer worker is running", () =>
+  Effect.gen(function* () {
+    const client = yield* connect(server().url)
+    const schema = newSchema()
+    const journal = yield* openWith(client, { schema })
+    const start = (id: string) => journal.create(newRun(id, { origin: `${id}/k3f9a2c1`, wakeAt: 1000 }))
+    yield* start("before")
+    // These are the statements that the first release executed.
+    const [process] = yield* client.unsafe<{ n: number }>(
+      `insert into ${quoteIdentifier(schema)}.sluice_process (beats, beats_every, server)
+        values (0, 3600000, pg_postmaster_start_time()) returning n`
+    )
+    const take = client.unsafe(
+      `select run as n, level as priority, due as wake_at from ${quoteIdentifier(schema)}.sluice_take($1, $2, $3, $4, $5)`,
+      [process!.n, ["Order"], [1], 9000, 9]
+    )
+    const { key } = yield* start("alone")
+    expect(yield* take).toMatchObject([{ n: key }])
+    expect(yield* journal.find("Order", "alone")).toMatchObject({ origin: undefined })
+    yield* journal.own(() => {})
+    yield* start("beside")
+    expect(yield* take).toEqual([])
+    const taken = yield* journal.take({ Order: [1] }, 9000, 9)
+    expect(taken.flatMap(({ origin }) => origin ?? [])).toEqual(["before/k3f9a2c1", "beside/k3f9a2c1"])
+  })
 )
 
 it.live("an id or tag with a null character is rejected on write, and matches nothing in lookups", () =>
@@ -625,7 +615,7 @@ describe("sharing connections with the application", () => {
       })
   )
 
-  it.live("reads still work while many starts are waiting for an open transaction that has started the same ids", () =>
+  it.live("reads still work while many duplicate starts are waiting for an open transaction", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const journal = yield* openWith(client, { schema: newSchema() })
@@ -693,7 +683,7 @@ describe("while an application transaction is open", () => {
     })
   )
 
-  it.live("a run that parks while its signal is uncommitted is woken when the signal commits", () =>
+  it.live("a run that starts waiting before its signal is committed wakes up after the commit", () =>
     Effect.gen(function* () {
       const { next } = yield* during(
         (worker) => worker.create(newRun("o-1")),
@@ -704,46 +694,42 @@ describe("while an application transaction is open", () => {
     })
   )
 
-  it.live(
-    "a child run can end while the transaction has locked its parent, and the parent is notified after the commit",
-    () =>
-      Effect.gen(function* () {
-        const { next } = yield* during(
-          (worker) =>
-            Effect.gen(function* () {
-              const caller = (yield* worker.create(newRun("caller"))).key
-              yield* worker.commit({ run: caller, seq: 0, standing: waitsFor("callee") })
-              return { caller, callee: (yield* worker.create(newRun("callee", { caller }))).key }
-            }),
-          (web, { caller }) => web.revise({ run: caller, seq: 0, standing: waitsFor("callee") }, ["waiting"]),
-          (worker, { callee }) => worker.commit({ run: callee, seq: 0, next: to("Done"), standing: standing("done") })
-        )
-        expect(yield* next).toMatchObject([{ id: "caller", inbox: [{ kind: "ended", name: "callee" }] }])
-      })
+  it.live("a child run can end while the transaction holds a lock on its parent", () =>
+    Effect.gen(function* () {
+      const { next } = yield* during(
+        (worker) =>
+          Effect.gen(function* () {
+            const caller = (yield* worker.create(newRun("caller"))).key
+            yield* worker.commit({ run: caller, seq: 0, standing: waitsFor("callee") })
+            return { caller, callee: (yield* worker.create(newRun("callee", { caller }))).key }
+          }),
+        (web, { caller }) => web.revise({ run: caller, seq: 0, standing: waitsFor("callee") }, ["waiting"]),
+        (worker, { callee }) => worker.commit({ run: callee, seq: 0, next: to("Done"), standing: standing("done") })
+      )
+      expect(yield* next).toMatchObject([{ id: "caller", inbox: [{ kind: "ended", name: "callee" }] }])
+    })
   )
 
-  it.live(
-    "a run can end while the transaction has locked the next run in its queue, which continues after the commit",
-    () =>
-      Effect.gen(function* () {
-        const { next } = yield* during(
-          (worker) =>
-            Effect.gen(function* () {
-              const keys: Array<number> = []
-              for (const id of ["first", "next"]) {
-                const { key } = yield* worker.create(newRun(id, { queue: "q", wakeAt: 1000 }))
-                yield* worker.take(served, 9000, 1)
-                yield* worker.commit({ run: key, seq: 0, standing: standing("queued") })
-                if (id === "first") yield* worker.take(served, 9000, 1)
-                keys.push(key)
-              }
-              return keys
-            }),
-          (web, [, key]) => web.revise({ run: key!, seq: 0, standing: standing("queued") }, ["queued"]),
-          (worker, [key]) => worker.commit({ run: key!, seq: 0, next: to("Done"), standing: standing("done") })
-        )
-        expect(yield* next).toMatchObject([{ id: "next" }])
-      })
+  it.live("a run can end while the transaction holds a lock on the next run in the queue", () =>
+    Effect.gen(function* () {
+      const { next } = yield* during(
+        (worker) =>
+          Effect.gen(function* () {
+            const keys: Array<number> = []
+            for (const id of ["first", "next"]) {
+              const { key } = yield* worker.create(newRun(id, { queue: "q", wakeAt: 1000 }))
+              yield* worker.take(served, 9000, 1)
+              yield* worker.commit({ run: key, seq: 0, standing: standing("queued") })
+              if (id === "first") yield* worker.take(served, 9000, 1)
+              keys.push(key)
+            }
+            return keys
+          }),
+        (web, [, key]) => web.revise({ run: key!, seq: 0, standing: standing("queued") }, ["queued"]),
+        (worker, [key]) => worker.commit({ run: key!, seq: 0, next: to("Done"), standing: standing("done") })
+      )
+      expect(yield* next).toMatchObject([{ id: "next" }])
+    })
   )
 
   it.live("an uncommitted start blocks another start with the same id, but not concurrent starts with other ids", () =>

@@ -140,7 +140,7 @@ describe("several processes sharing a SQLite file", () => {
     })
   )
 
-  it.effect("a process takes over from a frozen owner, which cannot write again until it regains ownership", () =>
+  it.effect("a frozen process that has lost ownership cannot write until it becomes the owner again", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       // The long lease stops this process from taking ownership back if the other process is slow.

@@ -32,24 +32,22 @@ const orderOf = (where: string, undone: Array<string>) =>
   })
 
 describe.each(["Charge", "Ship"])("cancelling a run while state '%s' is executing", (where) => {
-  it.effect.each([0, 1])(
-    "the run is compensated exactly once and `wait` is interrupted, when the process crashes %s times",
-    (deaths) =>
-      Effect.gen(function* () {
-        const memory = new MemoryDatabase()
-        const undone: Array<string> = []
-        let commits = 0
-        const diesAt = ({ call, isWritten }: { readonly call: string; readonly isWritten: boolean }) =>
-          call === "commit" && isWritten && ++commits <= deaths
-        const exit = Effect.gen(function* () {
-          yield* keepUp(memory, Durable.layer(orderOf(where, undone)), new Deeds(), diesAt)
-          yield* Durable.start(Order, "card", { id: "o-1" })
-          return yield* Effect.exit(Durable.wait(Order, "o-1"))
-        })
-        const outside = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
-        const ended = yield* passing(Effect.provide(exit, outside))
-        assert.isTrue(ended !== undefined && Exit.isFailure(ended) && Cause.hasInterruptsOnly(ended.cause))
-        assert.deepStrictEqual(undone, ["card"])
+  it.effect.each([0, 1])("the cancelled run is compensated exactly once (process crashes: %s)", (deaths) =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const undone: Array<string> = []
+      let commits = 0
+      const diesAt = ({ call, isWritten }: { readonly call: string; readonly isWritten: boolean }) =>
+        call === "commit" && isWritten && ++commits <= deaths
+      const exit = Effect.gen(function* () {
+        yield* keepUp(memory, Durable.layer(orderOf(where, undone)), new Deeds(), diesAt)
+        yield* Durable.start(Order, "card", { id: "o-1" })
+        return yield* Effect.exit(Durable.wait(Order, "o-1"))
       })
+      const outside = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
+      const ended = yield* passing(Effect.provide(exit, outside))
+      assert.isTrue(ended !== undefined && Exit.isFailure(ended) && Cause.hasInterruptsOnly(ended.cause))
+      assert.deepStrictEqual(undone, ["card"])
+    })
   )
 })

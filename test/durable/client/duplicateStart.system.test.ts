@@ -48,37 +48,33 @@ const kinds = { memory: memoryJournal, "a file": sqliteJournal, "a server": post
 describe.each(Object.entries(kinds))("starting a run twice with the same id (journal in %s)", (_, kind) => {
   const open = Effect.map(Effect.flatten(kind), (journal) => Layer.succeed(Durable.Journal, journal))
 
-  it.live(
-    "two inputs count as equal if only the order of object keys or set members differs, but array order matters",
-    () =>
-      Effect.gen(function* () {
-        const client = Layer.provide(Durable.client(Cart), yield* open)
-        const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
-        const start = (changed: Partial<typeof Basket.Type>) =>
-          Effect.provide(answer(Durable.start(Cart, { ...first, ...changed }, { id })), client)
-        yield* start({})
-        expect(yield* start({ items: { chair: {}, lamp: { blue: 2, red: 1 } } })).toBe(id)
-        expect(yield* start({ codes: new Set("ba") })).toBe(id)
-        expect(yield* start({ stops: ["Oslo", "Rome"] })).toBe("RunIdInUse")
-        expect(yield* start({ items: { chair: {}, lamp: { blue: 1, red: 2 } } })).toBe("RunIdInUse")
-      })
+  it.live("comparing two inputs ignores the order of object keys and set members, but not of arrays", () =>
+    Effect.gen(function* () {
+      const client = Layer.provide(Durable.client(Cart), yield* open)
+      const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
+      const start = (changed: Partial<typeof Basket.Type>) =>
+        Effect.provide(answer(Durable.start(Cart, { ...first, ...changed }, { id })), client)
+      yield* start({})
+      expect(yield* start({ items: { chair: {}, lamp: { blue: 2, red: 1 } } })).toBe(id)
+      expect(yield* start({ codes: new Set("ba") })).toBe(id)
+      expect(yield* start({ stops: ["Oslo", "Rome"] })).toBe("RunIdInUse")
+      expect(yield* start({ items: { chair: {}, lamp: { blue: 1, red: 2 } } })).toBe("RunIdInUse")
+    })
   )
 
-  it.live(
-    "equivalent inputs for the old and new version count as equal, both before and after the run is migrated",
-    () =>
-      Effect.gen(function* () {
-        const journal = yield* open
-        const old = (euros: number) =>
-          Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
-        const current = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
-        const answers = Effect.all([old(5), current(500), old(6), current(5)])
-        yield* old(5)
-        yield* Effect.gen(function* () {
-          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-          yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
-          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-        }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
-      })
+  it.live("an input for the old workflow version counts as equal to its migrated form", () =>
+    Effect.gen(function* () {
+      const journal = yield* open
+      const old = (euros: number) =>
+        Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
+      const current = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
+      const answers = Effect.all([old(5), current(500), old(6), current(5)])
+      yield* old(5)
+      yield* Effect.gen(function* () {
+        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+        yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
+        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
+    })
   )
 })

@@ -50,7 +50,7 @@ it.each<[string, number, () => Promise<unknown>]>([
   ["the dashboard's workflow page", 0, page("/Chat")],
   ["the dashboard's run page", 1, page("/Chat/c")],
   ["`list`", 1, () => chats.list()]
-])("%s loads a long list in the run's store from the journal %i times", async (_, expected, use) => {
+])("a long stored list is loaded only when it is needed (%s, loads: %i)", async (_, expected, use) => {
   await expect.poll(() => chats.get("c"), { timeout: 60_000 }).toMatchObject({ status: "waiting" })
   reads = 0
   await use()

@@ -89,7 +89,7 @@ const isRefused = Effect.gen(function* () {
 })
 
 describe.each(durableHosts)("a parent run that was cancelled without compensation (in %s)", (host) => {
-  it.effect.each(calls)("retrying the parent resumes %s without paying twice", ([, Ship]) =>
+  it.effect.each(calls)("retrying the parent resumes its child without repeating a payment (%s)", ([, Ship]) =>
     play(host, Ship, function* (bank) {
       bank.isDown = false
       yield* terminated
@@ -102,7 +102,7 @@ describe.each(durableHosts)("a parent run that was cancelled without compensatio
     })
   )
 
-  it.effect.each(calls)("when the parent is retried and then fails, its rollback also compensates %s", ([, Ship]) =>
+  it.effect.each(calls)("the child is compensated too if the retried parent fails (%s)", ([, Ship]) =>
     play(host, Ship, function* (bank) {
       yield* terminated
       yield* Durable.retry(Order, "o", { visit: 1 })
@@ -127,7 +127,7 @@ describe.each(calls)("retrying %s directly", (_, Ship, twice) => {
     ["no options", Durable.retry(Order, "o")],
     ["`visit`", Durable.retry(Order, "o", { visit: 0 })],
     ["`from`", Durable.retry(Order, "o", { from: { Ship: undefined } })]
-  ])("the retry is rejected if the parent has already been retried with %s", ([, retry]) =>
+  ])("a child cannot be retried once its parent has been retried (with %s)", ([, retry]) =>
     play("one process", Ship, function* (bank) {
       yield* ended
       bank.isDown = false
@@ -145,17 +145,15 @@ describe.each(calls)("retrying %s directly", (_, Ship, twice) => {
     })
   )
 
-  it.effect(
-    "the retry warns that the child continues without its parent, and retrying the parent afterwards pays only once",
-    () =>
-      play("one process", Ship, function* (bank, logs) {
-        yield* ended
-        bank.isDown = false
-        yield* Durable.retry(Parcel, yield* firstParcel)
-        assert.include(logs.join(), "continues without its parent")
-        yield* retried
-        bank.check("goods", "postage")
-      })
+  it.effect("retrying a child logs a warning that it continues without its parent", () =>
+    play("one process", Ship, function* (bank, logs) {
+      yield* ended
+      bank.isDown = false
+      yield* Durable.retry(Parcel, yield* firstParcel)
+      assert.include(logs.join(), "continues without its parent")
+      yield* retried
+      bank.check("goods", "postage")
+    })
   )
 })
 
@@ -176,7 +174,7 @@ it.effect.each<readonly [string, Operation, boolean]>([
   ["a fork starts where the step was repeated", Effect.andThen(retried, Durable.fork(Order, "o", { from: 2 })), false],
   ["`from` repeats the step", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
-])("a retry or fork warns about a compensated step only if it skips that step (%s)", ([, operation, warns]) =>
+])("a warning is logged only if a retry or fork skips a step that was compensated (%s)", ([, operation, warns]) =>
   play("one process", call, function* (_, logs) {
     yield* ended
     yield* operation
@@ -185,7 +183,7 @@ it.effect.each<readonly [string, Operation, boolean]>([
 )
 
 it.effect.each(calls)(
-  "a failed parent completes, paying only once, when an operator retries %s and then the parent",
+  "retrying a child and then its failed parent completes the parent without repeating a payment (%s)",
   ([, Ship]) =>
     play("one process", Ship, function* (bank) {
       yield* ended
@@ -203,7 +201,7 @@ const orderStatus = Effect.map(Durable.get(Order, "o"), ({ status }) => status)
 const caught = call.catch(({ to }) => to.Done.after("1 day"))
 
 describe.each(durableHosts)("rolling back a run that has forks or children (in %s)", (host) => {
-  it.effect("a rollback skips a step that a fork depends on, until an operator calls `undoAgain`", () =>
+  it.effect("a step that a forked run still needs is not compensated until an operator calls `undoAgain`", () =>
     play(host, call, function* (bank) {
       bank.isDown = false
       yield* Durable.pause(Order, "o")
@@ -217,7 +215,7 @@ describe.each(durableHosts)("rolling back a run that has forks or children (in %
     })
   )
 
-  it.effect("a rollback skips a step that a fork of a fork depends on", () =>
+  it.effect("a step is not compensated if a run that was forked from a fork still needs it", () =>
     play(host, call, function* (bank) {
       yield* Durable.pause(Order, "o")
       const fork = yield* Durable.fork(Order, "o", { from: 1 })
@@ -260,7 +258,7 @@ describe.each(durableHosts)("rolling back a run that has forks or children (in %
   )
 
   it.effect.each(calls)(
-    "cancelling a parent whose `rollback` option returns false stops %s without compensation, and a retry resumes both",
+    "a cancelled parent's child stops without compensation if the `rollback` option returns false (%s)",
     ([, Ship]) =>
       play(
         host,
@@ -280,40 +278,37 @@ describe.each(durableHosts)("rolling back a run that has forks or children (in %
   )
 })
 
-it.effect(
-  "a rollback does not compensate a step that a fork depends on, if the fork failed after reaching a `final` state",
-  () => {
-    class Sale extends Workflow.define("Sale")
-      .failure(Schema.Unknown)
-      .state("Pay", Schema.Void, ["Ship"])
-      .state("Ship", Schema.Void, ["Thank"])
-      .state("Thank", Schema.Void, ["Done"], { final: true })
-      .exit("Done")
-      .start("Pay") {}
-    const bank = new Bank()
-    const sale = Sale.implement({
-      Pay: Sale.task("Pay", (context) =>
-        Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
-      ).compensate({
-        Ship: bank.refund
-      }),
-      Ship: ({ to }) => to.Thank(),
-      Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
-    })
-    return Effect.gen(function* () {
-      yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
-      yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
-      yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
-      bank.check("goods")
-    }).pipe(
-      Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
-      passing
-    )
-  }
-)
+it.effect("a step is not compensated if a forked run that needs it has reached a `final` state", () => {
+  class Sale extends Workflow.define("Sale")
+    .failure(Schema.Unknown)
+    .state("Pay", Schema.Void, ["Ship"])
+    .state("Ship", Schema.Void, ["Thank"])
+    .state("Thank", Schema.Void, ["Done"], { final: true })
+    .exit("Done")
+    .start("Pay") {}
+  const bank = new Bank()
+  const sale = Sale.implement({
+    Pay: Sale.task("Pay", (context) =>
+      Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
+    ).compensate({
+      Ship: bank.refund
+    }),
+    Ship: ({ to }) => to.Thank(),
+    Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
+  })
+  return Effect.gen(function* () {
+    yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
+    yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
+    yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
+    bank.check("goods")
+  }).pipe(
+    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
+    passing
+  )
+})
 
 it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
-  "one `undoAgain` on the top-level run repeats a grandchild's failed compensation, when the grandchild's failure schema accepts anything (case %#)",
+  "`undoAgain` on the top-level run repeats a grandchild's failed compensation (catch-all failure schema %#)",
   (failure) => {
     class Letter extends Workflow.define("Letter")
       .failure(failure)
@@ -361,7 +356,7 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
   ["a plain retry", ended, retried, undefined],
   ["`from` past the last step", ended, Durable.retry(Order, "o", { from: { Done: undefined } }), undefined]
 ])(
-  "a retry warns about exactly those states whose uncompensated work may take effect twice (%s)",
+  "a retry's warning lists exactly the states whose work may take effect twice (%s)",
   ([, before, operation, states]) =>
     play("one process", call, function* (_, logs) {
       yield* before
@@ -371,7 +366,7 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
 )
 
 it.effect.each([0, 1])(
-  "forking from step %i warns only about earlier steps that the original run could still compensate",
+  "forking warns only if the original run could still compensate a skipped step (from step %i)",
   (from) =>
     play("one process", call, function* (_, logs) {
       yield* Durable.fork(Order, "o", { from })
@@ -379,104 +374,93 @@ it.effect.each([0, 1])(
     })
 )
 
-it.effect(
-  "a child's step that an operator compensated by hand gets a new idempotency key when the parent is retried",
-  () =>
-    play(
-      "one process",
-      call,
-      function* (bank, _, [workKey]) {
-        yield* ended
-        yield* bank.refund({ run: { workKey: workKey!, idempotencyKey: "by hand" } })
-        yield* Durable.resolve(Parcel, yield* firstParcel, "Refunded by hand")
-        yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
-        bank.isDown = false
-        yield* retried
-        bank.check("goods", "postage")
-      },
-      false
-    )
-)
-
-it.effect(
-  "a step that succeeds while its run is being cancelled without compensation is still compensated by a later rollback",
-  () => {
-    const bank = new Bank()
-    const Ship = Order.task("Ship", (context) =>
-      bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
-    ).compensate({ Done: bank.refund }, { uninterruptible: true })
-    bank.isDown = false
-    return play("one process", Ship, function* () {
-      yield* terminated
-      bank.check("van")
-      bank.isDown = true
+it.effect("retrying a parent gives a new idempotency key to a child's manually compensated step", () =>
+  play(
+    "one process",
+    call,
+    function* (bank, _, [workKey]) {
+      yield* ended
+      yield* bank.refund({ run: { workKey: workKey!, idempotencyKey: "by hand" } })
+      yield* Durable.resolve(Parcel, yield* firstParcel, "Refunded by hand")
+      yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+      bank.isDown = false
       yield* retried
-      bank.check()
-    })
-  }
+      bank.check("goods", "postage")
+    },
+    false
+  )
 )
 
-it.effect(
-  "retrying a cancelled parent resumes its child, even if no worker could decode the child at the time of the cancellation",
-  () => {
-    const memory = new MemoryDatabase()
-    const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
-      class Letter extends Workflow.define("Letter")
-        .state("Pay", Schema.Void, ["Ship"])
-        .state("Ship", Schema.Literal(stamp), ["Done"])
-        .exit("Done")
-        .start("Pay") {}
-      const letter = Letter.implement({ Pay: ({ to }) => to.Ship.after("1 hour", stamp), Ship: ({ to }) => to.Done() })
-      const order = Order.implement({
-        Pay: ({ to }) => to.Ship(),
-        Ship: Workflow.call(Letter, nothing, { Done: ({ to }) => to.Done() })
-      })
-      const workers = Layer.provide(Durable.layer(order), Durable.layer(letter))
-      return Effect.provide(
-        Effect.andThen(effect, Effect.delay(Durable.get(Order, "o"), "2 minutes")),
-        Layer.provide(workers, Layer.succeed(Durable.Journal, make(memory)))
-      )
-    }
-    return Effect.gen(function* () {
-      yield* inProcess(1, Durable.start(Order, undefined, { id: "o" }))
-      yield* inProcess("one", Effect.delay(terminated, "2 hours"))
-      assert.strictEqual((yield* inProcess(1, retried)).status, "done")
-    }).pipe(passing)
-  }
-)
+it.effect("a later rollback undoes a step that completed during a cancellation without compensation", () => {
+  const bank = new Bank()
+  const Ship = Order.task("Ship", (context) =>
+    bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
+  ).compensate({ Done: bank.refund }, { uninterruptible: true })
+  bank.isDown = false
+  return play("one process", Ship, function* () {
+    yield* terminated
+    bank.check("van")
+    bank.isDown = true
+    yield* retried
+    bank.check()
+  })
+})
 
-it.effect(
-  "cancelling a run compensates a directly retried grandchild, even if the child between them finished with nothing to compensate",
-  () => {
-    const bank = new Bank()
-    const parcel = Parcel.implement({
-      Pay: Parcel.task("Pay", (context) => Effect.as(bank.pay("postage", context), context.to.Ship())).compensate({
-        Ship: bank.refund
-      }),
-      Ship: ({ to }) => (bank.isDown ? Effect.fail("down") : Effect.succeed(to.Done()))
-    })
-    const agent = Agent.implement({
-      Pay: ({ to }) => to.Ship(),
-      Ship: Agent.task("Ship", Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() })).catch(({ to }) =>
-        to.Done.after("2 minutes")
-      )
-    })
+it.effect("retrying a cancelled parent resumes a child that could not be decoded during the cancellation", () => {
+  const memory = new MemoryDatabase()
+  const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
+    class Letter extends Workflow.define("Letter")
+      .state("Pay", Schema.Void, ["Ship"])
+      .state("Ship", Schema.Literal(stamp), ["Done"])
+      .exit("Done")
+      .start("Pay") {}
+    const letter = Letter.implement({ Pay: ({ to }) => to.Ship.after("1 hour", stamp), Ship: ({ to }) => to.Done() })
     const order = Order.implement({
       Pay: ({ to }) => to.Ship(),
-      Ship: Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done.after("1 day") })
+      Ship: Workflow.call(Letter, nothing, { Done: ({ to }) => to.Done() })
     })
-    const children = Layer.provideMerge(Durable.layer(agent), Durable.layer(parcel))
-    return Effect.gen(function* () {
-      yield* Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.sleep("1 minute"))
-      bank.isDown = false
-      yield* Effect.andThen(Durable.retry(Parcel, yield* firstParcel), Effect.sleep("5 minutes"))
-      bank.check("postage")
-      yield* cancelled
-      bank.check()
-    }).pipe(
-      Effect.provide(Layer.provideMerge(Durable.layer(order), children)),
-      Effect.provideService(Durable.Journal, make(new MemoryDatabase())),
-      passing
+    const workers = Layer.provide(Durable.layer(order), Durable.layer(letter))
+    return Effect.provide(
+      Effect.andThen(effect, Effect.delay(Durable.get(Order, "o"), "2 minutes")),
+      Layer.provide(workers, Layer.succeed(Durable.Journal, make(memory)))
     )
   }
-)
+  return Effect.gen(function* () {
+    yield* inProcess(1, Durable.start(Order, undefined, { id: "o" }))
+    yield* inProcess("one", Effect.delay(terminated, "2 hours"))
+    assert.strictEqual((yield* inProcess(1, retried)).status, "done")
+  }).pipe(passing)
+})
+
+it.effect("cancelling a run compensates a grandchild that an operator had retried directly", () => {
+  const bank = new Bank()
+  const parcel = Parcel.implement({
+    Pay: Parcel.task("Pay", (context) => Effect.as(bank.pay("postage", context), context.to.Ship())).compensate({
+      Ship: bank.refund
+    }),
+    Ship: ({ to }) => (bank.isDown ? Effect.fail("down") : Effect.succeed(to.Done()))
+  })
+  const agent = Agent.implement({
+    Pay: ({ to }) => to.Ship(),
+    Ship: Agent.task("Ship", Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() })).catch(({ to }) =>
+      to.Done.after("2 minutes")
+    )
+  })
+  const order = Order.implement({
+    Pay: ({ to }) => to.Ship(),
+    Ship: Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done.after("1 day") })
+  })
+  const children = Layer.provideMerge(Durable.layer(agent), Durable.layer(parcel))
+  return Effect.gen(function* () {
+    yield* Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.sleep("1 minute"))
+    bank.isDown = false
+    yield* Effect.andThen(Durable.retry(Parcel, yield* firstParcel), Effect.sleep("5 minutes"))
+    bank.check("postage")
+    yield* cancelled
+    bank.check()
+  }).pipe(
+    Effect.provide(Layer.provideMerge(Durable.layer(order), children)),
+    Effect.provideService(Durable.Journal, make(new MemoryDatabase())),
+    passing
+  )
+})

@@ -50,7 +50,7 @@ const withRecording = (workflow = importing) => {
   return { changes, logged, live: Layer.provide(live, logger) }
 }
 
-it.effect("kept events are written to the journal once a second, and with the next transition", () => {
+it.effect("progress events are written to the journal once a second and at the next transition", () => {
   const { changes, live } = withRecording()
   return Effect.gen(function* () {
     yield* Durable.start(Import, 95, { id: "i-1" })

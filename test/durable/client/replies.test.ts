@@ -35,7 +35,7 @@ const confirm = (token: string, id?: string) =>
 
 describe("requests to a durable run", () => {
   it.effect.each(["works", "looks"] as const)(
-    "the sender gets the reply, and gets it again for the same request id after the run has ended (Layer: %s)",
+    "repeating a request id returns the same reply, even after the run has ended (Layer: %s)",
     (who) => {
       const { [who]: mine, works } = layers()
       return Effect.gen(function* () {
@@ -116,32 +116,29 @@ describe("requests to a durable run", () => {
       }).pipe(Effect.provide(layers().works))
   )
 
-  it.effect(
-    "if a request's handler fails and the retry is delayed, the request fails with `NotWaiting` and is not redelivered",
-    () => {
-      const flaky = Onboarding.implement({
-        Send,
-        Confirm: Onboarding.wait("Confirm", {
-          Confirm: ({ attempt, to }) =>
-            attempt === 1 ? Effect.fail(new Boom({ id: "down" })) : to.Create().reply("welcome"),
-          Resend: ({ payload, to }) => to.Send(payload).reply(),
-          Withdraw: ({ to }) => to.Expired()
-        })
-          .retry(Schedule.spaced("1 minute"))
-          .catch(({ to }) => to.Expired()),
-        Create
+  it.effect("a request fails with `NotWaiting` if its handler fails and the state's retry is delayed", () => {
+    const flaky = Onboarding.implement({
+      Send,
+      Confirm: Onboarding.wait("Confirm", {
+        Confirm: ({ attempt, to }) =>
+          attempt === 1 ? Effect.fail(new Boom({ id: "down" })) : to.Create().reply("welcome"),
+        Resend: ({ payload, to }) => to.Send(payload).reply(),
+        Withdraw: ({ to }) => to.Expired()
       })
-      const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
-      return Effect.gen(function* () {
-        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-        yield* TestClock.adjust("1 minute")
-        assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
-        yield* TestClock.adjust("1 hour")
-        assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
-        assert.strictEqual(yield* soon(confirm("t")), "welcome")
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
-    }
-  )
+        .retry(Schedule.spaced("1 minute"))
+        .catch(({ to }) => to.Expired()),
+      Create
+    })
+    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
+    return Effect.gen(function* () {
+      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+      yield* TestClock.adjust("1 minute")
+      assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
+      yield* TestClock.adjust("1 hour")
+      assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+      assert.strictEqual(yield* soon(confirm("t")), "welcome")
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
+  })
 
   it.effect.each(["works", "looks"] as const)(
     "if a request's handler dies, the sender gets `NotWaiting` without waiting for the rollback (Layer: %s)",

@@ -50,7 +50,7 @@ describe.each([
   ["PostgreSQL", postgresJournal(() => server().url)]
 ] as const)("retrying a child run after its parent has made a second attempt (journal: %s)", (_, kind) => {
   it.live.each(families)(
-    "the first attempt's child cannot be retried, but the latest child and a fork can (%s)",
+    "the child from the parent's first attempt can be forked but not retried (%s)",
     ([, parents]) => {
       let isDown = true
       const logs: Array<string> = []

@@ -15,35 +15,31 @@ class Job extends Workflow.define("Job")
   .exit("Done")
   .start("Wait") {}
 
-it.live(
-  "in a worker, `Durable.wait` sees a parked run finish, and does not query the journal while the run executes locally",
-  () =>
-    Effect.gen(function* () {
-      const [working, done] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-      const job = Job.implement({
-        Wait: Job.wait("Wait", { Go: ({ to }) => to.Work() }),
-        Work: ({ to }) => Effect.as(Effect.andThen(working.open, done.await), to.Done())
-      })
-      const journal = yield* Effect.flatten(memoryJournal)
-      const [find, awaitEnd] = [vi.fn(journal.find), vi.fn(journal.awaitEnd)]
-      const wait = Effect.forkChild(Durable.wait(Job, "j"), { startImmediately: true })
-      yield* Effect.gen(function* () {
-        yield* Durable.start(Job, undefined, { id: "j" })
-        const early = yield* wait
-        yield* Effect.promise(() => vi.waitFor(() => expect(awaitEnd).toHaveBeenCalled(), 20_000))
-        yield* Job.signal("j", "Go")
-        yield* working.await
-        for (const asked of [find, awaitEnd]) asked.mockClear()
-        const late = yield* wait
-        yield* done.open
-        expect(yield* Fiber.joinAll([early, late])).toMatchObject([{ _tag: "Done" }, { _tag: "Done" }])
-        expect([...find.mock.calls, ...awaitEnd.mock.calls]).toEqual([])
-      }).pipe(
-        Effect.provide(
-          Layer.provide(Durable.layer(job), Layer.succeed(Durable.Journal, { ...journal, find, awaitEnd }))
-        )
-      )
+it.live("`Durable.wait` does not query the journal while the run executes in the same process", () =>
+  Effect.gen(function* () {
+    const [working, done] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+    const job = Job.implement({
+      Wait: Job.wait("Wait", { Go: ({ to }) => to.Work() }),
+      Work: ({ to }) => Effect.as(Effect.andThen(working.open, done.await), to.Done())
     })
+    const journal = yield* Effect.flatten(memoryJournal)
+    const [find, awaitEnd] = [vi.fn(journal.find), vi.fn(journal.awaitEnd)]
+    const wait = Effect.forkChild(Durable.wait(Job, "j"), { startImmediately: true })
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Job, undefined, { id: "j" })
+      const early = yield* wait
+      yield* Effect.promise(() => vi.waitFor(() => expect(awaitEnd).toHaveBeenCalled(), 20_000))
+      yield* Job.signal("j", "Go")
+      yield* working.await
+      for (const asked of [find, awaitEnd]) asked.mockClear()
+      const late = yield* wait
+      yield* done.open
+      expect(yield* Fiber.joinAll([early, late])).toMatchObject([{ _tag: "Done" }, { _tag: "Done" }])
+      expect([...find.mock.calls, ...awaitEnd.mock.calls]).toEqual([])
+    }).pipe(
+      Effect.provide(Layer.provide(Durable.layer(job), Layer.succeed(Durable.Journal, { ...journal, find, awaitEnd })))
+    )
+  })
 )
 
 describe("a client that shares its journal instance with a worker", () => {

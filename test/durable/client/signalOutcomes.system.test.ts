@@ -92,78 +92,72 @@ describe.each([
       yield* Effect.provide(test(warnings), Layer.provideMerge(layer, below))
     }).pipe(Effect.scoped)
 
-  it.live(
-    "a rejected request can be sent again with the same id, and once it is handled, duplicates get the same reply",
-    () => {
-      const [creating, created] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-      let balance = 0
-      const payment = Payment.implement({
-        Create: ({ to }) => Effect.as(Effect.andThen(creating.open, created.await), to.Pending()),
-        Pending: Payment.wait("Pending", {
-          Settled: ({ signal, stay }) => {
-            balance += signal
-            return stay(balance)
-          },
-          Close: ({ to }) => to.Closed()
-        })
+  it.live("a rejected request can be resent with the same id, and is then handled only once", () => {
+    const [creating, created] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+    let balance = 0
+    const payment = Payment.implement({
+      Create: ({ to }) => Effect.as(Effect.andThen(creating.open, created.await), to.Pending()),
+      Pending: Payment.wait("Pending", {
+        Settled: ({ signal, stay }) => {
+          balance += signal
+          return stay(balance)
+        },
+        Close: ({ to }) => to.Closed()
       })
-      const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
-        Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
-      )
-      return inProcess(Durable.layer(payment), () =>
-        Effect.gen(function* () {
-          yield* Durable.start(Payment, undefined, { id: "p" })
-          yield* creating.await
-          expect([yield* webhook, yield* webhook]).toEqual(["refused", "refused"])
-          yield* created.open
-          yield* until(Durable.get(Payment, "p"), isWaiting)
-          expect(yield* Effect.all([webhook, webhook, webhook], { concurrency: 3 })).toEqual([100, 100, 100])
-          yield* Payment.signal("p", "Close")
-          yield* Durable.wait(Payment, "p")
-          expect([yield* webhook, balance]).toEqual([100, 100])
-        })
-      )
-    }
-  )
+    })
+    const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
+      Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
+    )
+    return inProcess(Durable.layer(payment), () =>
+      Effect.gen(function* () {
+        yield* Durable.start(Payment, undefined, { id: "p" })
+        yield* creating.await
+        expect([yield* webhook, yield* webhook]).toEqual(["refused", "refused"])
+        yield* created.open
+        yield* until(Durable.get(Payment, "p"), isWaiting)
+        expect(yield* Effect.all([webhook, webhook, webhook], { concurrency: 3 })).toEqual([100, 100, 100])
+        yield* Payment.signal("p", "Close")
+        yield* Durable.wait(Payment, "p")
+        expect([yield* webhook, balance]).toEqual([100, 100])
+      })
+    )
+  })
 
-  it.live(
-    "if a request's handler dies after reading its idempotency key, the same request id is still rejected after a retry",
-    () => {
-      const keys = new Set<string>()
-      let isDown = true
-      const payment = Payment.implement({
-        Create: ({ to }) => to.Pending(),
-        Pending: Payment.wait("Pending", {
-          Settled: ({ run, signal, stay }) => {
-            keys.add(run.idempotencyKey)
-            if (!isDown) return stay(signal)
-            isDown = false
-            return Effect.die("The bank has paid, and its answer is lost")
-          },
-          Close: ({ to }) => to.Closed()
-        })
+  it.live("a request id cannot be reused if its handler died after reading the idempotency key", () => {
+    const keys = new Set<string>()
+    let isDown = true
+    const payment = Payment.implement({
+      Create: ({ to }) => to.Pending(),
+      Pending: Payment.wait("Pending", {
+        Settled: ({ run, signal, stay }) => {
+          keys.add(run.idempotencyKey)
+          if (!isDown) return stay(signal)
+          isDown = false
+          return Effect.die("The bank has paid, and its answer is lost")
+        },
+        Close: ({ to }) => to.Closed()
       })
-      const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
-        Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
-      )
-      return inProcess(Durable.layer(payment), (warnings) =>
-        Effect.gen(function* () {
-          yield* Durable.start(Payment, undefined, { id: "p" })
-          yield* until(Durable.get(Payment, "p"), isWaiting)
-          expect(yield* webhook).toBe("refused")
-          yield* Durable.retry(Payment, "p")
-          yield* until(Durable.get(Payment, "p"), isWaiting)
-          expect([yield* webhook, keys.size]).toEqual(["refused", 1])
-          expect(warnings).toEqual([
-            expect.stringContaining(
-              "Request 'Settled' to run 'p' of workflow 'Payment' was rejected because its `id` was already used"
-            )
-          ])
-          expect(yield* Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-2" })).toBe(100)
-        })
-      )
-    }
-  )
+    })
+    const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
+      Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
+    )
+    return inProcess(Durable.layer(payment), (warnings) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Payment, undefined, { id: "p" })
+        yield* until(Durable.get(Payment, "p"), isWaiting)
+        expect(yield* webhook).toBe("refused")
+        yield* Durable.retry(Payment, "p")
+        yield* until(Durable.get(Payment, "p"), isWaiting)
+        expect([yield* webhook, keys.size]).toEqual(["refused", 1])
+        expect(warnings).toEqual([
+          expect.stringContaining(
+            "Request 'Settled' to run 'p' of workflow 'Payment' was rejected because its `id` was already used"
+          )
+        ])
+        expect(yield* Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-2" })).toBe(100)
+      })
+    )
+  })
 
   it.live.each([
     {
@@ -175,7 +169,7 @@ describe.each([
     { name: "in the last step", first: { signal: "Paid", payload: 1 }, isCancelled: false, status: "done" },
     { name: "before a cancellation", first: { signal: "Paid", payload: 1 }, isCancelled: true, status: "cancelled" }
   ] as const)(
-    "a signal that arrives $name is listed in `leftOver` and logged once",
+    "an unhandled signal is listed in `leftOver` and logged once (it arrives $name)",
     ({ first, isCancelled, status }) => {
       const [begun, ended] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const slow = Effect.andThen(begun.open, ended.await)
@@ -233,7 +227,7 @@ describe.each([
   ] as const
 
   it.live.each(kind === "memory" || isLong ? approvals : approvals.slice(0, 1))(
-    "after a retry, signals resent to branches are either handled again or ignored with a warning ($failing fails, retry options: $retry)",
+    "a retried run either handles a resent branch signal or logs a warning ($failing fails, retry options: $retry)",
     ({ failing, isTaken, retry }) => {
       let attempts = 0
       const attempt = (where: typeof failing) =>
@@ -313,7 +307,7 @@ describe.each([
   const failedBookings = ["throws", "is cancelled", "had failed in place before", "fails in place again"] as const
 
   it.live.each(kind === "memory" || isLong ? failedBookings : failedBookings.slice(0, 1))(
-    "a signal resent after a retry with `from` does not cause a second payment, if the task paid and %s",
+    "resending a signal after a retry with `from` does not repeat a payment (the paying task %s)",
     (how) => {
       const bank = new Set<string>()
       const booked = Latch.makeUnsafe()

@@ -38,7 +38,7 @@ const read = async (id: string, after?: number) => {
   return entries
 }
 
-it("a reader that resumes with `after` gets all later entries across runs with the same id, and none from a similar id", async () => {
+it("a reader that resumes with `after` gets the later entries of every run with exactly that id", async () => {
   await complete("c", "ab", "cd", "")
   await complete("c~other", "uvwxy", "z")
   await complete("c", "ef", "gh")
@@ -48,7 +48,7 @@ it("a reader that resumes with `after` gets all later entries across runs with t
   for (const after of all) expect((await read("c", after)).map(({ n }) => n)).toEqual(all.slice(after + 1))
 })
 
-it("the SSE endpoint sends a position even before any event, so a browser can resume after a new run reuses the id", async () => {
+it("the SSE endpoint sends a position to resume from, even if it has no events to send", async () => {
   const handler = chats.handler({ api: "/chats", endpoints: ["stream"] })
   const get = (headers = {}) =>
     handler(

@@ -15,19 +15,16 @@ it.each(
     "a small table": table(3),
     "a large table": table(200)
   })
-)(
-  "a copy template for %s produces equal copies that share no objects, and maps each copy to its original",
-  (_, value) => {
-    const [template, paired] = [prepared(value)!, new Map<object, object>()]
-    const pairs = template()!
-    const [one, other] = [pairs.value, template()!.value]
-    expect(one).toStrictEqual(value)
-    const parts = nestedObjects(value, 9)
-    expect(new Set([...parts, ...nestedObjects(one, 9), ...nestedObjects(other, 9)]).size).toBe(3 * parts.length)
-    pairs.forEach((copy, part) => void paired.set(copy, part))
-    for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
-  }
-)
+)("a template produces deep copies that can be mapped back to the original value (%s)", (_, value) => {
+  const [template, paired] = [prepared(value)!, new Map<object, object>()]
+  const pairs = template()!
+  const [one, other] = [pairs.value, template()!.value]
+  expect(one).toStrictEqual(value)
+  const parts = nestedObjects(value, 9)
+  expect(new Set([...parts, ...nestedObjects(one, 9), ...nestedObjects(other, 9)]).size).toBe(3 * parts.length)
+  pairs.forEach((copy, part) => void paired.set(copy, part))
+  for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
+})
 
 it.each(
   Object.entries({
@@ -36,7 +33,7 @@ it.each(
     "a method": [{ f: () => 1 }],
     "an object as a Map key": new Map([[row, 1]])
   })
-)("no copy template is made for a value that contains %s", (_, value) => {
+)("a value gets no template for making copies if it contains %s", (_, value) => {
   expect(prepared(value)).toBeUndefined()
 })
 
@@ -46,18 +43,15 @@ it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]
   ["a Date", (row) => row.at.setTime(1)],
   ["an inner object", (row) => Object.assign(row.tags[0]!, { more: 1 })],
   ["the identity of a nested object", (row) => row.tags.fill({})]
-])(
-  "a copy template reuses the rows of an earlier copy in a new array, unless user code has changed %s",
-  (_, change) => {
-    const value = [{ n: 1, tags: [{}], at: new Date(0) }]
-    const template = prepared(value)!
-    const first = template()!
-    const second = template(first)!
-    // The casts are sound because a copy has the same shape as its original.
-    const [one, other] = [first.value as typeof value, second.value as typeof value]
-    expect(one.pop()).toBe(other[0])
-    expect(template(() => undefined)).toBeUndefined()
-    change(other[0]!)
-    expect(template(second)).toBeUndefined()
-  }
-)
+])("a template reuses the rows of an earlier copy only if they are unchanged (changed: %s)", (_, change) => {
+  const value = [{ n: 1, tags: [{}], at: new Date(0) }]
+  const template = prepared(value)!
+  const first = template()!
+  const second = template(first)!
+  // The casts are sound because a copy has the same shape as its original.
+  const [one, other] = [first.value as typeof value, second.value as typeof value]
+  expect(one.pop()).toBe(other[0])
+  expect(template(() => undefined)).toBeUndefined()
+  change(other[0]!)
+  expect(template(second)).toBeUndefined()
+})

@@ -167,7 +167,7 @@ describe.each(["error", "cause", "errors"])(
   }
 )
 
-it("a declared error can still be read as its class, and stored again, after a refinement starts to reject it", () => {
+it("a stored error is still decoded as its declared class after its schema becomes stricter", () => {
   let isOffered = true
   class SoldOut extends Schema.TaggedError<SoldOut>()("SoldOut", {
     offer: Schema.Struct({ on: Schema.Date.check(Schema.makeFilter(() => isOffered)) }),

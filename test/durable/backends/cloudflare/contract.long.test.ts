@@ -40,7 +40,7 @@ describe("the journal of a Durable Object", () => {
 })
 
 it.each(["toEqual", "toMatchObject"] as const)(
-  "the minimal replacement for vitest's `%s` never accepts a value that vitest rejects",
+  "the test kit's own `%s` matcher never accepts a value that vitest rejects",
   (matcher) => {
     const values = [
       ...[1, "1", null, undefined, {}, { b: undefined }, { b: 1 }, { b: 2 }, { b: 1, c: 1 }],

@@ -54,7 +54,7 @@ if (isLong)
       expect(new Set(shop.keys("charge")).size).toBe(4)
     })
 
-    it("after SIGKILL during a step or its compensation, the run resumes with the same idempotency key and needs no incoming request", async () => {
+    it("a run killed during a step or compensation resumes by itself with the same idempotency key", async () => {
       await using shop = await startShop({ variables: { PATIENCE: "300" } })
       const { call, hanging, heard, keys, workerd } = shop
       hanging.add("charge").add("refund")
@@ -103,7 +103,7 @@ if (isLong)
       expect(await shop.call("used")).toMatchObject({ instances: 2 })
     })
 
-    it("a run that keeps crashing the object is eventually blocked, even beyond Cloudflare's retry limit, and other runs still complete", async () => {
+    it("a run that keeps crashing the object is eventually blocked, so other runs can complete", async () => {
       await using shop = await startShop()
       const { call, heard, keys } = shop
       const id = await call("Job/start", "poison")
@@ -113,7 +113,7 @@ if (isLong)
       expect(keys("poison")).toHaveLength(8)
     })
 
-    it("a tag's concurrency limit queues the second run, and a parent's rollback compensates its child workflow", async () => {
+    it("concurrency limits per tag and the rollback of child workflows both work inside the object", async () => {
       await using shop = await startShop()
       const { call, keys } = shop
       const [first, second] = [await call("Trip/start", "ada"), await call("Trip/start", "ada")]
@@ -138,7 +138,7 @@ if (isLong)
       expect(keys("charge")).toHaveLength(1)
     })
 
-    it("a pending `wait` survives a reset of the object, and waiting runs are migrated after a new version is deployed", async () => {
+    it("waiting runs survive both a reset of the object and the deployment of a new version", async () => {
       await using shop = await startShop()
       const { call, workerd } = shop
       const [one, other] = [await call("Order/start", lamp), await call("Order/start", lamp)]
@@ -155,7 +155,7 @@ if (isLong)
       expect(await call("Order2/get", other)).toMatchObject({ version: 2 })
     })
 
-    it("the object stores run data through its codec, and sets an alarm to delete ended runs when their retention expires", async () => {
+    it("an alarm deletes an ended run's encoded data when its retention period expires", async () => {
       await using shop = await startShop({ variables: { CODEC: "reversed", KEEP: String(2 * hour) } })
       const { call } = shop
       const id = await call("Order/start", lamp)
@@ -173,7 +173,7 @@ if (isLong)
       await expect.poll(() => call("object/nextAlarm"), eventually).toBeNull()
     })
 
-    it("the object sets no alarm while its scheduled job is stopped by failures, and runs the job again after `reset`", async () => {
+    it("a scheduled job that was stopped by failures sets no alarm until `reset` is called", async () => {
       await using shop = await startShop({ variables: { FRAGILE: "true" } })
       const { call, heard, keys } = shop
       const notes = async () => (await call("object/query", "select * from sluice_note")).flatMap(Object.values)

@@ -48,7 +48,7 @@ it("one cached client serves concurrent waiting requests, and keeps working afte
 if (isLong)
   describe("one Durable Object per tenant (slow tests)", () => {
     it.each(["endless", "count"])(
-      "a run stuck in an infinite loop is blocked after two restarts, and its completed steps are not repeated (input '%s')",
+      "a run stuck in an infinite loop is blocked after two restarts (input '%s')",
       async (id) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -91,7 +91,7 @@ if (isLong)
     })
 
     it.each(["", "/Task", "/Task/0"])(
-      "watching the dashboard page 'runs%s' reads few rows while nothing changes, and reports when a run changes",
+      "an open dashboard page reads few rows until a run changes (page 'runs%s')",
       async (view) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -132,7 +132,7 @@ if (isLong)
     })
 
     it.each(["spin", "hang"])(
-      "deleted storage stays empty even if a scheduled job and a step ('%s') were active during the deletion",
+      "deleted storage stays empty even if work was running during the deletion (input '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, heard, workerd } = shop
@@ -148,7 +148,7 @@ if (isLong)
     )
 
     it.each(["spin", "hang"])(
-      "a deleted run that is still executing ('%s') cannot write to a new run that reuses its row key",
+      "a deleted run that is still executing cannot overwrite a new run's data (input '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, workerd } = shop

@@ -44,7 +44,7 @@ it.each([
   ["PgBouncer", "work", "SIGKILL"],
   ["PgBouncer", "open", "SIGSTOP"]
 ] as const)(
-  "in %s, a stream reader gets the exact text after a worker started with `%s` receives %s mid-stream",
+  "a reader gets the exact text if the worker stops mid-stream (%s, started with `%s`, stopped by %s)",
   async (kind, way, signal) => {
     const address = await addressOf(kind)
     await using chats = await open.client(Chat, { journal: journalAt(address) })
