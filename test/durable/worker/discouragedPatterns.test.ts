@@ -131,7 +131,7 @@ describe("item names in a durable `forEach`", () => {
     Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 
-  it("`sluice check` reports unnamed objects in a Zod payload, and never calls an item function that may have side effects", () => {
+  it("`sluice check` reports unnamed object items without calling an item function that may have side effects", () => {
     const Rows = Workflow.define("Rows")
       .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
       .exit("Done")
@@ -175,7 +175,7 @@ describe("an in-memory child of a durable parent", () => {
             .then(() => to.Done())
       })
     ]
-  ] as const)("the parent warns once if the child %s, but not when both or neither are durable", ([effect, child]) =>
+  ] as const)("only a durable parent with an in-memory child logs a warning (the child %s)", ([effect, child]) =>
     Effect.gen(function* () {
       const pay = Pay.implement({ Work: calling() })
       for (const durable of [[], ["Pay", "Child"]]) expect(yield* warningsOf(pay, child, durable)).toEqual([])

@@ -258,7 +258,7 @@ describe("cost when a run is ten times as large", () => {
   )
 
   it.each(["update", "blind"] as const)(
-    "saving one branch's store change of kind %s does not get more expensive with more branches",
+    "the cost of saving one branch's store change does not grow with the number of branches (%s)",
     (kind) => {
       const readsPerBranch = (size: number) => {
         const key = new UnwrittenKey(Option.some(0))
@@ -283,7 +283,7 @@ describe("cost when a run is ten times as large", () => {
 })
 
 it.effect.each(["its join", "a later state"])(
-  "after a restart and a failure in %s, retrying a run lets all 40 signal ids that its branches consumed be sent again",
+  "a retried run accepts the 40 signal ids that its branches had already consumed (failure in %s)",
   (where) => {
     class Collect extends Workflow.define("Collect")
       .failure(Schema.Unknown)

@@ -71,15 +71,13 @@ const restarted = (
 describe.each(["state", "item"] as const)(
   "restarting an in-memory child that is called by a parent's %s",
   (callSite) => {
-    it.effect.each(ends)(
-      "after a %s, the parent undoes and warns about each payment that the child does not repeat",
-      (end) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
-          assert.deepStrictEqual(yield* restarted(office, callSite, end, list), ["a", "c"])
-          office.bank.check("b", "report")
-        })
+    it.effect.each(ends)("after a %s, the parent undoes each payment that the restarted child no longer makes", (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
+        assert.deepStrictEqual(yield* restarted(office, callSite, end, list), ["a", "c"])
+        office.bank.check("b", "report")
+      })
     )
 
     it.effect.each(ends)("after a %s, there is no warning if the child repeats all of its payments", (end) =>

@@ -78,23 +78,21 @@ class Bill extends Workflow.define("Bill")
   .exit("Paid")
   .start("Charge") {}
 
-it.live(
-  "an in-memory child is not undone when its parent makes a delayed transition to a final state with an `.on` handler",
-  () =>
-    Effect.gen(function* () {
-      let refunds = 0
-      const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
-      const plan = Plan.implement({
-        Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
-        Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
-      })
-      const layer = Durable.layer(plan).pipe(
-        Layer.provide([
-          Workflow.layer(Bill.implement({ Charge })),
-          Layer.succeed(Durable.Journal, make()),
-          Logger.layer([])
-        ])
-      )
-      assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
+it.live("an in-memory child is not undone when its parent moves to a final state after a delay", () =>
+  Effect.gen(function* () {
+    let refunds = 0
+    const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
+    const plan = Plan.implement({
+      Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
+      Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
     })
+    const layer = Durable.layer(plan).pipe(
+      Layer.provide([
+        Workflow.layer(Bill.implement({ Charge })),
+        Layer.succeed(Durable.Journal, make()),
+        Logger.layer([])
+      ])
+    )
+    assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
+  })
 )

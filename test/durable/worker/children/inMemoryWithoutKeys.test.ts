@@ -63,7 +63,7 @@ const restarted = (
 }
 
 it.effect.each(Object.entries(calls))(
-  "a restarted in-memory child whose payload has changed continues if no idempotency key was read (step: %s)",
+  "an in-memory child that read no idempotency key can restart with a different payload (step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       let lookups = 0
@@ -73,7 +73,7 @@ it.effect.each(Object.entries(calls))(
 )
 
 it.effect.each(Object.entries(calls))(
-  "a restarted in-memory child whose payload has changed blocks the run if an idempotency key was used (step: %s)",
+  "an in-memory child that used an idempotency key blocks the run by restarting with a different payload (step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       const office = new Office()

@@ -53,16 +53,11 @@ it.effect("a parent that is migrated to an exit ends only after its running chil
   })
 )
 
-it.effect(
-  "a parent that is migrated to an exit is blocked if it times out before its child ends, and can be retried afterwards",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      yield* office.process(first("5 minutes"), start)
-      assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
-      assert.strictEqual(
-        (yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status,
-        "done"
-      )
-    })
+it.effect("a parent that is migrated to an exit is blocked if it times out before its child ends", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    yield* office.process(first("5 minutes"), start)
+    assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
+    assert.strictEqual((yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status, "done")
+  })
 )

@@ -113,7 +113,7 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
   it.live.each([
     { when: "are in the middle of a step", seconds: 2, shipped: [] },
     { when: "wait for a signal", seconds: 20, shipped: rows }
-  ])("grandchildren that $when start no new step, and are undone one at a time", ({ seconds, shipped }) =>
+  ])("grandchildren are paused and then undone one at a time (when they $when)", ({ seconds, shipped }) =>
     play(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, rows, { id: "batch" })
@@ -136,25 +136,23 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
     })
   )
 
-  it.live(
-    "no child stays paused after `compensationTimeout`, and `undoAgain` undoes the remaining children one at a time",
-    () =>
-      play(function* () {
-        const shop = new Shop()
-        yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
-        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-        yield* cancelAfter(2)
-        expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
-        yield* Durable.undoAgain(Batch, "batch")
-        yield* endOfBatch
-        expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
-      })
+  it.live("`undoAgain` undoes the remaining children after `compensationTimeout` has ended the rollback", () =>
+    play(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+      yield* cancelAfter(2)
+      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+      yield* Durable.undoAgain(Batch, "batch")
+      yield* endOfBatch
+      expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
+    })
   )
 
   it.live.each([
     { end: "blocked", batch: Batch.implement({ All: firstOrder }, { onFailure: "block" }) },
     { end: "failed", batch: Batch.implement({ All: firstOrder }, { rollback: () => false }) }
-  ])("no child that lost a race stays paused when a failed compensation leaves the parent $end", ({ batch, end }) =>
+  ])("no child stays paused after a compensation fails (the parent is then $end)", ({ batch, end }) =>
     play(function* () {
       const shop = new Shop()
       shop.unrefundable.add("d")
@@ -217,7 +215,7 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
     ["its compensation", true],
     ["its current step", false]
   ] as const)(
-    "the rollback finishes even if a child needs a lock for %s that a paused sibling holds",
+    "the rollback finishes even if a paused child holds a lock that another child needs (for %s)",
     ([, refundNeedsLock]) =>
       play(function* () {
         const { refunded, workers } = withLock(refundNeedsLock)

@@ -147,21 +147,18 @@ describe.each(kinds)("idempotency keys of a child that is called again (setup: %
 
   // After an operator's retry, a different input would block the run.
   if (!kind.startsWith("retry"))
-    it.effect(
-      "a call with a different input gets new keys, and a later call with the first input reuses the first keys",
-      () => {
-        const inputs = [1, 2, 1]
-        // A parked parent computes the child's input again when it resumes.
-        const callSite = kind === "journal" ? "branch" : "state"
-        const others = /in memory/.test(kind) ? once(2) : ["mail 2", "fee 2", "send 2"]
-        return Effect.map(
-          play({ kind, place: callSite, trouble: "callee fails", input: () => inputs.shift()! }),
-          (bank) => bank.check(...once(1), ...others, "receipt")
-        )
-      }
-    )
+    it.effect("repeated calls share idempotency keys only if they have the same input", () => {
+      const inputs = [1, 2, 1]
+      // A parked parent computes the child's input again when it resumes.
+      const callSite = kind === "journal" ? "branch" : "state"
+      const others = /in memory/.test(kind) ? once(2) : ["mail 2", "fee 2", "send 2"]
+      return Effect.map(
+        play({ kind, place: callSite, trouble: "callee fails", input: () => inputs.shift()! }),
+        (bank) => bank.check(...once(1), ...others, "receipt")
+      )
+    })
 
-  it.effect("all of the child's steps get new keys after the parent's `unfinished` compensation has run", () =>
+  it.effect("the child gets new idempotency keys after its parent has run an `unfinished` compensation", () =>
     Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
       const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
       bank.check(...once(1), ...earlier, ...earlier, "receipt")
@@ -170,7 +167,7 @@ describe.each(kinds)("idempotency keys of a child that is called again (setup: %
 })
 
 it.effect(
-  "an `unfinished` compensation around a retried call receives the key that the handler of the child's outcome used",
+  "an `unfinished` compensation can refund a payment that was made while handling a retried child's result",
   () => {
     const bank = new Bank()
     let calls = 0

@@ -155,26 +155,24 @@ describe.each(children)("operator actions after a child (%s) fails without rolli
       ["undoAgain", "failed", []],
       ["from", "RunNotReady", ["card"]],
       ["visit", "RunNotReady", ["card"]]
-    ] as const)(
-      "the operator's `%s` never pays twice: the child's payment is redone once, refunded or left as it is",
-      ([action, result, kept]) =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          const operate = Effect.gen(function* () {
-            const id = yield* Durable.start(Order, undefined)
-            yield* Effect.sleep("1 hour")
-            bank.check("card")
-            assert.lengthOf(yield* Durable.toUndo(Order, id), 1)
-            yield* actions[action](id)
-            yield* Effect.sleep("1 minute")
-            return (yield* Durable.get(Order, id)).status
-          }).pipe(Effect.catchTag("RunNotReady", ({ _tag }) => Effect.succeed(_tag)))
-          assert.strictEqual(
-            yield* durably("one process", child, bank, options ? [call, options] : [call], operate),
-            result
-          )
-          bank.check(...kept)
-        })
+    ] as const)("the child's payment is never made twice (operator action: `%s`)", ([action, result, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const operate = Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          yield* Effect.sleep("1 hour")
+          bank.check("card")
+          assert.lengthOf(yield* Durable.toUndo(Order, id), 1)
+          yield* actions[action](id)
+          yield* Effect.sleep("1 minute")
+          return (yield* Durable.get(Order, id)).status
+        }).pipe(Effect.catchTag("RunNotReady", ({ _tag }) => Effect.succeed(_tag)))
+        assert.strictEqual(
+          yield* durably("one process", child, bank, options ? [call, options] : [call], operate),
+          result
+        )
+        bank.check(...kept)
+      })
     )
   })
 })

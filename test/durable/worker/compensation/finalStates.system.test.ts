@@ -100,51 +100,47 @@ describe.each([
     })
   )
 
-  it.live(
-    "a cancellation accepted just before the transition to a final state is written still undoes the earlier steps",
-    () =>
-      Effect.gen(function* () {
-        const { deployed, journal, undone } = yield* setUp
-        const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
-        const commit = (change: Change) =>
-          change.next?.place === "Active"
-            ? Effect.andThen(journal.send({ workflow: "Billing", id: "b" }, message), journal.commit(change))
-            : journal.commit(change)
-        yield* Effect.gen(function* () {
-          yield* settle(0)
-          yield* Billing.signal("b", "Settle")
-          assert.deepInclude(yield* reaches("cancelled"), { state: "Pending" })
-        }).pipe(deployed(true, { ...journal, commit }))
-        assert.deepStrictEqual(undone, ["unsettle 1", ...refundsOf(1)])
-      })
+  it.live("a cancellation that arrives just before the run enters a final state still undoes the earlier steps", () =>
+    Effect.gen(function* () {
+      const { deployed, journal, undone } = yield* setUp
+      const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
+      const commit = (change: Change) =>
+        change.next?.place === "Active"
+          ? Effect.andThen(journal.send({ workflow: "Billing", id: "b" }, message), journal.commit(change))
+          : journal.commit(change)
+      yield* Effect.gen(function* () {
+        yield* settle(0)
+        yield* Billing.signal("b", "Settle")
+        assert.deepInclude(yield* reaches("cancelled"), { state: "Pending" })
+      }).pipe(deployed(true, { ...journal, commit }))
+      assert.deepStrictEqual(undone, ["unsettle 1", ...refundsOf(1)])
+    })
   )
 
-  it.live(
-    "after a deploy marks a state `final`, earlier steps become permanent only for runs that are in that state",
-    () =>
-      Effect.gen(function* () {
-        const { deployed, undone } = yield* setUp
-        yield* Effect.gen(function* () {
-          for (const id of ["b", "renewed"]) {
-            yield* settle(1, id, Before)
-            yield* Before.signal(id, "Settle")
-            yield* reaches("waiting", 5, id, Before)
-          }
-          yield* settle(1, "pending", Before)
-          assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
-        }).pipe(deployed(false))
-        yield* Effect.gen(function* () {
-          assert.deepStrictEqual(yield* toUndo, [])
-          yield* cancel()
-          assert.deepStrictEqual(undone, [])
-          yield* Billing.signal("renewed", "Renew")
-          yield* reaches("waiting", 7, "renewed")
-          yield* cancel("renewed")
-          assert.deepStrictEqual(undone.splice(0), refundsOf(3))
-          yield* cancel("pending")
-          assert.deepStrictEqual(undone, [...refundsOf(2), "unsettle 1", ...refundsOf(1)])
-        }).pipe(deployed())
-      })
+  it.live("a deploy that marks a state `final` does not affect runs that have already left that state", () =>
+    Effect.gen(function* () {
+      const { deployed, undone } = yield* setUp
+      yield* Effect.gen(function* () {
+        for (const id of ["b", "renewed"]) {
+          yield* settle(1, id, Before)
+          yield* Before.signal(id, "Settle")
+          yield* reaches("waiting", 5, id, Before)
+        }
+        yield* settle(1, "pending", Before)
+        assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
+      }).pipe(deployed(false))
+      yield* Effect.gen(function* () {
+        assert.deepStrictEqual(yield* toUndo, [])
+        yield* cancel()
+        assert.deepStrictEqual(undone, [])
+        yield* Billing.signal("renewed", "Renew")
+        yield* reaches("waiting", 7, "renewed")
+        yield* cancel("renewed")
+        assert.deepStrictEqual(undone.splice(0), refundsOf(3))
+        yield* cancel("pending")
+        assert.deepStrictEqual(undone, [...refundsOf(2), "unsettle 1", ...refundsOf(1)])
+      }).pipe(deployed())
+    })
   )
 
   it.live("a forked run undoes only the steps after its own last final state", () =>
@@ -163,7 +159,7 @@ describe.each([
     })
   )
 
-  it.live("each loop through a final state reads only that iteration's steps, and older history can be trimmed", () =>
+  it.live("a run that loops through a final state reads only the current iteration's steps from the journal", () =>
     Effect.gen(function* () {
       const { deployed, journal } = yield* setUp
       const searched: Array<readonly [visits: number, steps: number]> = []

@@ -149,46 +149,42 @@ it.live("a branch or item is undone if the `check` option rejects its result, in
   })
 )
 
-it.live(
-  "a step whose result cannot be serialized remains to be undone until its compensation no longer reads the result",
-  () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const receipt = untyped<typeof Receipt.Type>({ cents: new WeakMap() })
-      shop.bank.isDown = true
-      yield* shop.process(kinds["a branch"](shop, receipt), Effect.andThen(start, ended))
-      shop.bank.isDown = false
-      const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
-      assert.deepStrictEqual(yield* shop.process(kinds["a branch"](shop, receipt), again), ["failed", 1])
-      const byKey = split(shop, receipt)
-        .journal({ card: Receipt })
-        .compensate({ card: (c) => shop.refund(c) })
-        .join(Join.all, ({ to }) => to.Approve(onward))
-      assert.deepStrictEqual(yield* shop.process(layerOf(byKey), again), ["failed", 0])
-      shop.bank.check()
-    })
+it.live("a step with an unserializable result can later be undone only by a compensation that ignores the result", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    const receipt = untyped<typeof Receipt.Type>({ cents: new WeakMap() })
+    shop.bank.isDown = true
+    yield* shop.process(kinds["a branch"](shop, receipt), Effect.andThen(start, ended))
+    shop.bank.isDown = false
+    const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+    assert.deepStrictEqual(yield* shop.process(kinds["a branch"](shop, receipt), again), ["failed", 1])
+    const byKey = split(shop, receipt)
+      .journal({ card: Receipt })
+      .compensate({ card: (c) => shop.refund(c) })
+      .join(Join.all, ({ to }) => to.Approve(onward))
+    assert.deepStrictEqual(yield* shop.process(layerOf(byKey), again), ["failed", 0])
+    shop.bank.check()
+  })
 )
 
-it.live(
-  "a branch with an invalid result that was not rolled back is retried under the same key, and later undone once",
-  () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const Pay = split(shop, invalidReceipts["a rule"])
-        .journal({ card: Receipt })
-        .compensate({ card: (c) => shop.refund(c) })
-        .join(Join.all, ({ to }) => to.Approve(onward))
-      const keeping = layerOf(Pay, { rollback: () => false })
-      assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
-      const mended = kinds["a branch"](shop, onward)
-      yield* shop.process(
-        mended,
-        Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
-      )
-      shop.bank.check("card")
-      assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
-      assert.deepStrictEqual(shop.seen, [onward])
-    })
+it.live("a branch that returned an invalid result keeps its idempotency key when retried without a rollback", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    const Pay = split(shop, invalidReceipts["a rule"])
+      .journal({ card: Receipt })
+      .compensate({ card: (c) => shop.refund(c) })
+      .join(Join.all, ({ to }) => to.Approve(onward))
+    const keeping = layerOf(Pay, { rollback: () => false })
+    assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
+    const mended = kinds["a branch"](shop, onward)
+    yield* shop.process(
+      mended,
+      Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
+    )
+    shop.bank.check("card")
+    assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
+    assert.deepStrictEqual(shop.seen, [onward])
+  })
 )
 
 describe("compensating a `forEach` item that came from a stream", () => {

@@ -32,21 +32,19 @@ it.effect(
     })
 )
 
-it.effect(
-  "the store keeps the entries appended by an attempt that succeeded after its timeout, and by its compensation",
-  () =>
-    Effect.gen(function* () {
-      const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("25 seconds"))
-      const Pay = Order.task("Pay", async ({ attempt, store, to }) => {
-        await store.append("log", "charge")
-        if (attempt === 1) await answer
-        return to.Done(await store.get("log"))
-      })
-        .timeout("12 seconds")
-        .retry({ times: 2 })
-        .compensate({ Done: async ({ store }) => void (await store.append("log", "refund")) })
-      const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.get(Order, "o")])
-      const [, , run] = yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
-      expect(run).toMatchObject({ status: "done", payload: ["charge", "refund", "charge"] })
+it.effect("the store keeps the changes made by a timed-out attempt and by that attempt's compensation", () =>
+  Effect.gen(function* () {
+    const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("25 seconds"))
+    const Pay = Order.task("Pay", async ({ attempt, store, to }) => {
+      await store.append("log", "charge")
+      if (attempt === 1) await answer
+      return to.Done(await store.get("log"))
     })
+      .timeout("12 seconds")
+      .retry({ times: 2 })
+      .compensate({ Done: async ({ store }) => void (await store.append("log", "refund")) })
+    const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.get(Order, "o")])
+    const [, , run] = yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
+    expect(run).toMatchObject({ status: "done", payload: ["charge", "refund", "charge"] })
+  })
 )

@@ -73,7 +73,7 @@ describe.each(Object.entries(kinds))("retrying a run after the compensation of %
   )
 })
 
-it.live("a plain `retry` completes the outstanding refund before it charges again", () =>
+it.live("`retry` without options completes an outstanding refund before the run charges again", () =>
   Effect.gen(function* () {
     for (const kind of [kinds["unfinished work"], kinds["a branch"], kinds["a child in memory"]]) {
       const shop = yield* openShop()
@@ -86,41 +86,39 @@ it.live("a plain `retry` completes the outstanding refund before it charges agai
   })
 )
 
-it.live(
-  "a migration cannot end a run that has an unfinished step, and `retry` cannot repeat that step under a new key",
-  () =>
-    Effect.gen(function* () {
-      class Order2 extends Workflow.define("Order", { version: 2 })
-        .state("Pay", Schema.Int, ["Done"])
-        .exit("Done")
-        .failure(CompensationFailed)
-        .start("Pay") {}
-      const shop = yield* openShop()
-      const hasCharged = Latch.makeUnsafe()
-      const hanging = Order.task("Pay", (c) =>
-        Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
-      ).compensate({}, { unfinished: (c) => shop.refund(c) })
-      const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
-      yield* shop.process(before, Effect.andThen(start, hasCharged.await))
+it.live("a run with an unfinished step is blocked if a migration would move it to an exit", () =>
+  Effect.gen(function* () {
+    class Order2 extends Workflow.define("Order", { version: 2 })
+      .state("Pay", Schema.Int, ["Done"])
+      .exit("Done")
+      .failure(CompensationFailed)
+      .start("Pay") {}
+    const shop = yield* openShop()
+    const hasCharged = Latch.makeUnsafe()
+    const hanging = Order.task("Pay", (c) =>
+      Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
+    ).compensate({}, { unfinished: (c) => shop.refund(c) })
+    const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
+    yield* shop.process(before, Effect.andThen(start, hasCharged.await))
 
-      const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
-      const migrations = [
-        Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
-      ]
-      const operating = Effect.gen(function* () {
-        const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
-          until: ({ status }) => status !== "running",
-          schedule: Schedule.spaced(1),
-          times: 5000
-        })
-        assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
-        const rejection = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
-        assert.include(rejection.message, "would repeat the unfinished work of state 'Pay' under a new key")
-        yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
+    const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
+    const migrations = [
+      Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
+    ]
+    const operating = Effect.gen(function* () {
+      const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
+        until: ({ status }) => status !== "running",
+        schedule: Schedule.spaced(1),
+        times: 5000
       })
-      yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
-      shop.bank.check()
+      assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
+      const rejection = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
+      assert.include(rejection.message, "would repeat the unfinished work of state 'Pay' under a new key")
+      yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
     })
+    yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
+    shop.bank.check()
+  })
 )
 
 it.live(

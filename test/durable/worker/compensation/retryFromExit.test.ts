@@ -59,7 +59,7 @@ describe.each([
     [{ Settled: "by hand" }, "done", 0, ["hold"]],
     [{ Declined: "by hand" }, "undone", 0, []]
   ] as const)(
-    "a blocked run retried from %j ends at that exit, which decides whether its steps are undone",
+    "a blocked run ends at the given exit, and is undone only if that is a rollback exit (%j)",
     ([from, status, steps, kept]) =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
@@ -97,25 +97,23 @@ describe.each([
       branch: Order.split("Pay", { sale: child }).join(Join.all, next),
       item: Order.forEach("Pay", () => ["a"], child).join(Join.all, next)
     })
-  )(
-    "a parent names the blocked child of its %s, and continues once an operator moves the child to an exit",
-    ([, Pay]) =>
-      Effect.gen(function* () {
-        const shop = yield* openShop(journal)
-        const operating = Effect.gen(function* () {
-          yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
-          yield* Durable.retry(Order, "o")
-          const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
-          const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
-          assert.strictEqual(
-            stalled,
-            `its child workflow '${blockedChild!.id}' of 'Sale' is blocked: retry or cancel that run`
-          )
-          yield* Durable.retry(Sale, blockedChild!.id, { from: { Sold: "by hand" } })
-          yield* Durable.wait(Order, "o", { until: "Approve" })
-          assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
-        })
-        yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
+  )("a parent continues once an operator moves its blocked child to an exit (called by: %s)", ([, Pay]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      const operating = Effect.gen(function* () {
+        yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
+        yield* Durable.retry(Order, "o")
+        const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
+        const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
+        assert.strictEqual(
+          stalled,
+          `its child workflow '${blockedChild!.id}' of 'Sale' is blocked: retry or cancel that run`
+        )
+        yield* Durable.retry(Sale, blockedChild!.id, { from: { Sold: "by hand" } })
+        yield* Durable.wait(Order, "o", { until: "Approve" })
+        assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
       })
+      yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
+    })
   )
 })

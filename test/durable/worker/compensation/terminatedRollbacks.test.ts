@@ -121,7 +121,7 @@ describe.each(durableHosts)("terminating a run whose compensation never finishes
   )
 
   it.effect.each(["fine", "declined"])(
-    "terminating a child during its rollback fails the parent, whose `undoAgain` finishes the refund (input: %s)",
+    "`undoAgain` on the parent finishes the refund of a child that was terminated during its rollback (input: %s)",
     (input) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -171,7 +171,7 @@ describe("terminating a run while no process is executing it", () => {
   )
 
   it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
-    "a compensation that `Durable.work` has parked stops, and `undoAgain` can finish it later (case: %s)",
+    "`undoAgain` can later finish a compensation that `Durable.work` had parked (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -188,7 +188,7 @@ describe("terminating a run while no process is executing it", () => {
   )
 
   it.effect.each(cases.slice(0, 2))(
-    "the steps to undo of %s are preserved even if a newer, incompatible version handles the termination",
+    "the run keeps its steps to undo even if an incompatible version handles the termination (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()

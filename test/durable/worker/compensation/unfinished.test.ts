@@ -72,7 +72,7 @@ describe("a run that is cancelled between a shutdown and the next process", () =
 it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { readonly name?: () => string }]>([
   ["that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
   ["that are class instances", [new URL("card:a"), new URL("card:b")], {}]
-])("interrupted items %s are all undone by the next process when the step fails there", ([, items, options]) =>
+])("all interrupted items are undone if their step fails after a restart (items %s)", ([, items, options]) =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const memory = new MemoryDatabase()
@@ -160,28 +160,26 @@ class Invoice extends Workflow.define("Invoice")
   .exit("Settled", Schema.Void)
   .start("Send") {}
 
-it.effect(
-  "a wait that timed out and was retried calls `unfinished` again, under a new key, when the run is cancelled",
-  () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
-        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
-        .timeout("1 hour")
-        .retry({ times: 1 })
-      const live = Layer.provide(
-        Durable.layer(Invoice.implement({ Send })),
-        Layer.sync(Durable.Journal, () => make())
-      )
-      yield* Effect.gen(function* () {
-        yield* Durable.start(Invoice, undefined, { id: "i" })
-        yield* Effect.sleep("90 minutes")
-        assert.deepStrictEqual(log, ["i/0/undo/0"])
-        yield* Durable.cancel(Invoice, "i")
-        yield* Effect.exit(Durable.wait(Invoice, "i"))
-        assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
-      }).pipe(Effect.provide(live))
-    }).pipe(passing)
+it.effect("the `unfinished` compensation of a retried wait gets a new idempotency key for each attempt", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
+      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
+      .timeout("1 hour")
+      .retry({ times: 1 })
+    const live = Layer.provide(
+      Durable.layer(Invoice.implement({ Send })),
+      Layer.sync(Durable.Journal, () => make())
+    )
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Invoice, undefined, { id: "i" })
+      yield* Effect.sleep("90 minutes")
+      assert.deepStrictEqual(log, ["i/0/undo/0"])
+      yield* Durable.cancel(Invoice, "i")
+      yield* Effect.exit(Durable.wait(Invoice, "i"))
+      assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
+    }).pipe(Effect.provide(live))
+  }).pipe(passing)
 )
 
 class Purchase extends Workflow.define("Purchase")

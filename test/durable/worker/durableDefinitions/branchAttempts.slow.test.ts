@@ -193,7 +193,7 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
 
 describe.each(scenarios)("a branch with `.undo`, when $name", ({ answers, calls, chain, paid }) => {
   it.effect.each(["item", "branch", "undo first"])(
-    `an in-memory run makes the bank calls "${calls}", where the number identifies the idempotency key (%s)`,
+    `an in-memory run makes these bank calls, numbered by idempotency key: "${calls}" (%s)`,
     (form) =>
       Effect.gen(function* () {
         const bank = makeBank(answers)
@@ -203,7 +203,7 @@ describe.each(scenarios)("a branch with `.undo`, when $name", ({ answers, calls,
   )
 
   it.effect.each([0, 2])(
-    "a durable run that parks makes the same bank calls as an in-memory run, and retries %i failed refunds",
+    "a durable run makes the same bank calls as an in-memory run (refunds that fail at first: %i)",
     (failingRefunds) =>
       Effect.gen(function* () {
         const bank = makeBank(answers, failingRefunds)
@@ -222,7 +222,7 @@ it.effect.each([
   { answers: ["504", "slow", "ok"], paid: 1 },
   { answers: ["slow"], paid: 0 }
 ] as const)(
-  "under `Testing.crashes`, an item with `.undo` leaves $paid charges if the bank's responses are $answers",
+  "under `Testing.crashes`, an item with `.undo` leaves no extra charges (charges: $paid, bank responses: $answers)",
   ({ answers, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(answers)
@@ -239,7 +239,7 @@ it.effect.each([
   { action: "retry", last: "charge 1", paid: 1 },
   { action: "cancel", last: "refund 1", paid: 0 }
 ] as const)(
-  "a blocked run has not undone its failed item, and $action then makes the bank call $last with the original key",
+  "an operator's $action of a blocked run reuses the failed item's idempotency key (last bank call: $last)",
   ({ action, last, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "504", "ok"])
@@ -288,7 +288,7 @@ it.effect.each([
   { before: "compensate", after: "item", calls: "charge 1, refund 1, charge 2, charge 2" },
   { before: "item", after: "compensate", calls: "charge 1, charge 1, refund 1, charge 2" }
 ])(
-  "a run completes across a deploy between `.compensate` and `.undo` (from $before to $after), with the bank calls $calls",
+  "a run completes when a deploy switches between `.compensate` and `.undo` (from $before to $after, bank calls: $calls)",
   ({ after, before, calls }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "ok"])

@@ -83,16 +83,14 @@ it.effect("`Testing.explore` finds no order of events in which a rolled-back run
   return Effect.map(searching, ({ ends }) => expect(ends).toBeGreaterThan(1))
 })
 
-it.effect(
-  "`Testing.crashes` reports the blocked state to `onBlocked`, and cancelling there refunds every charge once",
-  () =>
-    Effect.gen(function* () {
-      const blocked = new Set<string>()
-      const onBlocked = ({ state }: { readonly state: string }) => {
-        blocked.add(state)
-        return "cancel" as const
-      }
-      yield* Testing.crashes(order, 40, { ...world, onBlocked, process: Durable.layer(payment) })
-      expect([[...blocked], world.effects()]).toEqual([["Ship"], refunded])
-    }).pipe(quiet)
+it.effect("`Testing.crashes` cancels and refunds a blocked run if the `onBlocked` callback returns `cancel`", () =>
+  Effect.gen(function* () {
+    const blocked = new Set<string>()
+    const onBlocked = ({ state }: { readonly state: string }) => {
+      blocked.add(state)
+      return "cancel" as const
+    }
+    yield* Testing.crashes(order, 40, { ...world, onBlocked, process: Durable.layer(payment) })
+    expect([[...blocked], world.effects()]).toEqual([["Ship"], refunded])
+  }).pipe(quiet)
 )

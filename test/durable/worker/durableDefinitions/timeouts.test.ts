@@ -79,15 +79,13 @@ describe("the default `timeout` of `Workflow.durable`", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect(
-    "a child gets its own default timeout, and a parent without a timeout can catch the child's `RunTimeout`",
-    () =>
-      Effect.gen(function* () {
-        yield* Durable.start(Plan, undefined, { id: "p" })
-        expect(yield* deadlineOf("p", "Plan")).toBeUndefined()
-        yield* TestClock.adjust("3 days")
-        expect(yield* Durable.wait(Plan, "p")).toMatchObject({ _tag: "Lapsed" })
-      }).pipe(Effect.provide(live))
+  it.effect("a child gets its own default timeout even if its parent has no timeout", () =>
+    Effect.gen(function* () {
+      yield* Durable.start(Plan, undefined, { id: "p" })
+      expect(yield* deadlineOf("p", "Plan")).toBeUndefined()
+      yield* TestClock.adjust("3 days")
+      expect(yield* Durable.wait(Plan, "p")).toMatchObject({ _tag: "Lapsed" })
+    }).pipe(Effect.provide(live))
   )
 
   it("a run that is started over HTTP gets the default timeout", async () => {

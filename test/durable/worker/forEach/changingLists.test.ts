@@ -24,7 +24,7 @@ const lists = [
 const cases = lists.flatMap((later, at) => ["park", "stream", "stop"].map((how) => ({ later, how, hasLost: at < 2 })))
 
 it.effect.each(cases)(
-  "a restarted `forEach` warns of lost results only if a completed item has left the list ($how, new list $later, warns: $hasLost)",
+  "a restarted `forEach` warns if a completed item has left the list (case: $how, new list: $later, warns: $hasLost)",
   ({ hasLost, how, later }) => {
     const warnings: Array<string> = []
     let rows = ["a", "b", "c"]

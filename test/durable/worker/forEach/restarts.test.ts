@@ -103,15 +103,13 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)("restarting a
       // Without `unfinished`, the journal does not record that B has started.
       const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
 
-      it.effect.each(ends)(
-        "after a %s, recorded items that have left the list are not paid again and still appear in the results",
-        (end) =>
-          Effect.gen(function* () {
-            const office = new Office()
-            const run = yield* restarted(office, program(office), program(office), end)
-            assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
-            office.bank.check("A", "B", "C", ...fees)
-          })
+      it.effect.each(ends)("after a %s, the results still include the stored items that have left the list", (end) =>
+        Effect.gen(function* () {
+          const office = new Office()
+          const run = yield* restarted(office, program(office), program(office), end)
+          assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
+          office.bank.check("A", "B", "C", ...fees)
+        })
       )
 
       it.effect("`Join.atLeast` counts the recorded items that have left the list", () =>
@@ -167,7 +165,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)("restarting a
       }
 
       it.effect.each(Object.entries(changes))(
-        "items with %s block the run until the original items are back",
+        "the run is blocked until its original items are restored (the new items have %s)",
         ([, [before, after]]) =>
           Effect.gen(function* () {
             const office = new Office()
@@ -182,30 +180,26 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)("restarting a
           })
       )
 
-      it.effect.each(ends)(
-        "after a %s, an unnamed row with a new id can replace a paid row without blocking the run",
-        (end) =>
-          Effect.gen(function* () {
-            const office = new Office()
-            // A long row is named by a hash, so its id can only be found in the stored copy of the item.
-            const more = work === "plain" ? "" : "long".repeat(20)
-            const of = (ids: string) => ({ ...same, rows: () => Array.from(ids, (id) => ({ more, id })) })
-            const run = yield* restarted(office, of("ABC"), of("DBC"), end)
-            assert.strictEqual(run.status, "done", run.reason)
-            office.bank.check(...kept("A", "B", "C", "D"))
-          })
+      it.effect.each(ends)("after a %s, the run is not blocked if a row with a new id has replaced a paid row", (end) =>
+        Effect.gen(function* () {
+          const office = new Office()
+          // A long row is named by a hash, so its id can only be found in the stored copy of the item.
+          const more = work === "plain" ? "" : "long".repeat(20)
+          const of = (ids: string) => ({ ...same, rows: () => Array.from(ids, (id) => ({ more, id })) })
+          const run = yield* restarted(office, of("ABC"), of("DBC"), end)
+          assert.strictEqual(run.status, "done", run.reason)
+          office.bank.check(...kept("A", "B", "C", "D"))
+        })
       )
 
-      it.effect(
-        "unnamed rows are recognized even if the rows and their properties are reordered and a new row comes first",
-        () =>
-          Effect.gen(function* () {
-            const office = new Office()
-            const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
-            const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
-            assert.strictEqual(run.status, "done")
-            office.bank.check(...kept("A", "B", "C", "D"))
-          })
+      it.effect("unnamed rows are still recognized after the rows and their properties are reordered", () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
+          const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
+          assert.strictEqual(run.status, "done")
+          office.bank.check(...kept("A", "B", "C", "D"))
+        })
       )
     }
   )
@@ -305,7 +299,7 @@ it.effect("a `forEach` over unpaid rows continues after a crash without needing 
   })
 )
 
-it.effect("a `forEach` over unpaid ids that serve as their own names continues after a migration", () =>
+it.effect("a `forEach` whose items are named by their ids continues after a migration", () =>
   Effect.gen(function* () {
     const office = new Office()
     const V2 = Workflow.define("Batch", { version: 2 })
@@ -448,16 +442,14 @@ describe("restarting a `forEach` without `.journal` over the unpaid items", () =
   }
 
   const named = <Item>(what: string, itemOf: (id: string) => Item, name: (item: Item) => string, other: typeof name) =>
-    it.effect(
-      `a run over ${what} continues if the \`name\` function is unchanged, and is blocked if the function has changed`,
-      () =>
-        Effect.gen(function* () {
-          const [same, changed] = [new Office(), new Office()]
-          assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
-          same.bank.check("A", "B", "C")
-          assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
-          changed.bank.check("A", "B")
-        })
+    it.effect(`a run over ${what} is blocked only if the \`name\` function has changed`, () =>
+      Effect.gen(function* () {
+        const [same, changed] = [new Office(), new Office()]
+        assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
+        same.bank.check("A", "B", "C")
+        assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
+        changed.bank.check("A", "B")
+      })
     )
 
   named(

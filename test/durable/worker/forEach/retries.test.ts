@@ -55,33 +55,29 @@ describe.each(["a catch", "allSettled"] as const)(
   }
 )
 
-it.effect(
-  "a failed item that may have been paid blocks a later retry, even if another item replaced it in the list",
-  () => {
-    const bank = new Bank()
-    let reservations = 0
-    let readings = 0
-    const order = Order.implement({
-      Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
-      Pay: Order.forEach(
-        "Pay",
-        () => (++readings === 2 ? ["b", "c"] : ["a", "b"]),
-        ({ item, run }) =>
-          Effect.andThen(bank.pay(item, { run }), item === "a" ? Effect.fail("no answer") : Effect.void)
-      )
-        .journal(Schema.Void)
-        .compensate(bank.refund)
-        .join(Join.allSettled, ({ to }) => (readings === 1 ? Effect.fail("down") : Effect.succeed(to.Ship())))
-        .retry({ times: 1 }),
-      Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
-    })
-    return Effect.gen(function* () {
-      yield* Durable.start(Order, undefined, { id: "o" })
-      yield* TestClock.adjust("1 minute")
-      yield* Durable.retry(Order, "o")
-      yield* TestClock.adjust("1 minute")
-      expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked" })
-      bank.check("a")
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
-  }
-)
+it.effect("a retried run is blocked by a possibly paid item, even if that item had left the list", () => {
+  const bank = new Bank()
+  let reservations = 0
+  let readings = 0
+  const order = Order.implement({
+    Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
+    Pay: Order.forEach(
+      "Pay",
+      () => (++readings === 2 ? ["b", "c"] : ["a", "b"]),
+      ({ item, run }) => Effect.andThen(bank.pay(item, { run }), item === "a" ? Effect.fail("no answer") : Effect.void)
+    )
+      .journal(Schema.Void)
+      .compensate(bank.refund)
+      .join(Join.allSettled, ({ to }) => (readings === 1 ? Effect.fail("down") : Effect.succeed(to.Ship())))
+      .retry({ times: 1 }),
+    Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
+  })
+  return Effect.gen(function* () {
+    yield* Durable.start(Order, undefined, { id: "o" })
+    yield* TestClock.adjust("1 minute")
+    yield* Durable.retry(Order, "o")
+    yield* TestClock.adjust("1 minute")
+    expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked" })
+    bank.check("a")
+  }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
+})

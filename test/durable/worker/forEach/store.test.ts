@@ -87,7 +87,7 @@ const endings = ["death", "stop"].flatMap((how) => [1.5, 3.5, 5.5, 7.5].map((at)
 
 describe("store changes by items with stored results", () => {
   it.effect.each(endings)(
-    "sequential items that read and then set a store key each take effect once across a restart: %j",
+    "each sequential item's change to a shared store key is applied once across a restart: %j",
     (ends) =>
       Effect.gen(function* () {
         const bill = Bill.implement({
@@ -108,7 +108,7 @@ describe("store changes by items with stored results", () => {
 
 describe("store changes by a branch with a stored result", () => {
   it.effect.each(endings)(
-    "a compensation before a retry reverts the branch's change exactly once across a restart: %j",
+    "a branch's compensation reverts its store change exactly once across a restart: %j",
     (ends) =>
       Effect.gen(function* () {
         let hasFailed = false
@@ -135,7 +135,7 @@ describe("store changes by a branch with a stored result", () => {
   )
 
   it.effect.each(endings)(
-    "a branch and a slow signal handler that both read and set a key each take effect once across a restart: %j",
+    "a branch and a signal handler each change the same key exactly once across a restart: %j",
     (ends) =>
       Effect.gen(function* () {
         const bill = Bill.implement({
@@ -192,21 +192,19 @@ describe("store changes by a branch with a stored result", () => {
     })
   )
 
-  it.effect(
-    "a warning is logged if the branch sets a value that cannot be stored, and the join can still replace the value",
-    () =>
-      Effect.gen(function* () {
-        const bill = Bill.implement({
-          Serve: Bill.split("Serve", { a: ({ store }) => store.set("total", 0.5) })
-            .journal({ a: Schema.Void })
-            .join(Join.all, ({ store, to }) => Effect.as(store.update("total", Math.ceil), to.Sum())),
-          Sum
-        })
-        expect(yield* warningsOf(Durable.layer(bill))).toEqual({
-          total: 1,
-          warnings: [expect.stringMatching(/cannot store its change of store key 'total', which a crash would lose/)]
-        })
+  it.effect("a warning is logged if the branch sets a value that cannot be stored", () =>
+    Effect.gen(function* () {
+      const bill = Bill.implement({
+        Serve: Bill.split("Serve", { a: ({ store }) => store.set("total", 0.5) })
+          .journal({ a: Schema.Void })
+          .join(Join.all, ({ store, to }) => Effect.as(store.update("total", Math.ceil), to.Sum())),
+        Sum
       })
+      expect(yield* warningsOf(Durable.layer(bill))).toEqual({
+        total: 1,
+        warnings: [expect.stringMatching(/cannot store its change of store key 'total', which a crash would lose/)]
+      })
+    })
   )
 })
 

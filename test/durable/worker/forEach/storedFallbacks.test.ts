@@ -29,7 +29,7 @@ describe.each(["split", "signal", "items", "compensated", "unfinished", "compens
       ["a value outside the branch's schema", { at: new Date(5) }],
       ["undefined", undefined]
     ] as const)(
-      "a catch that returned %s is neither repeated after a restart nor undone by a rollback",
+      "a completed `catch` is neither repeated after a restart nor undone by a rollback (it returned %s)",
       ([, value]) => {
         const log: Array<unknown> = []
         let isDown = true
@@ -160,7 +160,7 @@ it.effect.each([
   ["a constant Effect", () => Effect.succeed("none"), 2],
   ["its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "in a run with an event stream, a bound `catch` function that returns %s is treated like an unbound function on retry",
+  "using `.bind` on a `catch` function does not change whether a retry repeats its branch (it returns %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })

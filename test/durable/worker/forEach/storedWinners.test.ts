@@ -23,50 +23,55 @@ describe.each(["split", "list", "stream", "list with policies"] as const)(
       ["`Join.atLeast(1)`", Join.atLeast(1), ["b"]],
       ["`Join.atLeast(2)`", Join.atLeast(2), ["b", "c"]],
       ["a join with a deadline", Join.allSettled({ within: "1 minute" }), ["b", "c"]]
-    ] as const)("the stored results satisfy %s, so the branch that had failed does not run again", ([, rule, paid]) => {
-      const bank = new Bank()
-      const pay = (by: string) => (context: Context) =>
-        by === "a" && bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay(by, context), "1 second"), by)
-      const join = ({
-        results,
-        to
-      }: Workflow.Context<typeof Payout, "Pay"> & {
-        readonly results: { readonly successes: ReadonlyArray<{ readonly value: string }> }
-      }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid(results.successes.map(({ value }) => value))))
-      const inTurn = { concurrency: 1 }
-      const list = Payout.forEach(
-        "Pay",
-        () => ["a", "b", "c"],
-        (context) => pay(context.item)(context),
-        inTurn
-      ).journal(Schema.String)
-      const Pay = {
-        split: Payout.split("Pay", { a: pay("a"), b: pay("b"), c: pay("c") }, inTurn)
-          .journal({ a: Schema.String, b: Schema.String, c: Schema.String })
-          .join(rule, join),
-        list: list.join(rule, join),
-        stream: Payout.forEach(
+    ] as const)(
+      "a failed branch does not run again if the stored results already satisfy the join (%s)",
+      ([, rule, paid]) => {
+        const bank = new Bank()
+        const pay = (by: string) => (context: Context) =>
+          by === "a" && bank.isDown
+            ? Effect.fail("down")
+            : Effect.as(Effect.delay(bank.pay(by, context), "1 second"), by)
+        const join = ({
+          results,
+          to
+        }: Workflow.Context<typeof Payout, "Pay"> & {
+          readonly results: { readonly successes: ReadonlyArray<{ readonly value: string }> }
+        }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid(results.successes.map(({ value }) => value))))
+        const inTurn = { concurrency: 1 }
+        const list = Payout.forEach(
           "Pay",
-          () => Stream.make("a", "b", "c"),
+          () => ["a", "b", "c"],
           (context) => pay(context.item)(context),
           inTurn
-        )
-          .journal(Schema.String)
-          .join(rule, join),
-        "list with policies": list.policy((item) => item.timeout("5 seconds").retry({ times: 1 })).join(rule, join)
-      }[source]
-      const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
-      return Effect.gen(function* () {
-        const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
-        bank.isDown = false
-        const { payload } = yield* TestClock.adjust("2 minutes").pipe(
-          Effect.andThen(Durable.wait(Payout, id)),
-          worker()
-        )
-        expect(payload).toEqual(paid)
-        bank.check(...paid)
-      }).pipe(Effect.provide(MemoryJournal.layer))
-    })
+        ).journal(Schema.String)
+        const Pay = {
+          split: Payout.split("Pay", { a: pay("a"), b: pay("b"), c: pay("c") }, inTurn)
+            .journal({ a: Schema.String, b: Schema.String, c: Schema.String })
+            .join(rule, join),
+          list: list.join(rule, join),
+          stream: Payout.forEach(
+            "Pay",
+            () => Stream.make("a", "b", "c"),
+            (context) => pay(context.item)(context),
+            inTurn
+          )
+            .journal(Schema.String)
+            .join(rule, join),
+          "list with policies": list.policy((item) => item.timeout("5 seconds").retry({ times: 1 })).join(rule, join)
+        }[source]
+        const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+        return Effect.gen(function* () {
+          const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+          bank.isDown = false
+          const { payload } = yield* TestClock.adjust("2 minutes").pipe(
+            Effect.andThen(Durable.wait(Payout, id)),
+            worker()
+          )
+          expect(payload).toEqual(paid)
+          bank.check(...paid)
+        }).pipe(Effect.provide(MemoryJournal.layer))
+      }
+    )
   }
 )
 
@@ -94,7 +99,7 @@ it.effect("a failed item does not run again after a restart if the join's deadli
 })
 
 it.effect(
-  "an item that lost a race and failed without a response is repeated after a restart, so its payment can be undone",
+  "a failed item of a `Join.any` is repeated after a restart, so that its possible payment can be undone",
   () => {
     const bank = new Bank()
     const Pay = Payout.forEach(

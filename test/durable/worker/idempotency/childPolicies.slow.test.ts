@@ -175,7 +175,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
   }
 )
 
-it.effect("a hedge in a final state compensates its losing attempt, but a rollback leaves earlier steps alone", () =>
+it.effect("a hedge's losing attempt is compensated even in a final state", () =>
   Effect.gen(function* () {
     const Ship = define("Ship")
       .state("Pay", Schema.Void, ["Send"])

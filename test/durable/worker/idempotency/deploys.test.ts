@@ -78,17 +78,15 @@ describe("a migration that moves a run to another state", () => {
       })
   )
 
-  it.effect(
-    "a retried run is blocked if the removed state had used an idempotency key and the new state has never run",
-    () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.failing.add("fee")
-        yield* office.process(first(office), start)
-        const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
-        assertBlocked(run, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
-        office.bank.check("fee")
-      })
+  it.effect("a retried run is blocked if its new state might repeat a payment made by the removed state", () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      office.failing.add("fee")
+      yield* office.process(first(office), start)
+      const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
+      assertBlocked(run, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
+      office.bank.check("fee")
+    })
   )
 
   it.effect.each(["wait", "delay"] as const)(
@@ -110,18 +108,16 @@ describe("a migration that moves a run to another state", () => {
       })
   )
 
-  it.effect(
-    "a run that is retried after a rollback reuses the idempotency key that the new state had before the deploy",
-    () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.failing.add("ship")
-        yield* office.process(first(office), start)
-        office.failing.clear()
-        const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
-        assert.strictEqual(run.status, "done")
-        office.bank.check("fee", "seller")
-      })
+  it.effect("a retried run reuses the idempotency key of a state that it had reached before the deploy", () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      office.failing.add("ship")
+      yield* office.process(first(office), start)
+      office.failing.clear()
+      const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
+      assert.strictEqual(run.status, "done")
+      office.bank.check("fee", "seller")
+    })
   )
 })
 
@@ -151,7 +147,7 @@ it.effect.each([
   ["in memory", "durable", /has begun in memory, and is durable now/],
   ["durable", "in memory", /has begun as a durable run, and is in memory now/]
 ] as const)(
-  "a parent whose child started as '%s' is blocked if a deploy changes the child's durability, until the deploy is reverted",
+  "a parent is blocked if a deploy switches its running child between durable and in-memory (child started as '%s')",
   ([before, after, why]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -186,7 +182,7 @@ describe.each(ends)("a child workflow that is interrupted by a %s", (end) => {
 })
 
 it.effect.each(["durable", "in memory"] as const)(
-  "a retried item whose child (%s) gets a different input blocks instead of paying a second time",
+  "a retried `forEach` item does not pay twice if its child gets a different input (child: %s)",
   (where) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -221,21 +217,19 @@ describe("a deploy that moves a timer to another position among a state's polici
   const look = Effect.andThen(minute, Durable.get(Bill, "o"))
   const cases = [true, false].flatMap((isDeadline) => [true, false].map((isCutOff) => ({ isDeadline, isCutOff })))
 
-  it.effect.each(cases)(
-    "the timer's reminder is sent once, and the run blocks only if the timer handler was interrupted while using the step's key: %o",
-    ({ isCutOff, isDeadline }) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        if (isCutOff) office.hanging.add("reminder")
-        yield* office.process(billing(office, isDeadline), Durable.start(Bill, undefined, { id: "o" }), "crash")
-        const go = Effect.andThen(Durable.signal(Bill, "o", { signal: "Go", payload: undefined }), look)
-        let run = yield* office.process(billing(office, !isDeadline), go)
-        if (isCutOff && isDeadline) {
-          assertBlocked(run, /a deploy has moved or replaced it/)
-          run = yield* office.process(billing(office, isDeadline), Effect.andThen(Durable.retry(Bill, "o"), look))
-        }
-        assert.strictEqual(run.status, "done")
-        office.bank.check("reminder")
-      })
+  it.effect.each(cases)("the timer's handler sends its reminder only once: %o", ({ isCutOff, isDeadline }) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      if (isCutOff) office.hanging.add("reminder")
+      yield* office.process(billing(office, isDeadline), Durable.start(Bill, undefined, { id: "o" }), "crash")
+      const go = Effect.andThen(Durable.signal(Bill, "o", { signal: "Go", payload: undefined }), look)
+      let run = yield* office.process(billing(office, !isDeadline), go)
+      if (isCutOff && isDeadline) {
+        assertBlocked(run, /a deploy has moved or replaced it/)
+        run = yield* office.process(billing(office, isDeadline), Effect.andThen(Durable.retry(Bill, "o"), look))
+      }
+      assert.strictEqual(run.status, "done")
+      office.bank.check("reminder")
+    })
   )
 })

@@ -71,39 +71,36 @@ const settled = Effect.map(Effect.delay(Durable.get(Order, "o"), "1 day"), ({ st
 
 const start = Effect.asVoid(Effect.orDie(Durable.start(Order, "", { id: "o" })))
 
-it.effect(
-  "a child that succeeded on its second call and was then compensated gets a new idempotency key on its third call",
-  () => {
-    const [bank, lost, down] = [new Bank(), failingOnce(), failingOnce()]
-    const charge = Charge.implement({
-      First: Charge.task("First", (context) =>
-        Effect.as(Effect.andThen(bank.pay("card", context), lost), context.to.Second(""))
-      ).compensate({ Second: bank.refund }),
-      Second: ({ to }) => to.Done()
+it.effect("a child that was retried and then compensated gets a new idempotency key on its next call", () => {
+  const [bank, lost, down] = [new Bank(), failingOnce(), failingOnce()]
+  const charge = Charge.implement({
+    First: Charge.task("First", (context) =>
+      Effect.as(Effect.andThen(bank.pay("card", context), lost), context.to.Second(""))
+    ).compensate({ Second: bank.refund }),
+    Second: ({ to }) => to.Done()
+  })
+  const middle = Middle.implement({
+    First: Middle.split("First", { charge: Workflow.call(Charge, () => "") })
+      .join(Join.all, ({ to }) => to.Second(""))
+      .retry({ times: 1 }),
+    Second: ({ to }) => Effect.as(down, to.Done())
+  })
+  const order = Order.implement({
+    First: Order.task(
+      "First",
+      Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
+    ).retry({ times: 1 }),
+    Second: ({ to }) => to.Done()
+  })
+  const layer = Durable.layer(order).pipe(Layer.provide(Durable.layer(middle)), Layer.provide(Durable.layer(charge)))
+  return beside(Durable.client(Order), layer, (up) =>
+    Effect.gen(function* () {
+      yield* Effect.andThen(up, start)
+      assert.strictEqual(yield* settled, "done")
+      bank.check("card")
     })
-    const middle = Middle.implement({
-      First: Middle.split("First", { charge: Workflow.call(Charge, () => "") })
-        .join(Join.all, ({ to }) => to.Second(""))
-        .retry({ times: 1 }),
-      Second: ({ to }) => Effect.as(down, to.Done())
-    })
-    const order = Order.implement({
-      First: Order.task(
-        "First",
-        Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
-      ).retry({ times: 1 }),
-      Second: ({ to }) => to.Done()
-    })
-    const layer = Durable.layer(order).pipe(Layer.provide(Durable.layer(middle)), Layer.provide(Durable.layer(charge)))
-    return beside(Durable.client(Order), layer, (up) =>
-      Effect.gen(function* () {
-        yield* Effect.andThen(up, start)
-        assert.strictEqual(yield* settled, "done")
-        bank.check("card")
-      })
-    )
-  }
-)
+  )
+})
 
 it.effect("an item that fails after a process restart does not cause any other item to be compensated", () => {
   const [bank, once, reached] = [new Bank(), failingOnce(), Latch.makeUnsafe()]
@@ -134,36 +131,33 @@ it.effect("an item that fails after a process restart does not cause any other i
   )
 })
 
-it.effect(
-  "a join handler that paid before a restart keeps its idempotency key, even if only its `catch` has read the key since",
-  () => {
-    const [bank, reached] = [new Bank(), Latch.makeUnsafe()]
-    let attempts = 0
-    const voucher = ({ run }: Context) =>
-      bank.pay("voucher", { run: { idempotencyKey: `${run.idempotencyKey}/voucher` } })
-    const order = Order.implement({
-      First: Order.task("First", ({ to }) => to.Second("")).compensate({ Second: () => Effect.void }),
-      Second: Order.split("Second", { rate: () => (++attempts === 2 ? Effect.fail("down") : Effect.void) })
-        .join(Join.all, (context) =>
-          bank
-            .pay("payout", context)
-            .pipe(
-              Effect.andThen(attempts === 1 ? Effect.andThen(reached.open, Effect.never) : Effect.void),
-              Effect.as(context.to.Done())
-            )
-        )
-        .catch((context) => Effect.andThen(voucher(context), Effect.fail("still down")))
+it.effect("a join handler keeps its idempotency key across a restart, a failed attempt and a retry", () => {
+  const [bank, reached] = [new Bank(), Latch.makeUnsafe()]
+  let attempts = 0
+  const voucher = ({ run }: Context) =>
+    bank.pay("voucher", { run: { idempotencyKey: `${run.idempotencyKey}/voucher` } })
+  const order = Order.implement({
+    First: Order.task("First", ({ to }) => to.Second("")).compensate({ Second: () => Effect.void }),
+    Second: Order.split("Second", { rate: () => (++attempts === 2 ? Effect.fail("down") : Effect.void) })
+      .join(Join.all, (context) =>
+        bank
+          .pay("payout", context)
+          .pipe(
+            Effect.andThen(attempts === 1 ? Effect.andThen(reached.open, Effect.never) : Effect.void),
+            Effect.as(context.to.Done())
+          )
+      )
+      .catch((context) => Effect.andThen(voucher(context), Effect.fail("still down")))
+  })
+  return beside(Durable.client(Order), Durable.layer(order), (up) =>
+    Effect.gen(function* () {
+      const kill = yield* up
+      yield* Effect.andThen(start, reached.await)
+      kill()
+      assert.strictEqual(yield* settled, "failed")
+      yield* Durable.retry(Order, "o")
+      assert.strictEqual(yield* settled, "done")
+      bank.check("payout", "voucher")
     })
-    return beside(Durable.client(Order), Durable.layer(order), (up) =>
-      Effect.gen(function* () {
-        const kill = yield* up
-        yield* Effect.andThen(start, reached.await)
-        kill()
-        assert.strictEqual(yield* settled, "failed")
-        yield* Durable.retry(Order, "o")
-        assert.strictEqual(yield* settled, "done")
-        bank.check("payout", "voucher")
-      })
-    )
-  }
-)
+  )
+})

@@ -170,7 +170,7 @@ describe.each(["memory", "a journal"] as const)("hedging guards, with runs kept 
     ["a task with `unfinished`", ["charge", "charge"]],
     ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
     ["each branch", ["charge", "mail", "mail"]]
-  ] as const)("a hedge around %s sends a second request only where a duplicate is safe", ([place, expected]) =>
+  ] as const)("a hedge sends a second request only if a duplicate is safe (hedge around %s)", ([place, expected]) =>
     Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
       assert.deepStrictEqual(requests.sort(), [...expected])
     )

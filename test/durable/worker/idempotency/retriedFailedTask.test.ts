@@ -95,7 +95,7 @@ it.effect.each<[string, number, (shop: Shop) => object]>([
     (shop) => shop.ship().compensate({ Done: shop.bank.refund }, { unfinished: shop.bank.refund })
   ]
 ])(
-  "when `Durable.retry` reaches the failed step (%s) with a new payload, its effect happens once, with %i warnings",
+  "a failed step takes effect only once when it is retried with a new payload (%s, warnings: %i)",
   ([, warnings, Ship]) =>
     Effect.gen(function* () {
       const shop = new Shop()
@@ -131,18 +131,16 @@ it.effect(
     })
 )
 
-it.effect.each(ends)(
-  "a retried task keeps its idempotency key and still logs its warning after a %s before the task starts",
-  (end) =>
-    Effect.gen(function* () {
-      const shop = new Shop()
-      yield* shop.process(shop.layer(), started)
-      shop.failing.clear()
-      shop.delay = 150_000
-      assert.strictEqual((yield* shop.process(shop.layer(), retried, end)).status, "waiting")
-      assert.strictEqual((yield* shop.process(shop.layer(), settled)).status, "done")
-      shop.check(1)
-    })
+it.effect.each(ends)("a retried task keeps its idempotency key if a %s happens before the task starts", (end) =>
+  Effect.gen(function* () {
+    const shop = new Shop()
+    yield* shop.process(shop.layer(), started)
+    shop.failing.clear()
+    shop.delay = 150_000
+    assert.strictEqual((yield* shop.process(shop.layer(), retried, end)).status, "waiting")
+    assert.strictEqual((yield* shop.process(shop.layer(), settled)).status, "done")
+    shop.check(1)
+  })
 )
 
 it.effect("the failed task keeps its idempotency key when the run is retried after a new version is deployed", () =>

@@ -29,7 +29,7 @@ it.effect.each([
     ["Idle", "waiting"]
   ],
   ["a payment keeps its idempotency key if the run loops back to it without a signal", "Sleep", 50, ["Idle", "waiting"]]
-] as const)("after a looping run has paid, failed and been retried, %s", ([, detour, invoice, end]) =>
+] as const)("retrying a looping run that has already paid: %s", ([, detour, invoice, end]) =>
   Effect.gen(function* () {
     const office = new Office()
     let holds = 0

@@ -81,7 +81,7 @@ describe.each(Object.entries(uncompensated))(
       ["a later state skips the payment", { Ship: 2 }, ["seller"]],
       ["the old payload reuses the idempotency key", { Pay: 1 }, ["seller"]],
       ["the new payload gets a new idempotency key", { Pay: 2 }, ["seller", "seller"]]
-    ] as const)("the run is blocked, and retrying with `from` set to %s", ([, from, kept]) => {
+    ] as const)("once the run is blocked, setting `from` to %s", ([, from, kept]) => {
       const office = new Office()
       const steps = Effect.gen(function* () {
         assertBlocked(yield* retried, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
@@ -98,7 +98,7 @@ describe.each(Object.entries(uncompensated))(
 )
 
 it.effect.each(Object.entries(compensated))(
-  "%s that was compensated runs again with a new payload, without blocking the retried run",
+  "a retried run can repeat compensated work with a new payload without being blocked (%s)",
   ([, Pay]) => {
     const office = new Office()
     return Effect.map(office.process(layerOf(office, Pay(office)), retried), ({ status }) => {
@@ -163,7 +163,7 @@ it.effect("an in-memory child that is called again with a new input blocks its p
   })
 })
 
-it.effect("a run that an operator moves past one possibly repeated step is blocked again at the next such step", () => {
+it.effect("a retried run is blocked at each step that might pay twice, even after an operator skips the first", () => {
   const office = new Office()
   let holds = 0
   const order = Order.implement({

@@ -72,7 +72,7 @@ describe.each(Object.entries(chains))("policies in the order: %s", (_, chain) =>
     ["paid", "memory"],
     ["paid", "a journal"]
   ] as const)(
-    "after a late success is refunded, the next charge is refunded only if its response is lost (next charge: %s)",
+    "the charge that follows a timed-out attempt is refunded only if its response is lost (charge: %s)",
     ([ending, where]) =>
       Effect.gen(function* () {
         const given = partner("late", ending)
@@ -85,7 +85,7 @@ describe.each(Object.entries(chains))("policies in the order: %s", (_, chain) =>
   )
 })
 
-it.effect("`unfinished` refunds a failed charge made by `catch` after a guard has discarded an earlier success", () =>
+it.effect("an `unfinished` compensation refunds a failed charge that a `catch` handler made", () =>
   Effect.gen(function* () {
     const { charge, log, refund } = partner("paid", "lost")
     const Pay = Order.task("Pay", charge)
@@ -97,7 +97,7 @@ it.effect("`unfinished` refunds a failed charge made by `catch` after a guard ha
   })
 )
 
-it.effect("after a restart, cancelling the run refunds the interrupted charge that followed a late success", () =>
+it.effect("cancelling a run after a restart refunds the interrupted second attempt of a charge", () =>
   Effect.gen(function* () {
     const given = partner("late", "hangs")
     const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })

@@ -87,7 +87,7 @@ it.live("a step that skipped its `once` function the first time executes the fun
 )
 
 it.live.each(["a later state", "the same state"])(
-  "each of many timer handler calls writes its SQL only once if %s fails and the run is retried",
+  "a retried run does not repeat the SQL of earlier timer handler calls (failure in %s)",
   (where) =>
     Effect.gen(function* () {
       let visits = 0
@@ -111,27 +111,24 @@ it.live.each(["a later state", "the same state"])(
     }).pipe(withLedger)
 )
 
-it.live(
-  "SQL committed just before a crash is not repeated by a later retry, even if the recovered step skipped `once`",
-  () => {
-    const memory = new MemoryDatabase()
-    const paid = Latch.makeUnsafe()
-    const { states } = around()
-    let visits = 0
-    const Pay = Order.task("Pay", (context) => {
-      if (++visits === 2) return Effect.succeed(context.to.Mail())
-      return visits === 1 ? Effect.tap(pay(context), Effect.andThen(paid.open, Effect.never)) : pay(context)
-    })
-    const process = (journal: Journal) =>
-      Layer.provide(Durable.layer(Order.implement({ ...states, Pay }), immediateShutdown), layerOf(journal))
-    return Effect.gen(function* () {
-      const starting = Effect.tap(Durable.start(Order, undefined), paid.await)
-      const id = yield* Effect.provide(starting, process(withoutRecordOfPay(make(memory))))
-      const { status } = yield* Effect.provide(Effect.andThen(stopped(id), retried(id)), process(make(memory)))
-      assert.deepStrictEqual([status, yield* booked], ["done", ["mail", "pay"]])
-    }).pipe(withLedger)
-  }
-)
+it.live("a retried run does not repeat SQL that was committed just before an earlier crash", () => {
+  const memory = new MemoryDatabase()
+  const paid = Latch.makeUnsafe()
+  const { states } = around()
+  let visits = 0
+  const Pay = Order.task("Pay", (context) => {
+    if (++visits === 2) return Effect.succeed(context.to.Mail())
+    return visits === 1 ? Effect.tap(pay(context), Effect.andThen(paid.open, Effect.never)) : pay(context)
+  })
+  const process = (journal: Journal) =>
+    Layer.provide(Durable.layer(Order.implement({ ...states, Pay }), immediateShutdown), layerOf(journal))
+  return Effect.gen(function* () {
+    const starting = Effect.tap(Durable.start(Order, undefined), paid.await)
+    const id = yield* Effect.provide(starting, process(withoutRecordOfPay(make(memory))))
+    const { status } = yield* Effect.provide(Effect.andThen(stopped(id), retried(id)), process(make(memory)))
+    assert.deepStrictEqual([status, yield* booked], ["done", ["mail", "pay"]])
+  }).pipe(withLedger)
+})
 
 it.live("a step writes its SQL only once, even if its earlier history is deleted after the retry has begun", () =>
   Effect.gen(function* () {
@@ -202,7 +199,7 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
 })
 
 it.live.each(["written", "not written"])(
-  "retrying a `once` step that an older release left no record of blocks until an operator decides (the SQL was %s)",
+  "a retried run is blocked if an older release kept no record of its `once` step (the SQL was %s)",
   (sql) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

@@ -99,17 +99,14 @@ describe.each(["memory", "a journal"])("`Durable.once`, with the run kept in %s"
     })
   )
 
-  it.effect(
-    "a handler that retries itself and picks another `once` function gets the first result, without a warning or more SQL",
-    () => {
-      const ways = [book(1), book(2)]
-      const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
-      const Book = Bill.task("Book", (context) =>
-        Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
-      )
-      return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
-    }
-  )
+  it.effect("a handler that switches to another `once` function on retry gets the first function's result", () => {
+    const ways = [book(1), book(2)]
+    const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
+    const Book = Bill.task("Book", (context) =>
+      Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
+    )
+    return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
+  })
 
   it.effect(
     "a warning is logged when a second `once` function is skipped because its key has already been used",

@@ -51,29 +51,24 @@ const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work"
     stay
   )
 
-it.live(
-  "signal handlers that run concurrently with a task share one `sluice_once` row, under the name that 0.2.0 expects",
-  () =>
-    Effect.gen(function* () {
-      let key = ""
-      const Work = endless.on({
-        Add: (context) => {
-          key = context.run.idempotencyKey
-          return Effect.orDie(Durable.once(add)(context))
-        }
-      })
-      const live = Layer.provide(
-        Durable.layer(Till.implement({ Work, Count }), immediateShutdown),
-        layerOf(make(new MemoryDatabase()))
-      )
-      const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
-      yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
-      const [origin] = key.split("/signal/")
-      assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [
-        `${origin} beside`,
-        key
-      ])
-    }).pipe(withLedger)
+it.live("signal handlers that run during a task share one `sluice_once` row, named as in release 0.2.0", () =>
+  Effect.gen(function* () {
+    let key = ""
+    const Work = endless.on({
+      Add: (context) => {
+        key = context.run.idempotencyKey
+        return Effect.orDie(Durable.once(add)(context))
+      }
+    })
+    const live = Layer.provide(
+      Durable.layer(Till.implement({ Work, Count }), immediateShutdown),
+      layerOf(make(new MemoryDatabase()))
+    )
+    const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
+    yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
+    const [origin] = key.split("/signal/")
+    assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [`${origin} beside`, key])
+  }).pipe(withLedger)
 )
 
 class Inner extends Workflow.define("Inner")
@@ -88,27 +83,25 @@ const inner = Inner.implement({
   B: (context) => Effect.orDie(Durable.once(() => Effect.as(book("b"), context.to.Done()))(context))
 })
 
-it.effect(
-  "an in-memory grandchild does not repeat its SQL when an in-memory parent retries the durable child between them",
-  () =>
-    Effect.gen(function* () {
-      const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
-      const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
-      // Running another `once` function deletes the rows that are no longer needed.
-      const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
-      const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
-      const root = Root.implement({
-        Call: Root.task(
-          "Call",
-          Workflow.call(Outer, () => undefined, {
-            Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
-          })
-        ).retry({ times: 1 })
-      })
-      const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
-      yield* Effect.provide(root.run(), children)
-      assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
-    }).pipe(withLedger)
+it.effect("an in-memory grandchild does not repeat its SQL when its durable parent is called again", () =>
+  Effect.gen(function* () {
+    const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
+    const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
+    // Running another `once` function deletes the rows that are no longer needed.
+    const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
+    const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
+    const root = Root.implement({
+      Call: Root.task(
+        "Call",
+        Workflow.call(Outer, () => undefined, {
+          Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
+        })
+      ).retry({ times: 1 })
+    })
+    const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
+    yield* Effect.provide(root.run(), children)
+    assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
+  }).pipe(withLedger)
 )
 
 it.effect.each(["a retry", "a restart"])(

@@ -66,16 +66,14 @@ const database = Effect.provide(
   Layer.unwrap(Effect.map(folder, (path) => SqliteJournal.sqlClient({ filename: join(path, "books.db") })))
 )
 
-it.effect(
-  "a migration to an exit blocks a run whose `once` debit has committed, and cancelling the run refunds the debit",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const second = yield* crash(office, true, "Done")
-      assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
-      yield* office.process(second, Durable.cancel(V2, "o"))
-      assert.strictEqual(yield* balance, 0)
-    }).pipe(database)
+it.effect("a run with a committed `once` debit is blocked if a migration would move it to an exit", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const second = yield* crash(office, true, "Done")
+    assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
+    yield* office.process(second, Durable.cancel(V2, "o"))
+    assert.strictEqual(yield* balance, 0)
+  }).pipe(database)
 )
 
 it.effect.each([

@@ -152,7 +152,7 @@ it.effect(
 )
 
 it.effect.each(["exists", "is deleted"])(
-  "a frozen process that resumes after losing its run writes no SQL if the new owner's `sluice_once` row %s",
+  "a frozen process writes no SQL after another process has taken over its run (the `sluice_once` row %s)",
   (row) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

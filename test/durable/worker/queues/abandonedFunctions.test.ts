@@ -136,7 +136,7 @@ describe.each([
     })
   )
 
-  it.effect("neither the next run nor the signal's reply waits for a task that a signal handler has interrupted", () =>
+  it.effect("a task that a signal handler interrupts delays neither the next run nor the signal's reply", () =>
     Effect.gen(function* () {
       const { ended, id, provided } = yield* twoRuns(kind, "handler")
       expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")

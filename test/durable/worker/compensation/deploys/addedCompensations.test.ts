@@ -130,41 +130,37 @@ describe.each([
   )
 })
 
-it.live(
-  "an added compensation runs for a cancellation sent between deploys, and `undoAgain` repeats it after a failure",
-  () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const [before, after] = undone["a task"]![0](shop)
-      yield* shop.process(before, paid)
-      yield* shop.process(Durable.client(Order), Durable.cancel(Order, "o"))
-      shop.bank.isDown = true
-      assert.deepStrictEqual(yield* shop.process(after, ended), ["failed", 1])
-      shop.bank.isDown = false
-      assert.deepStrictEqual(yield* shop.process(after, Effect.andThen(Durable.undoAgain(Order, "o"), ended)), [
-        "failed",
-        0
-      ])
-      assert.deepStrictEqual(shop.seen, [receipt])
-    })
+it.live("a newly added compensation runs for a cancellation that was sent before the deploy", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    const [before, after] = undone["a task"]![0](shop)
+    yield* shop.process(before, paid)
+    yield* shop.process(Durable.client(Order), Durable.cancel(Order, "o"))
+    shop.bank.isDown = true
+    assert.deepStrictEqual(yield* shop.process(after, ended), ["failed", 1])
+    shop.bank.isDown = false
+    assert.deepStrictEqual(yield* shop.process(after, Effect.andThen(Durable.undoAgain(Order, "o"), ended)), [
+      "failed",
+      0
+    ])
+    assert.deepStrictEqual(shop.seen, [receipt])
+  })
 )
 
-it.live(
-  "an added compensation is not called if the transition came from an outer catch, an outer timer or an operator",
-  () =>
-    Effect.gen(function* () {
-      const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
-      const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
-      const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
-      yield* shops[0].process(layerOf(failing().catch(join)), paid)
-      yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
-      yield* shops[2].process(layerOf(failing()), moved)
-      for (const shop of shops) {
-        const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
-        assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
-        assert.deepStrictEqual(shop.seen, [])
-      }
-    })
+it.live("a newly added compensation skips a step that was ended by a `catch`, a timer or an operator", () =>
+  Effect.gen(function* () {
+    const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
+    const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
+    const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
+    yield* shops[0].process(layerOf(failing().catch(join)), paid)
+    yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
+    yield* shops[2].process(layerOf(failing()), moved)
+    for (const shop of shops) {
+      const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
+      assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
+      assert.deepStrictEqual(shop.seen, [])
+    }
+  })
 )
 
 describe("an added compensation that cannot be applied to an earlier step", () => {
@@ -210,18 +206,16 @@ describe("an added compensation that cannot be applied to an earlier step", () =
     })
   )
 
-  it.live(
-    "the rollback fails and needs an operator if an older release did not record whether a catch made the transition",
-    () =>
-      Effect.gen(function* () {
-        const shop = yield* openShop()
-        const [before, after] = undone["a task with a catch"]![0](shop)
-        const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
-          journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
-        )
-        yield* shop.process(before, Effect.andThen(paid, unmarked))
-        yield* shop.process(after, asking)
-      })
+  it.live("the rollback needs an operator if the journal does not show whether a `catch` ended the step", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const [before, after] = undone["a task with a catch"]![0](shop)
+      const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
+        journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
+      )
+      yield* shop.process(before, Effect.andThen(paid, unmarked))
+      yield* shop.process(after, asking)
+    })
   )
 })
 

@@ -61,7 +61,7 @@ it.effect.each([
   [false, "task", "task with .on"],
   [false, "task", "wait with a reminder"]
 ] as const)(
-  "a compensation added by a deploy undoes nothing before the last final state (already final: %s; payment: %s; final state: %s)",
+  "a newly added compensation skips the steps before a final state (final before the deploy: %s, payment: %s, final state: %s)",
   ([final, charge, active]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -92,34 +92,36 @@ it.effect.each(["signal", "cancellation"])(
     })
 )
 
-it.effect("a rollback fails rather than call another target's compensation if a deploy removed the step's own", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const calls: Array<string> = []
-    const base = Workflow.define("Order")
-      .failure(Failure)
-      .state("Paid", Schema.Void, ["Held"])
-      .state("Held", Schema.Void, ["Done"])
-      .exit("Done")
-    const Before = base.state("Pay", Schema.Void, ["Paid", "Held"]).start("Pay")
-    const After = base.state("Pay", Schema.Void, ["Paid"]).start("Pay")
-    const Paid = () => void calls.push("refund")
-    const before = Before.implement({
-      Pay: Before.task("Pay", ({ attempt, to }) => (attempt === 1 ? to.Held() : to.Paid())).compensate({
-        Paid,
-        Held: () => void calls.push("release")
-      }),
-      Paid: ({ to }) => to.Held(),
-      Held: ({ to }) => to.Done.after("1 day")
+it.effect(
+  "a rollback fails if a deploy removed a step's compensation, even if the state has another compensation",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const calls: Array<string> = []
+      const base = Workflow.define("Order")
+        .failure(Failure)
+        .state("Paid", Schema.Void, ["Held"])
+        .state("Held", Schema.Void, ["Done"])
+        .exit("Done")
+      const Before = base.state("Pay", Schema.Void, ["Paid", "Held"]).start("Pay")
+      const After = base.state("Pay", Schema.Void, ["Paid"]).start("Pay")
+      const Paid = () => void calls.push("refund")
+      const before = Before.implement({
+        Pay: Before.task("Pay", ({ attempt, to }) => (attempt === 1 ? to.Held() : to.Paid())).compensate({
+          Paid,
+          Held: () => void calls.push("release")
+        }),
+        Paid: ({ to }) => to.Held(),
+        Held: ({ to }) => to.Done.after("1 day")
+      })
+      const after = After.implement({
+        Pay: After.task("Pay", ({ to }) => to.Paid()).compensate({ Paid }),
+        Paid: ({ to }) => to.Held(),
+        Held: ({ to }) => to.Done.after("1 day")
+      })
+      yield* office.process(Durable.layer(before, options), Durable.start(Before, undefined, { id: "o" }))
+      const cancelling = Effect.all([Durable.cancel(After, "o"), minute, Durable.get(After, "o")])
+      const [, , run] = yield* office.process(Durable.layer(after, options), cancelling)
+      expect([run.status, calls]).toEqual(["failed", []])
     })
-    const after = After.implement({
-      Pay: After.task("Pay", ({ to }) => to.Paid()).compensate({ Paid }),
-      Paid: ({ to }) => to.Held(),
-      Held: ({ to }) => to.Done.after("1 day")
-    })
-    yield* office.process(Durable.layer(before, options), Durable.start(Before, undefined, { id: "o" }))
-    const cancelling = Effect.all([Durable.cancel(After, "o"), minute, Durable.get(After, "o")])
-    const [, , run] = yield* office.process(Durable.layer(after, options), cancelling)
-    expect([run.status, calls]).toEqual(["failed", []])
-  })
 )

@@ -38,7 +38,7 @@ describe("rolling back after a migration has moved the run to another state", ()
     [["Approve", "Review"], { cents: 5 }],
     [["Review"], "paid"]
   ] as const)(
-    "a step uses the compensation for its original target if there is one, else for the migrated target (compensated: %s)",
+    "a step prefers the compensation for its original target to the one for its migrated target (compensated: %s)",
     ([targets, payload]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()

@@ -29,7 +29,7 @@ it.effect.each([
   ["new", ["a", "b"], "cancelled"],
   ["new", ["a", "refused"], "cancelled"]
 ] as const)(
-  "during a deploy that adds a compensation, if %s code ran the items %j, cancelling leaves the run %s",
+  "a compensation added during a deploy undoes only items that the new code ran (code: %s, items: %j, status: %s)",
   ([code, items, status]) =>
     Effect.gen(function* () {
       const office = new Office()

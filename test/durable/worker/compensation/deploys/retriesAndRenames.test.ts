@@ -80,7 +80,7 @@ describe.each([
       })
     )
 
-    it.live("a payment that the retry repeats is refunded once, and later retries have nothing left to undo", () =>
+    it.live("a payment is refunded only once, however often the run is retried", () =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
         yield* shop.process(sale(shop, kind, false, first), Effect.andThen(started, retried))
@@ -134,17 +134,15 @@ describe("`forEach` items that ran without `.journal` before a compensation was 
     ["unstored", "renamed"],
     ["added", "renamed"],
     ["stored", "added"]
-  ] as const)(
-    "the rollback still fails with a step left to undo after two more deploys ('%s', then '%s')",
-    ([between, last]) =>
-      Effect.gen(function* () {
-        const shop = yield* openShop()
-        const deploys = deploysOf(shop)
-        yield* shop.process(deploys.unstored, paid)
-        yield* shop.process(deploys[between], Durable.get(Order, "o"))
-        const ending =
-          last === "added" ? shop.process(deploys.added, cancelled) : shop.process(deploys.renamed, cancelledRenamed)
-        assert.deepStrictEqual(yield* ending, ["failed", 1])
-      })
+  ] as const)("the rollback still cannot undo the items after two more deploys ('%s', then '%s')", ([between, last]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const deploys = deploysOf(shop)
+      yield* shop.process(deploys.unstored, paid)
+      yield* shop.process(deploys[between], Durable.get(Order, "o"))
+      const ending =
+        last === "added" ? shop.process(deploys.added, cancelled) : shop.process(deploys.renamed, cancelledRenamed)
+      assert.deepStrictEqual(yield* ending, ["failed", 1])
+    })
   )
 })

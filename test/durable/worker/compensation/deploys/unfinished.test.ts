@@ -71,7 +71,7 @@ describe.each(kinds)("%s that started before a deploy added `unfinished`", (kind
   }
 
   it.effect.each(ends)(
-    "a payment interrupted by a %s is left for an operator if the run is cancelled before it restarts",
+    "an interrupted payment needs an operator if the run is cancelled before it resumes (after a %s)",
     (end) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -82,7 +82,7 @@ describe.each(kinds)("%s that started before a deploy added `unfinished`", (kind
   )
 
   it.effect.each(["B", "Ship"])(
-    "an interrupted payment that restarts after the deploy is undone if '%s' then fails",
+    "an interrupted payment that is repeated after the deploy is undone by a later failure (in '%s')",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -93,7 +93,7 @@ describe.each(kinds)("%s that started before a deploy added `unfinished`", (kind
       })
   )
 
-  it.effect("a failed payment is left for an operator if a retry from an earlier state does not repeat it", () =>
+  it.effect("a failed payment needs an operator if the retried run fails before reaching that payment", () =>
     Effect.gen(function* () {
       const office = new Office()
       yield* failed(office)
@@ -104,7 +104,7 @@ describe.each(kinds)("%s that started before a deploy added `unfinished`", (kind
   )
 
   it.effect.each(["B", "Ship"])(
-    "a payment that a retry repeats is undone if '%s' fails, and later retries have nothing left to undo",
+    "a failed payment that a retry repeats is undone by a later failure (in '%s')",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
