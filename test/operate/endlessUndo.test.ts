@@ -51,24 +51,21 @@ class Api extends HttpApi.make("Shop").add(
   Http.group(Order, { name: "Staff", path: "/staff", endpoints: ["terminate", "undoAgain"] })
 ) {}
 
-it.live(
-  "an endlessly retrying rollback can be terminated and resumed over HTTP, but only in a group that lists those endpoints",
-  () => {
-    const bank = new Bank()
-    const routes = Layer.provide(HttpApiBuilder.layer(Api), [
-      Http.layer(Api, Order),
-      Http.layer(Api, Order, { name: "Staff" })
-    ])
-    return Effect.gen(function* () {
-      const { Staff } = yield* HttpApiClient.make(Api)
-      const params = { id: "o" }
-      yield* terminateThenResume(bank, Staff.terminate({ params }), Staff.undoAgain({ params }))
-      assert.strictEqual((yield* send("POST", "/staff/o/terminate")).status, 409)
-      for (const path of ["terminate", "undo-again"])
-        assert.strictEqual((yield* send("POST", `/orders/o/${path}`)).status, 404)
-    }).pipe(Effect.provide(Layer.provideMerge(served(routes), ordersOf(bank))))
-  }
-)
+it.live("an endlessly retrying rollback can be terminated and resumed over HTTP if those endpoints are enabled", () => {
+  const bank = new Bank()
+  const routes = Layer.provide(HttpApiBuilder.layer(Api), [
+    Http.layer(Api, Order),
+    Http.layer(Api, Order, { name: "Staff" })
+  ])
+  return Effect.gen(function* () {
+    const { Staff } = yield* HttpApiClient.make(Api)
+    const params = { id: "o" }
+    yield* terminateThenResume(bank, Staff.terminate({ params }), Staff.undoAgain({ params }))
+    assert.strictEqual((yield* send("POST", "/staff/o/terminate")).status, 409)
+    for (const path of ["terminate", "undo-again"])
+      assert.strictEqual((yield* send("POST", `/orders/o/${path}`)).status, 404)
+  }).pipe(Effect.provide(Layer.provideMerge(served(routes), ordersOf(bank))))
+})
 
 it.live("an endlessly retrying rollback can be terminated and later resumed from the dashboard", () => {
   const bank = new Bank()

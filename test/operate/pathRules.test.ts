@@ -33,14 +33,12 @@ const warningsOf = <E, R>(action: Effect.Effect<void, E, R>) => {
 describe("path rules and `Durable.retry`", () => {
   const runs = Layer.provide(Durable.layer(order), MemoryJournal.layer)
 
-  it.effect(
-    "a retry whose `from` skips a required transition logs a warning with the path, but still moves the run",
-    () =>
-      Effect.gen(function* () {
-        yield* failAt("Check")
-        expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
-        expect(yield* Durable.wait(Order, "o")).toMatchObject({ _tag: "Shipped" })
-      }).pipe(Effect.provide(runs))
+  it.effect("a retry that skips a required transition logs a warning, but still moves the run", () =>
+    Effect.gen(function* () {
+      yield* failAt("Check")
+      expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
+      expect(yield* Durable.wait(Order, "o")).toMatchObject({ _tag: "Shipped" })
+    }).pipe(Effect.provide(runs))
   )
 
   it.effect("a retry that jumps to an exit logs one warning for each rule that it breaks", () =>
@@ -61,7 +59,7 @@ describe("path rules and `Durable.retry`", () => {
     { state: "Refund", options: { visit: 1 } },
     { state: "Refund", options: {} }
   ] as const)(
-    "a retry with $options of a run that failed in $state breaks no rule and logs no warning",
+    "a retry that breaks no rule logs no warning (options: $options, failed state: $state)",
     ({ options, state }) =>
       Effect.gen(function* () {
         yield* failAt(state)
@@ -79,7 +77,7 @@ describe("path rules and `Durable.retry`", () => {
     }).pipe(Effect.provide(runs))
   )
 
-  it.effect("rules that were added without a new version are also checked for a run that started earlier", () =>
+  it.effect("a retry is checked against rules that were added after the run started", () =>
     Effect.gen(function* () {
       const Earlier = draft.start("Check")
       const earlier = Durable.layer(
@@ -143,7 +141,7 @@ describe("`sluice runs retry --from`", () => {
     return { runs, serve }
   }
 
-  it("a jump that breaks a rule prints a warning on stderr, and moves the run unless `--dry-run` is passed", async () => {
+  it("a jump that breaks a rule prints a warning on stderr, with or without `--dry-run`", async () => {
     const { runs, serve } = await setUp()
     const jump = ["retry", "o", "--module", module, "--from", "Ship", "--payload", '{"cents":5}']
     const stderr = expect.stringContaining(skipsApproval)

@@ -25,43 +25,40 @@ import { send, served } from "./http/shop.ts"
 const { Invoice, client, worker, workflow } = invoices(10)
 const card = { number: "4242 4242", until: "31.12.2026" }
 
-it.live(
-  "HTTP rejects a signal with an invalid payload, and HTTP, the dashboard and the CLI show stored signals that could not be decoded",
-  () => {
-    class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { path: "/invoices" })) {}
-    const journal = make()
-    const routes = Layer.merge(
-      Layer.provide(HttpApiBuilder.layer(Api), Http.layer(Api, Invoice)),
-      Page.layer({ workflows: [workflow] })
+it.live("the HTTP API, the dashboard and the CLI show stored signals that could not be decoded", () => {
+  class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { path: "/invoices" })) {}
+  const journal = make()
+  const routes = Layer.merge(
+    Layer.provide(HttpApiBuilder.layer(Api), Http.layer(Api, Invoice)),
+    Page.layer({ workflows: [workflow] })
+  )
+  const runs = worker(journal)
+  return Effect.gen(function* () {
+    expect((yield* send("POST", "/invoices/i/signals/Card", card)).status).toBe(400)
+    yield* until(Durable.get(Invoice, "i"), ({ setAside }) => setAside?.length === 2)
+    expect((yield* send("GET", "/invoices/i")).body).toMatchObject({
+      setAside: [
+        { signal: "Pay", payload: "<b>ten", reason: "Expected number", at: expect.any(String) },
+        { signal: "Card", payload: "<redacted>", reason: "its payload does not match its schema" }
+      ]
+    })
+    const page = yield* Effect.flatMap(HttpClient.get("/runs/Invoice/i"), ({ text }) => text)
+    expect(page).toMatch(/Signals set aside.*Pay.*ten.*Expected number.*Card/s)
+    expect(page).not.toMatch(/4242 4242|<b>ten/)
+    const stored = (yield* loadStoredGraph(journal, "Invoice", 1))!
+    const shown = yield* readUnconsumedSignals(journal, stored, (yield* journal.find("Invoice", "i"))!)
+    expect(formatUnconsumedSignals(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
+      'signal Pay set aside  "<b>ten"  Expected number',
+      "signal Card set aside  <redacted>  its payload does not match its schema"
+    ])
+  }).pipe(Effect.provide(Layer.provideMerge(served(Layer.provide(routes, runs)), runs)), (test) =>
+    Effect.provide(Durable.start(Invoice, [], { id: "i" }), client(journal)).pipe(
+      Effect.andThen(sendJson(journal, "Pay", "<b>ten")),
+      Effect.andThen(sendJson(journal, "Card", card)),
+      Effect.andThen(test)
     )
-    const runs = worker(journal)
-    return Effect.gen(function* () {
-      expect((yield* send("POST", "/invoices/i/signals/Card", card)).status).toBe(400)
-      yield* until(Durable.get(Invoice, "i"), ({ setAside }) => setAside?.length === 2)
-      expect((yield* send("GET", "/invoices/i")).body).toMatchObject({
-        setAside: [
-          { signal: "Pay", payload: "<b>ten", reason: "Expected number", at: expect.any(String) },
-          { signal: "Card", payload: "<redacted>", reason: "its payload does not match its schema" }
-        ]
-      })
-      const page = yield* Effect.flatMap(HttpClient.get("/runs/Invoice/i"), ({ text }) => text)
-      expect(page).toMatch(/Signals set aside.*Pay.*ten.*Expected number.*Card/s)
-      expect(page).not.toMatch(/4242 4242|<b>ten/)
-      const stored = (yield* loadStoredGraph(journal, "Invoice", 1))!
-      const shown = yield* readUnconsumedSignals(journal, stored, (yield* journal.find("Invoice", "i"))!)
-      expect(formatUnconsumedSignals(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
-        'signal Pay set aside  "<b>ten"  Expected number',
-        "signal Card set aside  <redacted>  its payload does not match its schema"
-      ])
-    }).pipe(Effect.provide(Layer.provideMerge(served(Layer.provide(routes, runs)), runs)), (test) =>
-      Effect.provide(Durable.start(Invoice, [], { id: "i" }), client(journal)).pipe(
-        Effect.andThen(sendJson(journal, "Pay", "<b>ten")),
-        Effect.andThen(sendJson(journal, "Card", card)),
-        Effect.andThen(test)
-      )
-    )
-  }
-)
+  )
+})
 
 /** Returns a signal's declaration as the CLI rebuilds it from the journal. */
 const storedSignal = (payload: Schema.Codec<unknown, unknown>) =>
@@ -101,17 +98,15 @@ it.effect.each<readonly [string, Schema.Codec<unknown, unknown>, unknown, unknow
   ["a record", Schema.Record(Schema.String, Schema.Date), at(day), at(typo)],
   ["an Option", Schema.Option(Schema.Date), { _tag: "None" }, { _tag: "Some", value: typo }],
   ["a union", Either, { _tag: "Text", until: typo }, { _tag: "Day", until: typo }]
-])(
-  "a signal schema rebuilt from the journal rejects the same invalid value as the original, and leaves valid values unchanged: %s",
-  ([, schema, good, bad]) =>
-    Effect.gen(function* () {
-      const codec = textCodec((yield* storedSignal(schema)).payload)
-      for (const { decode } of [codec, textCodec(schema)]) {
-        expect(() => decode(JSON.stringify(good))).not.toThrow()
-        expect(() => decode(JSON.stringify(bad))).toThrow(/Expected a/)
-      }
-      expect(JSON.parse(codec.encode(codec.decode(JSON.stringify(good))))).toEqual(good)
-    })
+])("a signal schema rebuilt from the journal validates values like the original schema: %s", ([, schema, good, bad]) =>
+  Effect.gen(function* () {
+    const codec = textCodec((yield* storedSignal(schema)).payload)
+    for (const { decode } of [codec, textCodec(schema)]) {
+      expect(() => decode(JSON.stringify(good))).not.toThrow()
+      expect(() => decode(JSON.stringify(bad))).toThrow(/Expected a/)
+    }
+    expect(JSON.parse(codec.encode(codec.decode(JSON.stringify(good))))).toEqual(good)
+  })
 )
 
 it.effect.each<readonly [string, Schema.Codec<unknown, unknown>]>([

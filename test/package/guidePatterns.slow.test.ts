@@ -73,7 +73,7 @@ describe.each(["async functions", "Effect"])("the guide's patterns, written with
     { action: "retry", status: "done", effects: [4000] },
     { action: "cancel", status: "cancelled", effects: [4000, -4000] }
   ])(
-    "an order that is blocked by a carrier outage is charged once, and is $status after an operator chooses $action",
+    "an order blocked by a carrier outage ends as $status if an operator chooses to $action it",
     async ({ action, effects, status }) => {
       const { books, carrier, order } = await money(form)
       const report = await survives(order, 4000, {
@@ -114,7 +114,7 @@ describe.each(["async functions", "Effect"])("the guide's patterns, written with
       expect(run.store.lines).toEqual(["Hello", "I cannot answer right now.", "There?", "Yes"])
   })
 
-  it("a parent that expects a new optional field in its child's outcome can still read the outcome of an older child", async () => {
+  it("a parent can read the outcome of an older child that lacks a new optional field", async () => {
     const mute = (text: string) => text.replace(/.*onsole\.log.*/, "")
     const { order, Shipment } = await exportsOf("child-workflows.md", form, mute)
     const older = await exportsOf("child-workflows.md", form, (text) => mute(text).replace(/photo: \S+/, ""))
@@ -124,7 +124,7 @@ describe.each(["async functions", "Effect"])("the guide's patterns, written with
   })
 })
 
-it("a charge that succeeds after its timeout is refunded, so the wallet is credited exactly what the bank kept", async () => {
+it("a charge that succeeds after its timeout is refunded, so the customer does not overpay", async () => {
   const page = await money()
   const balance = () => page.books.effects().reduce((sum: number, cents: number) => sum + cents, 0)
   const refund = vi.spyOn(page.bank, "refund")
@@ -153,7 +153,7 @@ it("a charge that succeeds after its timeout is refunded, so the wallet is credi
   expect(refund).toHaveBeenCalled()
 })
 
-it("the guide's billing workflow does not charge a declined card again while another item is being retried", async () => {
+it("the guide's billing workflow does not retry a declined charge when it retries another charge", async () => {
   const { bank, billing, books, charge } = await money()
   const declinedAt: Array<number> = []
   const world = Layer.effectDiscard(
@@ -179,7 +179,7 @@ it("the guide's billing workflow does not charge a declined card again while ano
   expect(Math.max(...declinedAt)).toBeLessThan(5000)
 })
 
-it("the guide's offer workflow cannot be accepted after its deadline, even if sending its email failed at first", async () => {
+it("the guide's offer expires on time, even if sending the offer email had to be retried", async () => {
   const { makeOffer } = await exportsOf("signals.md")
   const keys: Array<string> = []
   const report = await survives(
@@ -194,7 +194,7 @@ it("the guide's offer workflow cannot be accepted after its deadline, even if se
   expect(report).toMatchObject({ run: { state: "Expired" }, effects: 1 })
 })
 
-it("a retry policy that checks an error's name does not retry a child's declined card, even after serialization drops the error's class", async () => {
+it("the guide's retry policy recognizes a child's `CardDeclined` error by name, even after serialization", async () => {
   const { CardDeclined, unlessDeclined } = await exportsOf("retries.md")
   class Card extends Workflow.define("Card")
     .state("Charge", z.int(), ["Paid"])

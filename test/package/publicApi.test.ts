@@ -75,7 +75,7 @@ describe("public types that take a workflow definition", () => {
     .filter((type) => type.includes("typeof Shop"))
 
   it.each(Object.entries(definitions))(
-    "every generic public type accepts a definition built with `%s`, and the names of its states and signals",
+    "every generic public type compiles when given a definition built with `%s`",
     (_, declarations) => {
       expect(types).toContain('import("sluice").Workflow.Targets<typeof Shop, "Charge">')
       const program = [

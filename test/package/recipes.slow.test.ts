@@ -73,7 +73,7 @@ describe("the hedged request recipe", () => {
     { plans: ["5!", "10!"], exit: "Unavailable", payload: undefined, millis: 60, interrupted: 0 },
     { plans: ["5000", "5000"], exit: "Unavailable", payload: undefined, millis: 1000, interrupted: 2 }
   ])(
-    "the run ends at $exit after $millis ms if its requests take $plans ms (! marks a failure)",
+    "the run reaches the exit $exit after $millis ms, given the request durations $plans (! marks a failure)",
     ({ exit, interrupted, millis, payload, plans }) =>
       Effect.gen(function* () {
         const keys: Array<string> = []
@@ -176,7 +176,7 @@ describe("the subscription recipe", () => {
     })
   })
 
-  test("a charge is retried with the same idempotency key while the bank is down, and a declined card ends the subscription", function* () {
+  test("a charge is retried with the same idempotency key while the bank is down", function* () {
     const keys: Array<string> = []
     const answers = [Effect.never, Effect.fail({ _tag: "BankDown" }), Effect.void, Effect.fail({ _tag: "Declined" })]
     const { payment, subscription } = yield* recipe("A subscription", {
@@ -212,7 +212,7 @@ describe("the payment webhook recipe", () => {
   const heading = "A webhook with the provider's id"
   const createPayment = (cents: number) => Effect.as(Effect.sleep("5 seconds"), `p-${cents}`)
 
-  test("a webhook that arrives twice before its order knows the payment id is delivered once, even after a restart", function* () {
+  test("a duplicate webhook that arrives before the order starts is delivered only once", function* () {
     const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       yield* receive("p-1", true)
@@ -228,7 +228,7 @@ describe("the payment webhook recipe", () => {
     })
   })
 
-  test("a webhook reaches the order that waits for it, and ends as `Unclaimed` if it is late or matches no order", function* () {
+  test("a webhook ends as `Unclaimed` only if no order is waiting for it", function* () {
     const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       const [paid, unpaid] = [yield* durable.start(Order, 1), yield* durable.start(Order, 2)]
@@ -247,7 +247,7 @@ describe("the payment webhook recipe", () => {
   })
 })
 
-test("the debounce recipe sends each change once, after a quiet minute or at the latest after ten minutes", function* () {
+test("the debounce recipe sends its collected changes after one quiet minute, or after ten minutes at most", function* () {
   const sent: Array<unknown> = []
   const mail = (_: string, changes: ReadonlyArray<string>) =>
     Effect.flatMap(Clock.currentTimeMillis, (now) =>
@@ -267,7 +267,7 @@ test("the debounce recipe sends each change once, after a quiet minute or at the
   ])
 })
 
-test("the per-customer schedule recipe respects time zones, merges missed ticks into one, and can be paused, deleted and recreated", function* () {
+test("the per-customer schedule recipe ticks at the right times across downtime, a pause and a schedule change", function* () {
   const hours: Array<number> = []
   const mail = () => Effect.map(Clock.currentTimeMillis, (now) => hours.push(Math.floor(now / 3_600_000)))
   const { Digest, live, schedule } = yield* recipe("A schedule for each customer", { mail })
@@ -288,7 +288,7 @@ test("the per-customer schedule recipe respects time zones, merges missed ticks 
   expect(hours).toEqual([8, 96, 123])
 })
 
-test("a customer's schedule that is set while no process is running still gets its first tick", function* () {
+test("the per-customer schedule recipe delivers the first tick of a schedule created while no worker was running", function* () {
   let mails = 0
   const mail = () => Effect.sync(() => mails++)
   const { Digest, live, schedule } = yield* recipe("A schedule for each customer", { mail })
@@ -313,7 +313,7 @@ describe("the recipe for approval by email link", () => {
     return { signatures, ...(yield* recipe("An approval by link", { mail, secret: Redacted.make("secret") })) }
   }
 
-  test("forged links are rejected, and every valid click is answered with the first decision", function* () {
+  test("the first click on a valid link decides the approval, and forged links are rejected", function* () {
     const { click, Expense, live, signatures } = yield* approval(Effect.sleep("1 second"))
     yield* inProcess(live, function* () {
       for (const id of ["a", "b"]) yield* durable.start(Expense, "ada@example.com", { id })

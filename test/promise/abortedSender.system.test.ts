@@ -31,7 +31,7 @@ beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 for (const [name, journalIn] of Object.entries(journals))
-  it.live(`a signal whose sender aborts during the write still reaches its run when it is sent again (${name})`, () =>
+  it.live(`a signal is delivered if it is sent again after the first attempt was aborted (${name})`, () =>
     Effect.flatMap(newFile, (filename) =>
       Effect.promise(async () => {
         let begun = (): void => {}

@@ -120,7 +120,7 @@ describe.each(Object.entries(journals))(
 )
 
 describe("async context", () => {
-  it("the handlers of an in-memory run see the async context of its caller, not of a signal's sender", async () => {
+  it("an in-memory run keeps its caller's async context after receiving a signal from another context", async () => {
     const { note, seen } = makeRecorder()
     const order = makeOrder(note)
     const running = tenant.run("caller", () => toPromise(order.run("lamp", { id: "o-1" })))

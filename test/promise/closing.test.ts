@@ -41,7 +41,7 @@ const inLastStep = async (last: () => Promise<string>) => {
 }
 
 it.each([true, false])(
-  "during `close`, a running step can still call another workflow that is being closed at the same time (other closed first: %s)",
+  "a running step can call another workflow while both workflows are closing (called workflow closes first: %s)",
   async (isFirst) => {
     const mails = await open(Mail.implement({ Send: ({ to }) => to.Sent() }), { journal })
     const sales = await inLastStep(() => mails.start(undefined, { id: "m" }))

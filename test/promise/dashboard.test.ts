@@ -30,7 +30,7 @@ it("one dashboard shows several workflows, and links each parent step to its chi
   expect(await read(links[0]![0]!)).toContain('href="/runs/Year/2027"')
 })
 
-it("the `workflows` option of `handler` requires `page`, and accepts only results of `open`", async () => {
+it("`handler` throws if its `workflows` option is used without `page`, or contains an unopened workflow", async () => {
   await using invoices = await open(invoice, { journal })
   expect(() => invoices.handler({ api: "/api", workflows: [invoices] })).toThrow("give `page` a path")
   // @ts-expect-error A workflow is not open runs.

@@ -45,7 +45,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 const patiently = { timeout: 60_000 }
 
 it.concurrent.for(["SQLite", "PostgreSQL"])(
-  "a cancelled parent reports its hung child in `stalled`, and the next process compensates the child (%s)",
+  "a cancelled parent's hung child is compensated after a restart (%s)",
   async (kind, { expect }) => {
     const { ledger, payment } = hanging()
     const journal =

@@ -54,7 +54,7 @@ describe("an async `undo` function in a migration", () => {
     expect(refunds).toEqual([5])
   })
 
-  it("if the `undo` function rejects, the run fails and its step stays listed in `toUndo`", async () => {
+  it("if the `undo` function rejects, the run fails with one step still left to undo", async () => {
     expect(await cancelled(() => Promise.reject(new Error("503")))).toEqual(["failed", 1])
   })
 })

@@ -78,7 +78,7 @@ it.each([
     "first",
     [expect.stringContaining("outside of any request")]
   ]
-])("the async context used by `work` %s", async (_, AsyncResource, store, warnings) => {
+])("if Node's internals change, the async context used by `work` %s", async (_, AsyncResource, store, warnings) => {
   const hooks = vi.spyOn(process, "getBuiltinModule").mockReturnValue({ AsyncLocalStorage, AsyncResource })
   onTestFinished(() => hooks.mockRestore())
   const load = (): Promise<typeof import("../../src/durable/worker/asyncContext.ts")> =>

@@ -44,7 +44,7 @@ describe("calling `work` while a durable run is executing", () => {
     expect(results).toEqual(Array(6).fill(expect.stringContaining("within a run of workflow 'Task'")))
   })
 
-  it("`work` is allowed in code outside the run, even if one of the run's handlers resumed that code", async () => {
+  it("`work` is allowed in an unrelated fiber, even if a handler woke that fiber", async () => {
     const [begun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
     let resume = () => {}
     const resumed = Effect.callback<void>((done) => {

@@ -453,7 +453,7 @@ describe("the scheduler's Layer", () => {
     }
   )
 
-  it.effect("the Layer requires only its jobs' workflows, which get their services from their own Layers", () =>
+  it.effect("the Layer requires the scheduled workflows, but not the services that those workflows use", () =>
     Effect.gen(function* () {
       class Rate extends Context.Service<Rate, number>()("test/Rate") {}
       class Price extends Workflow.define("Price")

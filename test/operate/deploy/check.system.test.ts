@@ -137,7 +137,7 @@ export const lamp = Lamp.implement({
 })
 
 describe("`sluice check --against`", () => {
-  it("a change that would strand runs fails the check, which prints example values and a template for the missing migration", async () => {
+  it("a breaking change fails the check, which prints example values and a migration template", async () => {
     const changed = shop.change(orderModule(1, changes))
     const { code, stderr, stdout } = await check(changed)
     expect({ code, stderr }).toEqual({
@@ -171,7 +171,7 @@ describe("`sluice check --against`", () => {
     `)
   })
 
-  it("the advice about a missing migration mentions `open` if the workflow uses Zod schemas", async () => {
+  it("the check suggests passing a migration to `open` if the workflow uses Zod schemas", async () => {
     const withZod = (version: number) =>
       orderModule(version, { "Schema.String": "z.string()" }, 'import { z } from "zod"')
     const first = makeShop(withZod(1))
@@ -182,7 +182,7 @@ describe("`sluice check --against`", () => {
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
 
-  it("the advice about a missing migration mentions `open` if the workflow uses Effect schemas but has an async handler", async () => {
+  it("the check suggests passing a migration to `open` if the workflow has an async handler", async () => {
     const { stdout } = await check(shop.change(orderModule(2, { "Charge: (": "Charge: async (" })))
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })

@@ -99,16 +99,13 @@ describe.each(isLong ? [1, 2] : [2])(
       "Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 }), Schema.isMultipleOf(0.5))",
       'Schema.TemplateLiteral(["a-", Schema.Int])',
       'Schema.Union([Schema.Int, Schema.String], { mode: "oneOf" })'
-    ])(
-      "a field of type %s can be published, and stays compatible when an optional field is added next to it",
-      async (schema) => {
-        const result = await change(
-          moduleWithField(`it: ${schema}`),
-          moduleWithField(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
-        )
-        expect(result.code, result.stdout + result.stderr).toBe(0)
-      }
-    )
+    ])("adding an optional field next to a field of type %s passes the check", async (schema) => {
+      const result = await change(
+        moduleWithField(`it: ${schema}`),
+        moduleWithField(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
+      )
+      expect(result.code, result.stdout + result.stderr).toBe(0)
+    })
 
     it("renaming an optional field passes, with a warning that its stored data is dropped", async () => {
       const optional = "Schema.optionalKey(Schema.String)"
@@ -153,7 +150,7 @@ describe("`check --against` after a workflow changes", () => {
     expect(result.code).toBe(code)
   })
 
-  it("a split whose payload has a custom refinement is assumed to be compatible, unless a branch loses its compensation", async () => {
+  it("a custom refinement on the payload of a `split` state does not hide a branch's missing compensation", async () => {
     const odd = trip.replace('"Book", Schema.Int', '"Book", Odd')
     expect(await change(odd, odd)).toMatchObject({
       code: 0,
@@ -165,7 +162,7 @@ describe("`check --against` after a workflow changes", () => {
     })
   })
 
-  it("each changed workflow gets a uniquely named migration template, which fails the check until it is filled in", async () => {
+  it("the check suggests a uniquely named migration template for each changed workflow", async () => {
     const next = trip.replaceAll('define("Pay")', 'define("Pay", { version: 2 })').replaceAll("Charge", "Debit")
     const changed = (await published(trip)).change(next.replace('define("Trip")', 'define("Trip", { version: 2 })'))
     const proposed = (await check(changed)).stdout.match(/^export const .*\{\n[\s\S]*?^\}\)|^export const .*\)$/gm)!
@@ -205,7 +202,7 @@ describe("the file of published definitions", () => {
     return shop
   }
 
-  it("with a file that an earlier release published without codecs, the check says what it could not verify", async () => {
+  it("the check says what it could not verify if the file was published without codecs", async () => {
     const plain = await check((await earlier("it: Schema.Int")).change(moduleWithField("it: Schema.Int")))
     expect(plain).toMatchObject({ code: 0, stdout: expect.stringContaining("published without its codecs") })
     const shop = await earlier("it: Schema.URLFromString")
@@ -228,7 +225,7 @@ describe("the file of published definitions", () => {
     shop.commit()
   }
 
-  it("with a file from an earlier release, branches are assumed to be compatible only while the workflow is unchanged", async () => {
+  it("if an old file does not describe branches, only an unchanged workflow is assumed to be compatible", async () => {
     const first = await published(trip)
     toFirstFormat(first)
     const assumed = { code: 0, stdout: expect.stringMatching(/warning: at Book: .* assumed to be unchanged/) }
@@ -365,7 +362,7 @@ describe("checking a waiting run that has completed children, completed branches
       "0 would stop"
     ]
   ])(
-    "`check --against` and `runs check` each report the effect on the run if %s",
+    "`check --against` and `runs check` each give the expected verdict on a code change: %s",
     async (_, before, now, code, text, runsCode, runsText) => {
       const { filename, shop } = await waiting()
       const changed = shop.change(tour.replaceAll(before, now))
@@ -380,7 +377,7 @@ describe("checking a waiting run that has completed children, completed branches
     }
   )
 
-  it("`runs check` reports that rollback would fail if a child's stored outcome no longer decodes, unless the child's exit is final", async () => {
+  it("`runs check` fails if a child's stored outcome no longer decodes, unless the child's exit is final", async () => {
     const answer = async (module: string) => {
       const { filename, shop } = await waiting(module)
       return shop.change(module.replaceAll('"old"', '"new"')).sluice("runs", "check", "order.ts", "--db", filename)
@@ -390,7 +387,7 @@ describe("checking a waiting run that has completed children, completed branches
     expect(await answer(plain.replace('Literal("old")', 'Literal("old"), { final: true }'))).toMatchObject({ code: 0 })
   })
 
-  it("`runs check` is incomplete if a branch was renamed and an earlier release did not record which signal it waited for", async () => {
+  it("`runs check` cannot verify a renamed branch if the journal does not record the branch's signal", async () => {
     const { filename, shop } = await waiting()
     await Effect.gen(function* () {
       const journal = yield* Journal
@@ -406,7 +403,7 @@ describe("checking a waiting run that has completed children, completed branches
     })
   })
 
-  it("the `NoCompensation` error names the state whose unfinished work has lost its compensation", () => {
+  it("the `NoCompensation` error names the state whose `unfinished` compensation was removed", () => {
     const step = { seq: 0, n: 0, undo: true, state: "Book", kind: "unfinished", name: "", value: "null" } as const
     expect(new NoCompensation(step).message).toBe(
       "The code has no compensation for the unfinished work of state 'Book' any more: restore it"
@@ -434,7 +431,7 @@ describe("checking a waiting run that has completed children, completed branches
   )
 })
 
-it("`runs check` distinguishes runs that could not be undone, runs that would lose a signal, and runs it could not check", async () => {
+it("`runs check` counts runs separately for each kind of problem", async () => {
   const shop = makeShop(orderModule(1))
   const filename = join(dirname(shop.file), "orders.db")
   const { Order, order } = await import(shop.file)

@@ -140,7 +140,7 @@ describe.each([
     )
   })
 
-  it("a state that decides nondeterministically is reported as such, and its decisions are not compared", async () => {
+  it("a nondeterministic state is reported and left out of the comparison", async () => {
     let n = 0
     const { differences, nondeterministic: random } = await comparing((compare) => compare({ luck: () => n++ % 2 }))
     expect({ differences, random: [...random] }).toEqual({ differences: [], random: ["Check"] })

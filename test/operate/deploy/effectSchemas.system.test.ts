@@ -27,7 +27,7 @@ const published = async (all: ReadonlyArray<string>) => {
   return shop
 }
 
-it("every schema that Effect exports can be published, decodes its stored values, and passes the check after a version increase", async () => {
+it("every schema that Effect exports stays compatible with its published copy after a version increase", async () => {
   expect(schemas.length).toBeGreaterThan(350)
   const shop = await published(schemas)
   expect(await check(shop)).toMatchObject({ code: 0, stdout: expect.stringContaining("all its runs can continue") })
@@ -71,7 +71,7 @@ it.each([
   expect(result.code, result.stdout + result.stderr).toBe(code)
 })
 
-it("a published file in which an earlier release wrote an invalid schema cannot be checked, and `publish` repairs it", async () => {
+it("`publish` repairs an invalid schema that an earlier release wrote to the published file", async () => {
   const module = moduleWith(["Schema.ErrorInstance()"])
   const first = await published(["Schema.ErrorInstance()"])
   const right = readFileSync(fileOf(first), "utf8")

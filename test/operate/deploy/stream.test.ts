@@ -17,7 +17,7 @@ it.each([
   ["a wider event schema", streaming(Schema.NullOr(Schema.String)), []],
   ["an incompatible event schema", streaming(Schema.Int), ["Expected number"]],
   ["an event that is no longer stored", base.event("Token", Schema.String).start("Think").graph, ["no longer"]]
-])("the deploy check passes with %s, and warns only if readers of the stream would lose events", (_, graph, texts) => {
+])("the deploy check warns about an event change only if stream readers would lose events: %s", (_, graph, texts) => {
   const {
     unchecked: leftOut,
     problems,

@@ -43,7 +43,7 @@ describe("the typed client", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("retrying a cancelled run at an exit ends the run with the given outcome", () =>
+  it.live("`retry` can move a cancelled run straight to an exit, with a given payload", () =>
     Effect.gen(function* () {
       const orders = yield* client
       yield* orders.start({ payload: { id: "o/1", input } })

@@ -78,7 +78,7 @@ describe("error responses", () => {
 
   layer(shop, { excludeTestServices: true })((it) => {
     it.effect.each(refused)(
-      "an invalid request changes no run and gets the error '%s': %s %s",
+      "an invalid request is rejected with the error '%s' (request: %s %s)",
       ([expected, ...request]) =>
         Effect.gen(function* () {
           const before = yield* send("GET", "/orders")

@@ -129,7 +129,7 @@ it.effect.each([
   { endpoints: ["retry"] as const, warnings: 0 },
   { endpoints: [] as const, warnings: 0 }
 ])(
-  "at startup, a group whose `endpoints` option is $endpoints logs $warnings warnings about unprotected access",
+  "with `endpoints` set to $endpoints, the number of startup warnings about unprotected access is $warnings",
   ({ endpoints, warnings }) =>
     Effect.gen(function* () {
       const api = HttpApi.make("Market").add(Http.group(Payout, { endpoints }))

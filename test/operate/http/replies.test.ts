@@ -35,29 +35,27 @@ const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Layer.provide(Durable.layer(onboarding), MemoryJournal.layer))
 )
 
-it.live(
-  "a signal's reply is returned with its schema's status code, or 409 if the run is not waiting for the signal",
-  () =>
-    Effect.gen(function* () {
-      const input = { name: "Ada", token: "t" }
-      assert.strictEqual((yield* send("POST", "/accounts", { id: "ada", input })).status, 202)
-      const confirm = (token: string, headers?: Record<string, string>) =>
-        Effect.map(send("POST", "/accounts/ada/signals/Confirm", { token }, headers), ({ body, status }) => [
-          status,
-          body
-        ])
-      assert.deepStrictEqual(yield* confirm("?"), [403, { _tag: "WrongToken" }])
-      assert.strictEqual((yield* send("POST", "/accounts/ada/signals/Resend")).status, 204)
+it.live("a signal's reply is returned with the HTTP status code that the reply schema declares", () =>
+  Effect.gen(function* () {
+    const input = { name: "Ada", token: "t" }
+    assert.strictEqual((yield* send("POST", "/accounts", { id: "ada", input })).status, 202)
+    const confirm = (token: string, headers?: Record<string, string>) =>
+      Effect.map(send("POST", "/accounts/ada/signals/Confirm", { token }, headers), ({ body, status }) => [
+        status,
+        body
+      ])
+    assert.deepStrictEqual(yield* confirm("?"), [403, { _tag: "WrongToken" }])
+    assert.strictEqual((yield* send("POST", "/accounts/ada/signals/Resend")).status, 204)
 
-      const accounts = (yield* HttpApiClient.make(Api)).Onboarding
-      const params = { id: "ada" }
-      assert.deepStrictEqual(yield* accounts.signalConfirm({ params, payload: { token: "!" } }), { _tag: "WrongToken" })
-      const once = { "idempotency-key": "mail-1" }
-      assert.deepStrictEqual(yield* confirm("t", once), [200, { _tag: "Welcome", name: "Ada" }])
-      assert.deepStrictEqual(yield* confirm("t", once), [200, { _tag: "Welcome", name: "Ada" }])
-      assert.strictEqual((yield* confirm("t"))[0], 409)
-      const late = yield* Effect.flip(accounts.signalConfirm({ params, payload: { token: "t" } }))
-      assert.strictEqual(late._tag, "NotWaiting")
-      assert.strictEqual((yield* send("POST", "/accounts/eve/signals/Confirm", { token: "t" })).status, 404)
-    }).pipe(Effect.provide(served(routes)))
+    const accounts = (yield* HttpApiClient.make(Api)).Onboarding
+    const params = { id: "ada" }
+    assert.deepStrictEqual(yield* accounts.signalConfirm({ params, payload: { token: "!" } }), { _tag: "WrongToken" })
+    const once = { "idempotency-key": "mail-1" }
+    assert.deepStrictEqual(yield* confirm("t", once), [200, { _tag: "Welcome", name: "Ada" }])
+    assert.deepStrictEqual(yield* confirm("t", once), [200, { _tag: "Welcome", name: "Ada" }])
+    assert.strictEqual((yield* confirm("t"))[0], 409)
+    const late = yield* Effect.flip(accounts.signalConfirm({ params, payload: { token: "t" } }))
+    assert.strictEqual(late._tag, "NotWaiting")
+    assert.strictEqual((yield* send("POST", "/accounts/eve/signals/Confirm", { token: "t" })).status, 404)
+  }).pipe(Effect.provide(served(routes)))
 )

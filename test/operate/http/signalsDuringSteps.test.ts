@@ -17,7 +17,7 @@ const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Layer.provide(Durable.layer(parcel), MemoryJournal.layer))
 )
 
-it.live("while a step is executing, the run lists the signals it accepts and replies to them over HTTP", () =>
+it.live("a run accepts signals over HTTP while one of its steps is executing", () =>
   Effect.gen(function* () {
     const started = yield* send("POST", "/parcels", { id: "p", input: "book", wait: "0s" })
     assert.deepInclude(started, { status: 202 })

@@ -114,32 +114,30 @@ layer(Chrome.layer, { excludeTestServices: true })("branches in the dashboard", 
     })
   )
 
-  it.effect(
-    "a workflow's page links to its blocked runs, whose errors are shown in full without horizontal overflow",
-    () =>
-      inBrowser(async (page) => {
-        await startBlocked("t-2")
-        await page.goto("/runs/Trip")
-        expect(await problems(page)).toEqual([])
-        await page.getByRole("link", { name: /^\d+ blocked$/ }).click()
-        await page.getByRole("link", { name: "t-2" }).waitFor()
-        expect(await page.getByRole("columnheader").allTextContents()).toEqual(["Run", "Workflow", "Status", "Started"])
-        const error = page.locator(".runs .error").first()
-        expect(await error.evaluate(({ clientHeight, scrollHeight }) => scrollHeight - clientHeight)).toBe(0)
-        expect(await problems(page)).toEqual([])
-        await page.setViewportSize({ width: 375, height: 700 })
-        for (const path of ["/runs", "/runs/Trip/t-2"]) {
-          await page.goto(path)
-          expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(375)
-        }
-      })
+  it.effect("the list of blocked runs shows errors in full, without overflowing the page", () =>
+    inBrowser(async (page) => {
+      await startBlocked("t-2")
+      await page.goto("/runs/Trip")
+      expect(await problems(page)).toEqual([])
+      await page.getByRole("link", { name: /^\d+ blocked$/ }).click()
+      await page.getByRole("link", { name: "t-2" }).waitFor()
+      expect(await page.getByRole("columnheader").allTextContents()).toEqual(["Run", "Workflow", "Status", "Started"])
+      const error = page.locator(".runs .error").first()
+      expect(await error.evaluate(({ clientHeight, scrollHeight }) => scrollHeight - clientHeight)).toBe(0)
+      expect(await problems(page)).toEqual([])
+      await page.setViewportSize({ width: 375, height: 700 })
+      for (const path of ["/runs", "/runs/Trip/t-2"]) {
+        await page.goto(path)
+        expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(375)
+      }
+    })
   )
 })
 
 const show = async (file: string, ...args: ReadonlyArray<string>) =>
   (await runHere(folder, ["runs", "show", ...args, "--db", file])).stdout
 
-it("`runs show` lists branches under their step, and does not show the stored branch summary as a store key", async () => {
+it("`runs show` lists the outcome of each branch under the step that started the branch", async () => {
   await startBlocked("t-3")
   const text = await show(filename, "t-3")
   expect(text).toMatch(/Notify.*\n {5}192 succeeded, 8 failed \(showing 10\)\n/)

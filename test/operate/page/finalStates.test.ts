@@ -15,7 +15,7 @@ const site = Layer.provideMerge(served(Layer.provide(Page.layer({ workflows: [wo
 
 const textOf = (path: string) => Effect.flatMap(HttpClient.get(path), ({ text }) => text)
 
-it.live("the dashboard marks a final state, and does not show earlier steps as undone after a cancellation", () =>
+it.live("the dashboard does not show steps before a final state as undone after a cancellation", () =>
   Effect.gen(function* () {
     yield* Durable.start(Billing, 1, { id: "b" })
     yield* Billing.signal("b", "Settle")

@@ -39,7 +39,7 @@ const waiting = (id: string, cents: number) =>
     until(Durable.get(Payout, id), ({ status }) => status === "waiting")
   )
 
-it.live("the dashboard can end a run with or without rollback, and its fork dialog warns of new idempotency keys", () =>
+it.live("the dashboard can end a run with or without rollback", () =>
   Effect.gen(function* () {
     yield* waiting("kept", 100)
     yield* waiting("undone", 200)
@@ -55,7 +55,7 @@ it.live("the dashboard can end a run with or without rollback, and its fork dial
   }).pipe(Effect.provide(site()))
 )
 
-it.live("the fork dialog warns if earlier steps may be undone or were rolled back, even after a retry", () =>
+it.live("the fork dialog warns if steps before the fork point may be undone or were already undone", () =>
   Effect.gen(function* () {
     const stepsWith = (warning: string) =>
       Effect.map(get("/runs/Payout/p"), (page) =>
@@ -82,26 +82,24 @@ it.live("`fork: false` hides and rejects forking, while cancelling stays availab
   }).pipe(Effect.provide(site({ fork: false })))
 )
 
-it.live(
-  "the run list styles each exit differently, shows each run once, and groups child runs under their parent",
-  () =>
-    Effect.gen(function* () {
-      const ids = Array.from({ length: 55 }, (_, n) => `p-${n}`)
-      for (const id of ids) yield* Durable.start(Payout, asked(id === "p-54" ? -1 : 1), { id })
-      for (const id of ids) yield* Durable.wait(Payout, id)
-      yield* Durable.start(Batch, 60, { id: "b" })
-      yield* Durable.wait(Batch, "b")
-      const first = yield* get("/runs")
-      const second = yield* get(first.querySelector("[rel=next]")!.getAttribute("href")!)
-      const rows = [first, second].map((page) => textsIn(page, ".runs td > .id"))
-      assert.lengthOf(rows[0]!, 50)
-      assert.sameMembers(rows.flat(), ["b", ...ids])
-      const fold = first.querySelector("[title=b]")!.closest("tr")!.nextElementSibling!
-      assert.strictEqual(fold.querySelector("summary")!.textContent, "60 called runs Done 60")
-      assert.isNull(second.querySelector("[rel=next], .callees"))
-      assert.deepStrictEqual([textsIn(first, ".exit-1"), textsIn(second, ".exit-0")[0]], [["Failed"], "Paid"])
-      assert.lengthOf(textsIn(yield* get(fold.querySelector("li:last-child a")!.getAttribute("href")!), "td > .id"), 50)
-    }).pipe(Effect.provide(site()))
+it.live("the run list shows each run once, with child runs grouped under their parent", () =>
+  Effect.gen(function* () {
+    const ids = Array.from({ length: 55 }, (_, n) => `p-${n}`)
+    for (const id of ids) yield* Durable.start(Payout, asked(id === "p-54" ? -1 : 1), { id })
+    for (const id of ids) yield* Durable.wait(Payout, id)
+    yield* Durable.start(Batch, 60, { id: "b" })
+    yield* Durable.wait(Batch, "b")
+    const first = yield* get("/runs")
+    const second = yield* get(first.querySelector("[rel=next]")!.getAttribute("href")!)
+    const rows = [first, second].map((page) => textsIn(page, ".runs td > .id"))
+    assert.lengthOf(rows[0]!, 50)
+    assert.sameMembers(rows.flat(), ["b", ...ids])
+    const fold = first.querySelector("[title=b]")!.closest("tr")!.nextElementSibling!
+    assert.strictEqual(fold.querySelector("summary")!.textContent, "60 called runs Done 60")
+    assert.isNull(second.querySelector("[rel=next], .callees"))
+    assert.deepStrictEqual([textsIn(first, ".exit-1"), textsIn(second, ".exit-0")[0]], [["Failed"], "Paid"])
+    assert.lengthOf(textsIn(yield* get(fold.querySelector("li:last-child a")!.getAttribute("href")!), "td > .id"), 50)
+  }).pipe(Effect.provide(site()))
 )
 
 class Api extends HttpApi.make("Payouts").add(
@@ -129,34 +127,32 @@ it.live.each([
     missed: ["Review", "Failed"],
     note: "In another version, the run has also been at Approve"
   }
-])(
-  "a process with $has shows the steps of an earlier version, and redacts what either version marks as secret",
-  (given) =>
-    Effect.gen(function* () {
-      yield* Durable.start(Old, asked(987654), { id: "p" }).pipe(
-        Effect.andThen(Durable.wait(Old, "p", { until: "Approve" })),
-        Effect.provide(Durable.layer(old))
-      )
-      yield* Payout.signal("p", "Approval").pipe(
-        Effect.andThen(Durable.wait(Payout, "p")),
-        Effect.provide(Durable.layer(payout, { migrations }))
-      )
-      yield* Effect.gen(function* () {
-        const stored = ["Check", "Book", "Approve"].map((state, index) => ({ state, payload: given.payloads[index] }))
-        const storedIn = (visits: ReadonlyArray<Durable.Visit<typeof Payout>>) =>
-          visits.flatMap((visit) => ("stored" in visit ? visit.stored : []))
-        assert.deepStrictEqual(storedIn(yield* Durable.history(Payout, "p")), stored)
-        assert.deepStrictEqual(storedIn(JSON.parse(yield* textOf("/payouts/p/history"))), stored)
-        for (const path of ["/bare/p/history", "/bare/p/history/2"]) {
-          assert.include(yield* textOf(path), '"stored":{"state":"Approve"}')
-          assert.notInclude(yield* textOf(path), "987654")
-        }
-        assert.deepStrictEqual(JSON.parse(yield* textOf("/runs/Payout/p/1")), given.payloads[1])
-        const page = yield* get("/runs/Payout/p")
-        assert.notMatch(page.body.innerHTML, /hunter2|DE89/)
-        assert.deepStrictEqual(textsIn(page, "#visit-2 pre"), ["987654"])
-        assert.sameMembers(textsIn(page, "#diagram svg:not(.narrow *) .node.missed text:first-of-type"), given.missed)
-        assert.strictEqual(textsIn(page, "#diagram p")[0]?.split(".")[0], given.note)
-      }).pipe(Effect.provide(Layer.provideMerge(served(routes), given.runs)))
-    }).pipe(Effect.provide(MemoryJournal.layer))
+])("steps from an earlier workflow version are shown with secrets redacted (the process has $has)", (given) =>
+  Effect.gen(function* () {
+    yield* Durable.start(Old, asked(987654), { id: "p" }).pipe(
+      Effect.andThen(Durable.wait(Old, "p", { until: "Approve" })),
+      Effect.provide(Durable.layer(old))
+    )
+    yield* Payout.signal("p", "Approval").pipe(
+      Effect.andThen(Durable.wait(Payout, "p")),
+      Effect.provide(Durable.layer(payout, { migrations }))
+    )
+    yield* Effect.gen(function* () {
+      const stored = ["Check", "Book", "Approve"].map((state, index) => ({ state, payload: given.payloads[index] }))
+      const storedIn = (visits: ReadonlyArray<Durable.Visit<typeof Payout>>) =>
+        visits.flatMap((visit) => ("stored" in visit ? visit.stored : []))
+      assert.deepStrictEqual(storedIn(yield* Durable.history(Payout, "p")), stored)
+      assert.deepStrictEqual(storedIn(JSON.parse(yield* textOf("/payouts/p/history"))), stored)
+      for (const path of ["/bare/p/history", "/bare/p/history/2"]) {
+        assert.include(yield* textOf(path), '"stored":{"state":"Approve"}')
+        assert.notInclude(yield* textOf(path), "987654")
+      }
+      assert.deepStrictEqual(JSON.parse(yield* textOf("/runs/Payout/p/1")), given.payloads[1])
+      const page = yield* get("/runs/Payout/p")
+      assert.notMatch(page.body.innerHTML, /hunter2|DE89/)
+      assert.deepStrictEqual(textsIn(page, "#visit-2 pre"), ["987654"])
+      assert.sameMembers(textsIn(page, "#diagram svg:not(.narrow *) .node.missed text:first-of-type"), given.missed)
+      assert.strictEqual(textsIn(page, "#diagram p")[0]?.split(".")[0], given.note)
+    }).pipe(Effect.provide(Layer.provideMerge(served(routes), given.runs)))
+  }).pipe(Effect.provide(MemoryJournal.layer))
 )

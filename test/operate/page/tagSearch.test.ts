@@ -33,7 +33,7 @@ const listed = async (path: string) =>
   [...(await request(path)).matchAll(/href="\/runs\/Order\/(o-\d+)"/g)].map(([, id]) => id)
 const search = (text: string) => `/runs?${new URLSearchParams({ search: text })}`
 
-it("each tag link in the backlog lists only the runs with exactly that value, and contains no line break", async () => {
+it("each tag link on a workflow's page lists only the runs with exactly that tag value", async () => {
   const links = [...(await request("/runs/Order")).matchAll(/href="([^"]*search=[^"]*)"/g)].map(([, a]) =>
     unescaped(a!)
   )
@@ -42,11 +42,11 @@ it("each tag link in the backlog lists only the runs with exactly that value, an
   for (const link of links) expect(new URL(link, "http://localhost").searchParams.get("search")).not.toMatch(/[\r\n]/)
 })
 
-it("the backlog puts a tag value in quotes if its spaces would otherwise be invisible", async () => {
+it("a workflow's page puts quotes around a tag value that ends with a space", async () => {
   expect(unescaped(await request("/runs/Order"))).toContain('>"acme "</a>')
 })
 
-it("a typed search ignores spaces before the name of a tag, after a number, and around an id", async () => {
+it("the search box ignores stray spaces around a run id, before a tag or after a number", async () => {
   expect(await listed(search(" crm:customer:acme"))).toEqual(["o-0"])
   expect(await listed(search("shelf:3 "))).toEqual(["o-3"])
   expect(await listed(search(" o-4 "))).toEqual(["o-4"])

@@ -93,7 +93,7 @@ const service = async () => {
   }
 }
 
-it("'Cancel all' cancels confirmed runs that no longer match the filter, spares new runs, and reports one that already ended", async () => {
+it("'Cancel all' acts only on the runs that the operator confirmed, even if their status has since changed", async () => {
   const { ask, documents, start, until } = await service()
   const odd = 'c "<&>\n ü'
   for (const id of ["a", "b", odd, "d"]) await start(id, "big")
