@@ -239,7 +239,7 @@ describe("a scheduler in two processes", () => {
       })
   )
 
-  it.effect("as soon as a run has ended in one process, the other process can start one run and queue another", () =>
+  it.effect("one process accepts new triggers as soon as the other process's run has ended", () =>
     Effect.gen(function* () {
       const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
       const { await: ended } = yield* inFirst(Queue.trigger("queue"))
@@ -355,14 +355,12 @@ describe("the input passed to `trigger`", () => {
       }).pipe(provided)
     )
 
-    it.effect(
-      "an input of `undefined` falls back to the job's default if the workflow does not accept `undefined`",
-      () =>
-        Effect.gen(function* () {
-          // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
-          const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
-          expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
-        }).pipe(provided)
+    it.effect("the job's default input replaces `undefined` if the workflow does not accept `undefined`", () =>
+      Effect.gen(function* () {
+        // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
+        const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
+        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
+      }).pipe(provided)
     )
 
     it.effect("if the job's `input` function throws, `trigger` succeeds and the run fails", () =>

@@ -254,21 +254,19 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.void))))
   )
 
-  it.effect(
-    "a trigger queued behind a run that fails starts immediately, while queued ticks wait for the backoff",
-    () =>
-      Effect.gen(function* () {
-        yield* TestClock.adjust("24 minutes")
-        const run = yield* Jobs.trigger("queueing", { input: "now" })
-        yield* TestClock.adjust("16 minutes")
-        expect(Exit.findErrorOption(yield* run.await)).toEqual(Option.some(new Broken({ why: "test" })))
-        expect(briefly(yield* Jobs.history("queueing"))).toEqual([
-          "00:10:00: 00:10:00 to 00:29:00, failed",
-          "00:24:00: 00:29:00 to 00:29:00, failed"
-        ])
-        yield* TestClock.adjust("5 minutes")
-        expect(briefly(yield* Jobs.history("queueing")).slice(2)).toEqual(["00:20:00: 00:44:00 to 00:44:00, failed"])
-      }).pipe(running(Jobs.layer(), working(inTurn(Effect.andThen(Effect.sleep("19 minutes"), fail), fail))))
+  it.effect("a queued manual run does not wait for the backoff, unlike a queued tick", () =>
+    Effect.gen(function* () {
+      yield* TestClock.adjust("24 minutes")
+      const run = yield* Jobs.trigger("queueing", { input: "now" })
+      yield* TestClock.adjust("16 minutes")
+      expect(Exit.findErrorOption(yield* run.await)).toEqual(Option.some(new Broken({ why: "test" })))
+      expect(briefly(yield* Jobs.history("queueing"))).toEqual([
+        "00:10:00: 00:10:00 to 00:29:00, failed",
+        "00:24:00: 00:29:00 to 00:29:00, failed"
+      ])
+      yield* TestClock.adjust("5 minutes")
+      expect(briefly(yield* Jobs.history("queueing")).slice(2)).toEqual(["00:20:00: 00:44:00 to 00:44:00, failed"])
+    }).pipe(running(Jobs.layer(), working(inTurn(Effect.andThen(Effect.sleep("19 minutes"), fail), fail))))
   )
 
   it.effect("`reset` ends the backoff, so a waiting tick runs immediately", () =>
@@ -283,18 +281,16 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect(
-    "the backoff's `Schedule` receives the failure's cause, and the previous delay is reused if the `Schedule` throws",
-    () =>
-      Effect.gen(function* () {
-        yield* TestClock.adjust("45 minutes")
-        expect(briefly(yield* Jobs.history("telling"))).toEqual([
-          "00:10:00: 00:10:00 to 00:10:00, failed",
-          "00:20:00: 00:24:00 to 00:24:00, died",
-          "00:30:00: 00:38:00 to 00:38:00, done",
-          "00:40:00: 00:40:00 to 00:40:00, done"
-        ])
-      }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.die("a bug"), Effect.void))))
+  it.effect("the previous delay is reused if the backoff's `Schedule` throws while inspecting a failure", () =>
+    Effect.gen(function* () {
+      yield* TestClock.adjust("45 minutes")
+      expect(briefly(yield* Jobs.history("telling"))).toEqual([
+        "00:10:00: 00:10:00 to 00:10:00, failed",
+        "00:20:00: 00:24:00 to 00:24:00, died",
+        "00:30:00: 00:38:00 to 00:38:00, done",
+        "00:40:00: 00:40:00 to 00:40:00, done"
+      ])
+    }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.die("a bug"), Effect.void))))
   )
 })
 

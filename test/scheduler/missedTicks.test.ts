@@ -123,7 +123,7 @@ describe('`missed: "all"`', () => {
   )
 
   it.effect.each(["a process", "calls of `work`"])(
-    "a job whose runs end only when the next tick cancels them still catches up (scheduler driven by %s)",
+    'a job with `overlap: "cancel"` catches up even if its runs never finish (scheduler driven by %s)',
     (where) =>
       Effect.gen(function* () {
         const { billed, deploy } = setUp("1 day")
@@ -142,23 +142,21 @@ describe('`missed: "all"`', () => {
       })
   )
 
-  it.effect(
-    "missed ticks still run after a backoff and a manual trigger, and overlapping ticks are skipped again afterwards",
-    () =>
-      Effect.gen(function* () {
-        const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
-        const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
-        yield* upUntil(5)
-        yield* downUntil(35)
-        yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
-        expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
-        expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
-      })
+  it.effect("a backoff and a manual trigger do not prevent missed ticks from running", () =>
+    Effect.gen(function* () {
+      const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
+      const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
+      yield* upUntil(5)
+      yield* downUntil(35)
+      yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
+      expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
+      expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
+    })
   )
 })
 
 describe("ticks across a deploy", () => {
-  it.effect("a durable job's queued ticks survive, whether a long-lived process or `Durable.work` takes over", () =>
+  it.effect("a durable job's queued ticks survive a restart, even if `Durable.work` takes over", () =>
     Effect.gen(function* () {
       const { billed, deploy } = setUp("25 minutes")
       const { upUntil, work } = deploy({ overlap: "queue" })
@@ -173,7 +171,7 @@ describe("ticks across a deploy", () => {
     { missed: "all", every: "10 minutes", expected: [10, 20, 30, 60] },
     { missed: "last", every: Duration.minutes(10), expected: [10, 30, 60] }
   ] as const)(
-    "a deploy that changes the interval still runs '$missed' of the old schedule's missed ticks",
+    "the option `missed: '$missed'` still applies to ticks missed before a deploy changed the interval",
     ({ every, expected, missed }) =>
       Effect.gen(function* () {
         const { billed, deploy } = setUp("1 minute")
@@ -184,7 +182,7 @@ describe("ticks across a deploy", () => {
       })
   )
 
-  it.effect("a late tick is not skipped just because the previous run was also delayed by the downtime", () =>
+  it.effect("after a restart, a due tick is not skipped because an interrupted run is still finishing", () =>
     Effect.gen(function* () {
       const { billed, deploy } = setUp("3 minutes")
       const { up, upUntil } = deploy({})
@@ -219,7 +217,7 @@ describe("logging skipped ticks", () => {
     { missed: "last", line: `${tick(10)}: a later tick was due` },
     { missed: "none", line: "each of 2 ticks" }
   ] as const)(
-    "`Durable.work` logs the ticks skipped under `missed` '$missed', and other processes see them in the count",
+    "`Durable.work` logs and counts the ticks that it skips (`missed` option: '$missed')",
     ({ line, missed }) =>
       Effect.gen(function* () {
         const { billed, deploy, warnings } = setUp("1 minute")
@@ -230,19 +228,21 @@ describe("logging skipped ticks", () => {
       })
   )
 
-  it.effect.each(["pause", "cancel"] as const)("missed ticks that `%s` drops are counted and logged", (operation) =>
-    Effect.gen(function* () {
-      const { billed, deploy, warnings } = setUp("1 minute")
-      const { Jobs, up, upUntil } = deploy({ missed: "all" })
-      yield* upUntil(5)
-      yield* downUntil(55)
-      yield* up(Effect.all([TestClock.adjust("1 second"), Jobs[operation]("bill"), Jobs.resume("bill")]))
-      expect(yield* upUntil(61)).toMatchObject({ missed: 4, waiting: 0 })
-      expect([billed(), warnings]).toEqual([[10, 60], [skips("each of 4 ticks")]])
-    })
+  it.effect.each(["pause", "cancel"] as const)(
+    "calling `%s` while a job is catching up counts and logs the dropped ticks",
+    (operation) =>
+      Effect.gen(function* () {
+        const { billed, deploy, warnings } = setUp("1 minute")
+        const { Jobs, up, upUntil } = deploy({ missed: "all" })
+        yield* upUntil(5)
+        yield* downUntil(55)
+        yield* up(Effect.all([TestClock.adjust("1 second"), Jobs[operation]("bill"), Jobs.resume("bill")]))
+        expect(yield* upUntil(61)).toMatchObject({ missed: 4, waiting: 0 })
+        expect([billed(), warnings]).toEqual([[10, 60], [skips("each of 4 ticks")]])
+      })
   )
 
-  it.effect("an in-memory scheduler that stops logs the queued tick and the triggered run that it drops", () =>
+  it.effect("stopping an in-memory scheduler logs each queued run that is dropped", () =>
     Effect.gen(function* () {
       const { deploy, warnings } = setUp("25 minutes")
       const { inMemory, Jobs } = deploy({ overlap: "queue" })
@@ -260,7 +260,7 @@ describe("logging skipped ticks", () => {
 
 describe("manually triggered runs", () => {
   it.effect.each(["kept", "deleted"])(
-    "a run triggered by a script that has since exited does not block later runs once it ends (the run is %s)",
+    "a run triggered by a short-lived script does not block later runs (the finished run is %s)",
     (retention) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("1 minute")
@@ -276,7 +276,7 @@ describe("manually triggered runs", () => {
   )
 
   it.effect.each(["trip", "cancel", "crash", "nothing"])(
-    "a queued triggered run either starts or is logged once as dropped (event while it waits: %s)",
+    "a manual run in the queue is never dropped without a log line (event while queued: %s)",
     (event) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("2 minutes", () => event === "trip")

@@ -212,7 +212,7 @@ describe("simultaneous triggers", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("when two triggers coincide with a tick, one runs, one is queued, and one is rejected or missed", () =>
+  it.effect("a queue of one is not overfilled when two triggers coincide with a tick", () =>
     Effect.gen(function* () {
       const trigger = Jobs.trigger("queue")
       const meeting = yield* Effect.forkChild(Effect.delay(answers(trigger, trigger), "10 minutes"))
@@ -225,7 +225,7 @@ describe("simultaneous triggers", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("only one of two triggers is accepted while a tick that is delayed by a backoff fills the queue", () =>
+  it.effect("during a backoff with a full queue, only the first of two triggers is accepted", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("25 minutes")
       expect(yield* Jobs.status("held")).toMatchObject({ failures: 1, waiting: 1 })

@@ -43,7 +43,7 @@ describe("a cron schedule in Berlin, on the night the clocks go forward", () => 
     ["0,30 2,3 * * *", "00:00", ["01:00", "01:30"]],
     ["0 3 * * *", "00:00", ["01:00"]]
   ] as const)(
-    "'%s' fires each remaining tick exactly once around the skipped hour, if the scheduler starts at %s UTC",
+    "the schedule '%s' neither loses nor repeats a tick (scheduler started at %s UTC)",
     ([text, from, times]) =>
       Effect.map(daysInBerlin(Scheduler.cron(text, "Europe/Berlin"), 1, `2026-03-29T${from}:00Z`), ({ ticks }) =>
         expect(onDays(ticks, "2026-03-29").map((time) => time.slice(11, 16))).toEqual(times)
@@ -352,7 +352,7 @@ describe("setting the system clock back", () => {
     })
   )
 
-  it.effect("ticks are repeated if the clock goes back more than an hour, so that the job does not stand still", () =>
+  it.effect("a job repeats earlier ticks if the clock goes back more than an hour", () =>
     Effect.gen(function* () {
       const { back, times } = yield* ticking(tenMinutes)
       yield* TestClock.adjust("125 minutes")

@@ -13,7 +13,7 @@ import { World } from "./world/World.ts"
 
 const played = (life: Life) => withStorages((storages) => play(life, storages))
 
-it("ten simulated scenarios that block on failure violate no invariant, and an operator can end all their runs", async () => {
+it("ten simulated scenarios in which failures block the run violate no invariant", async () => {
   let blocks = 0
   for (let seed = 1; seed <= 10; seed++) {
     const outcome = await played(generate(seed, { forward: true, journal: "memory", without: ["job", "letters"] }))
@@ -30,7 +30,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   // The deploy check rejects this change, so the old code keeps running.
   ["otherBranch", ["0", "1", "2", "reminder"]]
 ])(
-  "a split that is blocked both before and after the deploy '%s' makes each of the payments %j exactly once",
+  "a blocked `split` makes each payment exactly once across a deploy (change: '%s', payments: %j)",
   async (change, parts) => {
     const { ledger, violation } = await played({
       forward: "retry",
@@ -62,7 +62,7 @@ it("`cancel` ends a run that is blocked because two successive deploys changed i
   expect(ledger).toEqual(["o-1/S0:/reminder to reminder is paid", "o-1 is cancelled"])
 })
 
-it("in a scenario that blocks on failure, a violation counts even if the engine logged a warning about it", () => {
+it("a logged warning does not excuse an invariant violation in scenarios where failures block the run", () => {
   const world = new World({ forward: "retry", steps: [] })
   world.violateUnlessWarned(true, "paid twice", "a")
   expect(world.violation?.law).toBe("paid twice")

@@ -49,7 +49,7 @@ it.each(
   expect([violation, ledger[0]]).toEqual([undefined, "o-1/S0:/x to first is refunded"])
 })
 
-it("a `Durable.once` step is not repeated if it commits during its grace period, after its process has lost the run", async () => {
+it("a `Durable.once` step is not repeated if it commits just after its process loses ownership of the run", async () => {
   const { ledger, violation } = await played({
     forward: "cancel",
     durable: true,

@@ -605,7 +605,7 @@ it.each(Object.entries(lives))("%s", async (_, life) => {
   expect(violation).toBeUndefined()
 })
 
-it("a step whose timeout was caught does not restart if the run parks while undoing the step's children", async () => {
+it("a step that timed out does not restart if the run is unloaded while undoing the step's children", async () => {
   const child = {
     steps: [
       { id: "S0a", undo: true },
@@ -625,7 +625,7 @@ it("a step whose timeout was caught does not restart if the run parks while undo
   expect({ payments, violation }).toEqual({ payments: 3, violation: undefined })
 })
 
-it("a journal write that is waiting for a batch of events is dropped once its process has lost the run", async () => {
+it("a process drops a pending journal write once it no longer owns the run", async () => {
   const life: Life = {
     steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, each: "short" }],
     stream: true,
@@ -639,7 +639,7 @@ it("a journal write that is waiting for a batch of events is dropped once its pr
   expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
 })
 
-it("a removed state's unfinished work is not forgotten when a migration moves the run to another state", async () => {
+it("a state's unfinished work is not forgotten when a migration removes that state", async () => {
   const life: Life = {
     steps: [
       { id: "S2", kind: "wait", undo: true, unfinished: true },
@@ -673,7 +673,7 @@ it.each([
   }
 )
 
-it("a retried run stays blocked if a deploy makes it unclear whether an item's child repeats earlier work", async () => {
+it("a retried run stays blocked if a deploy might make a `forEach` child repeat earlier work", async () => {
   const life: Life = {
     steps: [
       {
@@ -700,7 +700,7 @@ it.each<Life>([
     faults: [{ step: "S0", part: 2, how: "after" }]
   },
   { steps: [{ id: "S0", kind: "forEach", journal: true }], faults: [{ step: "S0", part: 2, times: 2 }] }
-])("each retry emits the events of already stored branches again: %j", async (life) => {
+])("each retry of a run re-emits the events of branches whose results are already stored: %j", async (life) => {
   const acts = [{ act: "retry" }, { act: "retry" }] as const
   const { violation } = await withStorages((storages) => play({ ...life, acts, stream: true }, storages))
   expect(violation).toBeUndefined()

@@ -171,14 +171,12 @@ describe("`Testing.assertReport` with a report that does not match", () => {
     ],
     ["faulty", { exit: Exit.interrupt() }, ["- is interrupted", "+ dies with Fault: a flat tyre"]],
     ["ride", { stuck: "Ride" }, ["- Ride", "+ ended at There"]]
-  ])(
-    "the error shows how the run with input %s actually ended, when the expectation is %j",
-    ([input, expected, lines]) =>
-      Effect.gen(function* () {
-        const [part, ...rest] = yield* messageOf(input, expected)
-        expect(part).toBe(`  ${Object.keys(expected)[0]}:`)
-        expect(rest.map((line) => line.slice(4))).toEqual(lines)
-      })
+  ])("the error shows how the run actually ended (input: %s, expected: %j)", ([input, expected, lines]) =>
+    Effect.gen(function* () {
+      const [part, ...rest] = yield* messageOf(input, expected)
+      expect(part).toBe(`  ${Object.keys(expected)[0]}:`)
+      expect(rest.map((line) => line.slice(4))).toEqual(lines)
+    })
   )
 
   it.effect("a mismatch in `compensations` shows only the fields that the expectation mentions", () =>

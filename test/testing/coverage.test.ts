@@ -115,7 +115,7 @@ describe("adding a run's report to a coverage", () => {
 })
 
 describe("collecting coverage with a Layer", () => {
-  it.effect("`coverage.layer` counts every run that it is provided to, including child runs, and no others", () =>
+  it.effect("`coverage.layer` counts only the runs that execute with that Layer, including child runs", () =>
     Effect.gen(function* () {
       const coverages = [Testing.coverage(checkout), Testing.coverage(Delivery)] as const
       const outside = Testing.coverage(checkout)
@@ -134,20 +134,18 @@ describe("collecting coverage with a Layer", () => {
 })
 
 describe("coverage of edges to a fallback target", () => {
-  it.effect(
-    "all states share one fallback edge, which is counted separately from a state's own edge to the same exit",
-    () =>
-      Effect.gen(function* () {
-        const coverage = Testing.coverage(checkout)
-        const approved = {
-          Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
-        }
-        coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
-        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
-        const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
-        coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
-        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
-      }).pipe(Effect.provide(openShop().layer))
+  it.effect("the shared fallback edge is counted separately from a declared edge to the same exit", () =>
+    Effect.gen(function* () {
+      const coverage = Testing.coverage(checkout)
+      const approved = {
+        Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
+      }
+      coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
+      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
+      const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
+      coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
+      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
+    }).pipe(Effect.provide(openShop().layer))
   )
 
   it.effect("if the rollback at an exit fails, the edge counts as covered but the exit does not", () =>
@@ -176,16 +174,14 @@ describe("coverage of edges to a fallback target", () => {
     { policy: (step) => step.catch(({ to }) => to.Broken()) }
   )
 
-  it.effect(
-    "a transition from the shared `catch` policy covers the fallback edge, even if the state declares the same target",
-    () =>
-      Effect.gen(function* () {
-        const coverage = Testing.coverage(either)
-        coverage.add(yield* Testing.run(either, false))
-        expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
-        coverage.add(yield* Testing.run(either, true))
-        expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
-      })
+  it.effect("a transition made by the shared `catch` policy always counts as the fallback edge", () =>
+    Effect.gen(function* () {
+      const coverage = Testing.coverage(either)
+      coverage.add(yield* Testing.run(either, false))
+      expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
+      coverage.add(yield* Testing.run(either, true))
+      expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
+    })
   )
 
   it.effect("a transition from a successful retry covers the state's own edge, not the fallback edge", () =>
@@ -333,7 +329,7 @@ describe("`Testing.assertCovered`", () => {
     })
   )
 
-  it.effect("coverage made from a definition requires no branches, because only handlers declare them", () =>
+  it.effect("branches need not be covered if the coverage was created from a definition without handlers", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(Fork)
       coverage.add(yield* Testing.run(fork, "ab"))

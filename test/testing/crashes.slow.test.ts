@@ -55,7 +55,7 @@ const unsafe = Purchase.implement({
 
 describe("`Testing.crashes`", () => {
   it.effect(
-    "the process is crashed before and after each journal write and during each step, and repeated steps are reported",
+    "the report lists crashes before writes, after writes and during steps, with the steps that were repeated",
     () =>
       Effect.gen(function* () {
         const report = yield* Testing.crashes(safe, 1200, { world: bank, effects })
@@ -256,15 +256,13 @@ describe("logging in `Testing.crashes`", () => {
     })
   })
 
-  it.effect(
-    "the console shows the log of the crash-free run, plus one copy of each warning that only a crash causes",
-    () =>
-      Effect.gen(function* () {
-        const lines: Array<unknown> = []
-        const log = (_prefix: string, message: unknown) => void lines.push(message)
-        yield* Effect.provideService(crashes, Console.Console, { ...console, log })
-        expect(lines).toEqual(["writing", "little ink", "written twice"])
-      })
+  it.effect("the console shows the crash-free run's log, and each additional warning only once", () =>
+    Effect.gen(function* () {
+      const lines: Array<unknown> = []
+      const log = (_prefix: string, message: unknown) => void lines.push(message)
+      yield* Effect.provideService(crashes, Console.Console, { ...console, log })
+      expect(lines).toEqual(["writing", "little ink", "written twice"])
+    })
   )
 
   it.effect("a logger that the test provides receives the log lines of every run", () =>

@@ -123,7 +123,7 @@ describe("`Testing.explore`", () => {
     expect(processes).toBeLessThan(5000)
   })
 
-  it("the error shows the simplest sequence of events that violates the invariant, here an exit without a rollback", async () => {
+  it("the error shows the simplest sequence of events that violates the invariant", async () => {
     expect(await violationOf({ rollsBack: false })).toMatchInlineSnapshot(`
       "Aborted: charged, and not shipped:
         charge: paid

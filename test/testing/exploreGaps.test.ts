@@ -54,7 +54,7 @@ describe("what `Testing.explore` checks, and what it reports as unchecked", () =
     }
   )
 
-  it("the search distinguishes world states that differ only inside a Map", async () => {
+  it("the search distinguishes two values of `world` that differ only inside a Map", async () => {
     const { answer } = await outcomeOf(
       Testing.explore(Order.implement({ Pay: paying(charge) }), undefined, {
         world,
@@ -88,7 +88,7 @@ describe("what `Testing.explore` checks, and what it reports as unchecked", () =
     expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
   })
 
-  it("the search waits for a slow Promise instead of letting a timeout overtake it", async () => {
+  it("a timeout does not expire while the search is waiting for a slow Promise", async () => {
     const Pay = paying(Effect.andThen(later(150), charge))
       .timeout("1 hour")
       .catch(({ to }) => to.Declined())
@@ -100,7 +100,7 @@ describe("what `Testing.explore` checks, and what it reports as unchecked", () =
     expect((await outcomeOf(search)).answer).toBe("Paid:\n  charge: small")
   })
 
-  it("`leftOut` reports that no explored run succeeded", async () => {
+  it("the result's `leftOut` list says so if none of the explored runs succeeded", async () => {
     const order = Order.implement({ Pay: paying(Effect.die("a bug")) })
     expect((await outcomeOf(Testing.explore(order, undefined, { world, invariant: () => true }))).answer).toMatchObject(
       {
@@ -162,7 +162,7 @@ describe("what `Testing.crashes` checks, and what it reports as unchecked", () =
     expect(new Set([run, ...crashes.map(({ run }) => run)].map(({ state }) => state))).toEqual(new Set(["Paid"]))
   })
 
-  it("a warning names the states that a run of a workflow without exits never reached", async () => {
+  it("for a workflow without exits, a warning names the states that were never reached", async () => {
     class Plan extends Workflow.define("Plan")
       .state("Try", Schema.Void, ["Bill"])
       .state("Bill", Schema.Void, ["Try"])

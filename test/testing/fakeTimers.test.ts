@@ -37,7 +37,7 @@ it("`Testing.crashes` still detects a double payment under fake timers", async (
   expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
 })
 
-it("with `open`, a run without delays finishes under fake timers, and a delayed run finishes when the timers advance", async () => {
+it("under fake timers, a run started through `open` needs the timers to advance only if it has a delay", async () => {
   await using runs = await open(payout, { journal })
   const late = await runs.start(hour)
   expect((await runs.wait(await runs.start(0)))._tag).toBe("Paid")

@@ -129,16 +129,14 @@ describe("stubbing a whole workflow with `Testing.layer`", () => {
     })
   )
 
-  it.effect(
-    "a run that calls an unimplemented mock service fails in that state, and `Testing.run` still returns a report",
-    () =>
-      Effect.gen(function* () {
-        const exit = yield* Effect.exit(
-          Testing.run(checkout, order).pipe(
-            Effect.provide(Layer.merge(Layer.mock(Shop)({}), Testing.layer(Delivery, Effect.never)))
-          )
+  it.effect("`Testing.run` reports a failed run if a handler calls an unimplemented mock service", () =>
+    Effect.gen(function* () {
+      const exit = yield* Effect.exit(
+        Testing.run(checkout, order).pipe(
+          Effect.provide(Layer.merge(Layer.mock(Shop)({}), Testing.layer(Delivery, Effect.never)))
         )
-        expect(exit).toMatchObject({ value: { path: ["Check"], exit: { _tag: "Failure" } } })
-      })
+      )
+      expect(exit).toMatchObject({ value: { path: ["Check"], exit: { _tag: "Failure" } } })
+    })
   )
 })

@@ -86,7 +86,7 @@ it("virtual time does not advance while a child workflow's async handlers are ru
   Testing.assertReport(report, { outcome: { _tag: "Sold", payload: true }, duration: 0 })
 })
 
-it("after `patience` runs out, virtual time advances and a timeout aborts pending async functions, even if one ignores the abort", async () => {
+it("a timeout aborts pending async functions once the real time allowed by `patience` has passed", async () => {
   const signals: Array<AbortSignal> = []
   const { order } = make((what, _, signal) => {
     if (what === "charge" || what === "refund") return Promise.resolve()
@@ -110,7 +110,7 @@ it("stubs may be async functions, and a stub's rejection reaches the state's `ca
   Testing.assertReport(caught, { path: ["Charge", "Declined"] })
 })
 
-it("in a crash test, a Promise left by the crashed process still has its side effects, but cannot change the run's store", async () => {
+it("in a crash test, a Promise that outlives its process cannot change the run's store", async () => {
   let keys: Array<string> = []
   const { Charge } = make(async (_, key) => {
     await after(1)

@@ -205,7 +205,7 @@ const world = Layer.sync(Bank, () => new Map<string, number>())
 const effects = Bank.useSync((bank) => [...bank.values()])
 
 describe("`Testing.crashes` with requests to a running step", () => {
-  it.effect("each request gets the same reply, consistent with the store, wherever the process crashes", () =>
+  it.effect("each request gets the same reply wherever the process crashes", () =>
     Effect.gen(function* () {
       const signals = ["10 minutes", "10 minutes", "50 minutes", "90 minutes"].map(
         (at, n) => ({ at: at as "1 hour", signal: "Add", payload: 10 ** n }) as const

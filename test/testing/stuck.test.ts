@@ -124,7 +124,7 @@ describe("the report of a run that hangs", () => {
     })
   )
 
-  it.effect("when a wait's timer handler hangs, `stuck` reports unfinished work rather than a wait for signals", () =>
+  it.effect("`stuck` reports a hanging timer handler as unfinished work, not as a wait for signals", () =>
     Effect.gen(function* () {
       const late = Wait.after("1 hour", () => Effect.never)
       const { stuck } = yield* Testing.run(patientWith({ Wait: late }), undefined, { patience: "10 millis" })

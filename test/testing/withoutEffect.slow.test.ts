@@ -18,7 +18,7 @@ describe("a crash test with functions", () => {
     ["the ledger itself", () => ledger],
     ["an iterator", () => ledger.values()],
     ["the whole bank", () => bank]
-  ])("sees a double payment in %s", async (_, effects) => {
+  ])("`assertSurvives` detects a double payment if the `effects` function returns %s", async (_, effects) => {
     const report = await toPromise(Testing.crashes(careless, 5, { effects, reset }))
     expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
     expect(report.crashes.some(({ isSame }) => isSame)).toBe(true)
@@ -29,21 +29,26 @@ describe("a crash test with functions", () => {
     ["a function", () => ledger.values],
     ["a Promise", () => ({ paid: Promise.resolve(ledger) })],
     ["a `Bank` without public fields", () => new (class Bank {})()]
-  ])("refuses %s as a ledger", async (what, effects) => {
+  ])("`Testing.crashes` fails if the `effects` function returns %s", async (what, effects) => {
     await expect(toPromise(Testing.crashes(careless, 5, { effects, reset }))).rejects.toThrow(`has returned ${what}`)
   })
 
-  it("names `reset` if every run differs", async () => {
+  it("`assertSurvives` suggests checking the `reset` option if every run has different side effects", async () => {
     const report = await toPromise(Testing.crashes(careless, 5, { effects: () => ledger }))
     expect(() => Testing.assertSurvives(report)).toThrow("Does `reset` empty the ledger")
   })
 
-  it.each(["effects", "reset"])("is rejected with the error of `%s`", async (option) => {
-    const error = new Error("no database")
-    await expect(toPromise(Testing.crashes(careless, 5, { [option]: () => Promise.reject(error) }))).rejects.toBe(error)
-  })
+  it.each(["effects", "reset"])(
+    "if the `%s` function rejects, `Testing.crashes` rejects with the same error",
+    async (option) => {
+      const error = new Error("no database")
+      await expect(toPromise(Testing.crashes(careless, 5, { [option]: () => Promise.reject(error) }))).rejects.toBe(
+        error
+      )
+    }
+  )
 
-  it("passes with a key, and takes a list of child workflows", async () => {
+  it("a payment with an idempotency key is made once in a nested child workflow listed in `process`", async () => {
     class Wage extends Workflow.define("Wage")
       .state("Call", z.int(), ["Done"])
       .exit("Done")
@@ -74,7 +79,7 @@ describe("a crash test with functions", () => {
   })
 })
 
-it("a report has the error of a failed run, and of no other", async () => {
+it("the report of `Testing.run` has an `error` property only if the run failed", async () => {
   const failing = makePayout(() => Promise.reject(new Error("503")))
   expect((await toPromise(Testing.run(failing, 5))).error).toBeInstanceOf(Rejected)
   expect(await toPromise(Testing.run(makePayout(), 5))).not.toHaveProperty("error")

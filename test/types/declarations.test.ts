@@ -95,7 +95,7 @@ describe("with the packed library", () => {
       assert.include(declarationsOf("shop"), 'State<"Gather"')
     })
 
-    it.each(cases)("%s reports the same errors when it imports declaration files", (file) => {
+    it.each(cases)("the case file %s gets the same errors when compiled against emitted declarations", (file) => {
       assert.deepStrictEqual(problemsOf(file, consuming), [])
     })
 

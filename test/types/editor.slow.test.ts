@@ -408,7 +408,7 @@ describe("with the packed library", () => {
         "error: Offline | Refused"
       ]
     ])
-  )("hovering shows %s", async (_, source, text) => {
+  )("the editor's hover text shows the expected type: %s", async (_, source, text) => {
     assert.include(await hover(source), text)
   })
 })

@@ -158,7 +158,7 @@ describe.each(seeds)("with seed %i", (seed) => {
     expect(Math.min(broken, cases.length - broken)).toBeGreaterThan(200)
   })
 
-  it("`.start` throws for exactly the broken rules, with a shortest path", () => {
+  it("`.start` throws only for broken rules, and shows a shortest path that breaks each one", () => {
     expect(disagreements((index) => problemsAtRunTime(cases[index]!.source))).toEqual([])
   })
 
@@ -180,7 +180,7 @@ describe.each(seeds)("with seed %i", (seed) => {
           .flatMap(({ text: [first = ""] }) => first.match(/rule broken: [^"]*/g) ?? [first])
     }
 
-    it("the compiler rejects `.start` for exactly the broken rules, with a shortest path", async () => {
+    it("the compiler rejects `.start` only for broken rules, and shows a shortest path that breaks each one", async () => {
       expect(disagreements(await check(cases.map(({ source }) => source)))).toEqual([])
     })
 

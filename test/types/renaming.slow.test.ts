@@ -69,7 +69,7 @@ describe.each(newest)("TypeScript %s", (compiler) => {
 
     // A declaration file is regenerated from its source, so nobody renames inside it.
     if (form === "a declaration file") return
-    it("the project compiles after one rename for a state's keys and a second for its string literals", async () => {
+    it("the project still compiles after a state is renamed in both property keys and string literals", async () => {
       const replace = (places: ReadonlyArray<Position>) => {
         for (const file of files) {
           const text = places
