@@ -42,7 +42,9 @@ describe("awaiting an Effect by mistake", () => {
       await call(made)
       await call(made)
       vi.runAllTimers()
-      expect(lines).toEqual([expect.stringMatching(/was awaited, and has not run.*toPromise.*awaited\.test\.ts/s)])
+      expect(lines).toEqual([
+        expect.stringMatching(/was awaited, and has not run.*toPromise.*warnIfAwaited\.test\.ts/s)
+      ])
     }
   )
 

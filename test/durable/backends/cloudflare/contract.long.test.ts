@@ -7,15 +7,15 @@ import * as kit from "./contractKit.ts"
 /** Contract tests that do not apply to a Durable Object. */
 const excused = [
   // Cloudflare runs only one instance of an object at a time, so a new instance has no predecessor to wait for.
-  "own > waits until the process before it has ended, and finds due what that worked on",
+  "own > a new process waits for the previous one to exit, and then finds its unfinished runs due",
   // An object always has a worker, because its alarm starts one.
-  "says whether somebody works on runs"
+  "`hasWorkers` reports whether any process is executing runs"
 ]
 
 /** Tests that need two live processes. An object never has two live instances, so a Worker plays the second process. */
 const withWorker = [
-  "awaitEnd > waits until a run has ended, in whichever process",
-  "own > tells all who work in the process when another one has written something"
+  "awaitEnd > a caller wakes when the run ends, even if the run ends in another process",
+  "own > every worker in a process is notified when another process writes to the journal"
 ]
 
 const workerd = await startWorkerd({
