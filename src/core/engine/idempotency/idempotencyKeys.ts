@@ -1,11 +1,11 @@
 /**
  * Builds idempotency keys and child run ids.
  *
- * A state's work, a branch, and a call of a signal or timer handler each have their own key, which survives retries,
- * crashes and deploys. Undoing the work advances a counter in the key (its generation). If the key stayed the same, an
+ * Here, "work" means a state's handler, a branch, or one call of a signal or timer handler. Each has its own key, which
+ * survives retries, crashes and deploys. Undoing the work advances a counter in the key (its generation). Otherwise, an
  * external service would return the result that was just undone.
  *
- * If only the work's child workflow fails or is undone, the next child gets a new id, but the work keeps its key.
+ * If only a child workflow fails or is undone, the next child gets a new id. The caller keeps its key.
  */
 import { continuationMarker } from "../storedNames.ts"
 import { randomUuid } from "./runId.ts"
@@ -93,14 +93,14 @@ export const possibleParentIds = (id: string): ReadonlyArray<string> => {
 }
 
 /**
- * Which kind of handler owns a wait state's idempotency key. The first handler to return `stay` owns that key, and
- * later handlers get their own keys. `both` comes from an older release, which did not record the kind of handler.
+ * Which kind of handler used a wait state's idempotency key and then returned `stay`. Later handlers get separate keys.
+ * `both` comes from an older release, which did not record the kind.
  */
 export type KeyHolder = "signal" | "time" | "both"
 
 /**
- * The first signal or deadline handler that a wait state called. Even if that handler failed, it owns the state's
- * idempotency key until its work is undone.
+ * The first signal or deadline handler call in a wait state. Even if this call fails, no other call gets the state's
+ * idempotency key until an undo.
  */
 export interface FirstCall {
   /**
@@ -129,17 +129,14 @@ const encodeName = (name: string): string =>
  */
 export type EndedGenerations = Readonly<Record<string, ReadonlyArray<number>>>
 
-/**
- * One attempt that a `.guard` policy makes at its work. `numbers` holds the version of each branch's idempotency key
- * that this attempt uses.
- */
+/** One attempt by a `.guard` policy. `numbers` holds the idempotency key versions that the attempt has reserved. */
 export interface GuardAttempt {
   /** The enclosing attempt, if guards are nested. */
   readonly outer: GuardAttempt | undefined
   readonly numbers: Map<string, number>
   /**
-   * Set if the `.guard` policy wraps a single branch. `state` is the value of `WorkId.state` that all of the policy's
-   * attempts use in their idempotency keys.
+   * Set if the `.guard` policy wraps a single branch. A branch's idempotency key includes the whole state's undo
+   * counter. `state` fixes that counter for all attempts.
    */
   readonly branch?: { readonly state: number | undefined } | undefined
   /** Whether any function in this attempt has been given an idempotency key. */
@@ -147,8 +144,8 @@ export interface GuardAttempt {
 }
 
 /**
- * Tracks how often each piece of a state's work has been undone (its generation), and so decides which idempotency key
- * it gets next.
+ * Counts how often a state, and each of its branches and handler calls, has been undone. These counters (generations)
+ * go into idempotency keys.
  */
 export class Generations {
   private readonly ended: Map<string, ReadonlyArray<number>>
@@ -167,8 +164,8 @@ export class Generations {
   }
 
   /**
-   * Whether some of the state's work was undone. However, if a child run was replaced by a new run, this is always
-   * false, because the old child's steps may still be in effect.
+   * Whether anything in the state was undone. Always false once a child run's id has been retired, because that child's
+   * steps may still be in effect.
    */
   get hasUndoneWork(): boolean {
     const names = [...this.ended.keys()]
@@ -200,7 +197,7 @@ export class Generations {
     return !this.hasEnded(generation) && !this.hasNumberEnded("", state)
   }
 
-  /** Marks one version (generation) of some work as ended. Returns `false` if it had already ended. */
+  /** Marks one counter value as used up. Returns `false` if it was already used up. */
   end({ branch, call, number }: WorkId): boolean {
     const name = call === undefined ? counterName(branch) : `/${call}`
     if (this.hasNumberEnded(name, number)) return false
@@ -222,8 +219,8 @@ export class Generations {
     const name = counterName(branch)
     const next = withNumber(generation, number + 1)
     const attemptNumbers = [...this.openAttempts].map(({ numbers }) => numbers)
-    // To keep its idempotency key, the work must move to the next counter value. If another attempt has reserved or
-    // used up that value, the work gets a new key instead.
+    // Normally, the caller moves to the next counter value and keeps its idempotency key. However, another attempt may
+    // have reserved or used up that value. The caller then gets a new key.
     if (attemptNumbers.some((numbers) => numbers.get(name) === next.number)) return [generation]
     if (this.hasEnded(next) && !this.isContinued(next)) return [generation]
     for (const numbers of attemptNumbers) if (numbers.get(name) === number) numbers.set(name, next.number)
@@ -232,8 +229,8 @@ export class Generations {
   }
 
   /**
-   * Marks the idempotency key of undone work as used up. A failed child workflow advances the counter without changing
-   * the key, so those later counter values are marked too. Returns the changes to write to the journal.
+   * Marks the idempotency key of undone work as used up. After child workflows fail, several counter values can share
+   * one key, so all are marked. Returns the changes to write to the journal.
    */
   endWork(generation: WorkId): ReadonlyArray<WorkId> {
     let last = generation
@@ -257,8 +254,8 @@ export class Generations {
   /**
    * Yields the earlier attempts at a child call, newest first. Stops before the first attempt that was undone.
    *
-   * An older release recorded failed and undone attempts in the same way. We treat such an attempt as undone if
-   * `hasCompensation` is true.
+   * An older release did not record whether an attempt failed or was undone. If `hasCompensation` is true, we assume an
+   * undo.
    */
   *repeatedGenerations(generation: WorkId, hasCompensation: boolean): Generator<WorkId> {
     for (let number = generation.number - 1; number > 0; number--) {
@@ -284,8 +281,8 @@ export class Generations {
   }
 
   /**
-   * Returns the current value of the counter `name`, for use in an idempotency key. Skips values that are used up, or
-   * that another `.guard` attempt has reserved. If guards are nested, the search starts at the outer attempt's value.
+   * Returns the current value of the counter `name`, for use in an idempotency key. Skips values that are used up or
+   * reserved by another `.guard` attempt.
    */
   private currentNumber(name: string, attempt: GuardAttempt | undefined): number {
     const reserved = attempt?.numbers.get(name)
