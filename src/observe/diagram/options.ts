@@ -30,8 +30,8 @@ export interface DiagramOptions {
    */
   readonly now?: number | undefined
   /**
-   * Extra text to show below states and exits, keyed by their names. It could be the number of runs in each state, for
-   * example. It does not apply to child workflows.
+   * Extra text to show below a state or exit, such as a count of runs. Each key names a state or exit. Child workflows
+   * get no notes.
    */
   readonly notes?: Readonly<Record<string, string>> | undefined
 }

@@ -173,8 +173,8 @@ const describeTime = (visits: ReadonlyArray<RecordedVisit>, waits: ReadonlyArray
 }
 
 /**
- * Names the failure that a `catch` handled. Events do not say why work was interrupted, so interrupted work is just
- * labelled "interruption".
+ * Names the failure that a `catch` handled. An interruption is just labelled "interruption", because events do not give
+ * the reason.
  */
 const nameCaught = ({ cause, ending }: Period): ReadonlyArray<string> => {
   if (ending === "succeeded") return []

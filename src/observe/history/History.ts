@@ -18,8 +18,8 @@ export interface History {
 export interface Period {
   start: number
   /**
-   * The time of the start event, such as `AttemptStarted`, if we have that event. A run that was unloaded from memory
-   * emits a new start event when it resumes, which overwrites this time.
+   * The time of the start event, such as `AttemptStarted`, if known. When a run is loaded back into memory, it repeats
+   * the start event. The new event overwrites this time.
    */
   reportedAt?: number
   end?: number | undefined

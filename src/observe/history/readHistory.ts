@@ -42,7 +42,7 @@ interface Undoable {
 
 class Recorder {
   private readonly runs: Array<RecordedRun> = []
-  /** All runs with each id, oldest first. A parent may reuse a child's id for another call. */
+  /** The runs by id, oldest first. One id can have several runs, because a parent may reuse a child's id. */
   private readonly byId = new Map<string, Array<RecordedRun>>()
   /**
    * Completed steps and branches by `stepId`, oldest first. One id can have several entries, because a loop repeats
@@ -59,7 +59,7 @@ class Recorder {
     const event = correctClock(rawEvent, clock, existingRun && this.findReportedStart(existingRun, rawEvent))
     this.end = Math.max(this.end, event.time)
     const run = existingRun ?? this.addRun(event, clock)
-    // If `RunStarted` is missing, estimate the run's start from the earliest time that any of its events covers.
+    // If `RunStarted` is missing, estimate the run's start as the earliest `time - duration` of its events.
     if (run.entry === undefined) run.start = Math.min(run.start, startTimeOf(event))
     switch (event._tag) {
       case "RunStarted":
@@ -166,8 +166,7 @@ class Recorder {
   }
 
   /**
-   * Creates the record that corrects a run's event times if the system clock was set back. A child run starts with its
-   * parent's correction.
+   * Creates a run's `EventClock`. If the system clock was set back, a child run inherits its parent's time correction.
    */
   private makeClock(event: RunEvent): EventClock {
     const parent = event._tag === "RunStarted" && event.caller !== undefined ? this.findRun(event.caller) : undefined
@@ -375,7 +374,8 @@ const recordHold = (run: RecordedRun, event: EventOf<"RunParked"> | RunHeld): vo
   if (hold === undefined) return
   const { state, time } = event
   const last = run.steps.findLast(isVisit)
-  // A run can be blocked before it enters its state, for example after a deploy. In that case, we add the step here.
+  // A run can be blocked before entering its state, for example after a deploy. The history then has no step for that
+  // state, so we add the step.
   const visit = last?.state === state && last.target === undefined ? last : addVisit(run, state, time)
   endWait(visit, time)
   visit.waits.push({ for: hold, signals: [], until: undefined, start: time })

@@ -29,7 +29,7 @@ export interface Lane {
   /** Extra lines for the lane's tooltip. */
   readonly details: ReadonlyArray<string>
   readonly lanes: ReadonlyArray<Lane>
-  /** The word that a summary row uses for this lane if it is hidden, such as "failed" in "12 failed". */
+  /** A summary row counts hidden lanes by this word, such as "failed" in "12 failed". */
   readonly countedAs: string
 }
 

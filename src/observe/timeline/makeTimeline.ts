@@ -62,7 +62,7 @@ const laneOfRun = (run: RecordedRun, now: OpenEnd): Lane => {
   }
 }
 
-/** Returns lanes for the compensations of a run's descendants, which execute when the parent fails. */
+/** When a run fails, the steps of its descendant runs are undone too. Returns the lanes of those compensations. */
 const childUndoLanes = (run: RecordedRun, now: OpenEnd): ReadonlyArray<Lane> =>
   childRunsOf(run).flatMap((child) => [
     ...child.steps.flatMap((step) => (step.kind === "undoing" ? [laneOfUndoing(step, now)] : [])),
@@ -70,8 +70,8 @@ const childUndoLanes = (run: RecordedRun, now: OpenEnd): ReadonlyArray<Lane> =>
   ])
 
 /**
- * Shortens a run id for display. We show only the last 8 characters of a UUID, because it may start with a timestamp. A
- * child run's id is omitted if it only repeats the parent's id and state.
+ * Shortens a run id for display. UUIDs may start with similar timestamps, so we show their last 8 characters. A child
+ * run's id is omitted if it only repeats the parent's id and state.
  */
 const shortId = ({ caller, runId }: RecordedRun): string => {
   if (caller !== undefined && runId === `${caller.runId}/${caller.state}`) return ""
@@ -118,7 +118,10 @@ const laneOfVisit = (visit: RecordedVisit, now: OpenEnd): Lane => {
   }
 }
 
-/** Returns an attempt's lane. A child run is shown under the latest attempt that had started when the child did. */
+/**
+ * Returns an attempt's lane. The lane includes the child runs that started between this attempt's start and the next
+ * attempt's start.
+ */
 const laneOfAttempt = (visit: RecordedVisit, index: number, now: OpenEnd): Lane => {
   const attempt = visit.attempts[index]!
   const lane = makeLane("attempt", `attempt ${attempt.number}`, attempt, now)

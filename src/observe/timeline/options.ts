@@ -14,7 +14,7 @@ export interface TimelineOptions {
    * its last event, even if the run has been waiting since then.
    */
   readonly now?: number | undefined
-  /** Whether to compress periods in which everything waits, so that the work between them is visible. */
+  /** Whether to compress periods in which all runs are waiting. This leaves more room for the active periods. */
   readonly cutWaits?: boolean | undefined
   /** Moments to mark on the first run's line, such as operator actions. In SVG, the label is the mark's tooltip. */
   readonly marks?: ReadonlyArray<{ readonly time: number; readonly label: string }> | undefined

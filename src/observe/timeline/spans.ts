@@ -4,9 +4,9 @@ import type { Span, SpanKind } from "./Lane.ts"
 
 /** Where unfinished spans end in a timeline. */
 export interface OpenEnd {
-  /** The last known time, used to compute durations. */
+  /** The latest time in the history, used to compute durations. */
   readonly known: number
-  /** Slightly later than `known`. A bar is drawn up to this time to show that it has not ended. */
+  /** Slightly later than `known`. Bars that are still in progress extend to this time. */
   readonly drawn: number
 }
 
@@ -34,7 +34,7 @@ const workSpans = (visit: RecordedVisit, now: OpenEnd): ReadonlyArray<Span> => {
   const spans: Array<Span> = []
   let time = visit.start
   for (const attempt of visit.attempts) {
-    // Draw the gap before an attempt as running time, because a rate limiter or a `catch` handler may be running then.
+    // Before an attempt starts, a rate limiter or a `catch` handler may be running. So draw that gap as running time.
     if (attempt.start > time) spans.push({ kind: "ran", start: time, end: attempt.start })
     time = Math.max(time, attempt.start, attempt.end ?? end)
     spans.push({ kind: spanKindOf(attempt), start: attempt.start, end: time })
@@ -57,7 +57,8 @@ const withWaits = (
       result.push(waitSpan(wait, now))
       time = Math.max(time, wait.end ?? now.drawn)
     }
-    // If an attempt fails while waiting, no time is left after the wait. Add an empty span anyway, to show the failure.
+    // An attempt can fail during a wait. The span after the wait then has zero length. Add that span anyway, to show
+    // the failure.
     if (time < end || time === start || kind !== "ran") result.push({ kind, start: Math.min(time, end), end })
   }
   return mergeAdjacent(result.concat(waits.slice(next).map((wait) => waitSpan(wait, now))))

@@ -9,7 +9,7 @@ export interface Scale {
   readonly position: (time: number) => number
 }
 
-/** Idle periods (`cuts`) are compressed so that together they take up at most three quarters of the columns. */
+/** Compresses the idle periods in `cuts`. Together, they take up at most three quarters of the columns. */
 export const makeScale = ({ cuts, end, start }: Timeline, columns: number): Scale => {
   const idleMillis = cuts.reduce((sum, { end, start }) => sum + end - start, 0)
   const idleScale = idleMillis === 0 ? 1 : Math.min(1, (3 * (end - start - idleMillis)) / idleMillis)
