@@ -51,7 +51,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "items are named by their index",
+    what: "forEach has no `name` option",
     run: trial(
       Trial.forEach(
         "Work",
@@ -72,7 +72,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "items are named",
+    what: "forEach has a `name` option",
     run: trial(
       Trial.forEach(
         "Work",
@@ -142,7 +142,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a success decides, and the other branches are interrupted",
+    what: "one success satisfies the join, which interrupts the other branches",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => slowToStop }).join(Join.any, ({ results, to }) =>
         to.Next(results.value)
@@ -158,7 +158,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a success decides, and the other branches are interrupted",
+    what: "one success satisfies the join, which interrupts the other branches",
     by: "stopping a branch that has no finalizer",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => Effect.never }).join(Join.any, ({ results, to }) =>
@@ -175,7 +175,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "the time of `allSettled({ within })` is over",
+    what: "`allSettled({ within })` reaches its time limit",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => slowToStop }).join(
         Join.allSettled({ within: "20 millis" }),
@@ -192,7 +192,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a failure is tolerated",
+    what: "the join tolerates a failed branch",
     run: trial(
       Trial.split("Work", { a: () => failAfter(10, "a"), b: () => succeedAfter(20, 2) }).join(
         Join.allSettled({ failures: 1 }),
@@ -209,7 +209,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "the rule decides while branches are queued",
+    what: "the join is satisfied before some branches start",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => 2, c: () => 3 }, { concurrency: 1 }).join(
         Join.any,
@@ -242,7 +242,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a failure decides",
+    what: "a failed branch fails the join",
     by: "failing a `Join.all`",
     run: trial(
       Trial.split("Work", { a: () => failAfter(10, "a"), b: () => slowToStop }).join(Join.all, ({ to }) => to.Next(0))
@@ -257,7 +257,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a failure decides",
+    what: "a failed branch fails the join",
     by: "making a quorum unreachable",
     run: trial(
       Trial.split("Work", { a: () => failAfter(10, "a"), b: () => slowToStop }).join(Join.quorum(2), ({ to }) =>
@@ -274,7 +274,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "the same, with branches to undo",
+    what: "the join fails, and undoes a successful branch",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(5, 1), b: () => failAfter(10, "b") })
         .compensate({ a: () => Effect.sleep(3) })
@@ -292,7 +292,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "the function of the join fails",
+    what: "the function passed to `.join` fails",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(5, 1) })
         .compensate({ a: () => Effect.sleep(3) })

@@ -310,7 +310,7 @@ holdRows("a call", [
     ]
   },
   {
-    what: "the call is interrupted",
+    what: "the parent is interrupted",
     run: interruptedAfter(
       5,
       Effect.provide(
@@ -327,7 +327,7 @@ holdRows("a call", [
     ]
   },
   {
-    what: "the function for the exit fails, and the child's steps are undone",
+    what: "the parent's exit handler fails, and the child's steps are undone",
     run: Effect.provide(
       trial(
         Trial.task(

@@ -55,7 +55,7 @@ holdRows("any handler", [
     told: [...starts, "0 Work AttemptInterrupted 1 after 0", "0 Work RunFinished after 0: interrupted"]
   },
   {
-    what: "the handler dies while it is interrupted",
+    what: "the handler dies while being interrupted",
     run: interruptedAfter(
       10,
       trial(
@@ -75,7 +75,7 @@ holdRows("any handler", [
     told: [...starts, "0 Work RunFinished after 0: died of InvalidTransition"]
   },
   {
-    what: "the release of a resource dies",
+    what: "a resource's finalizer dies",
     run: trial(
       Trial.task("Work", function* ({ to }) {
         yield* Effect.acquireRelease(Effect.void, () => dieAfter(5, "stuck"))
@@ -146,7 +146,7 @@ holdRows("`.retry(o)`", [
     ]
   },
   {
-    what: "the run is interrupted while the retry waits",
+    what: "the run is interrupted between attempts",
     run: interruptedAfter(50, trial(failing(1).retry(Schedule.spaced("100 millis")))),
     told: [...starts, "10 Work AttemptFailed 1 after 10: Boom", "50 Work RunFinished after 50: interrupted"]
   }
@@ -169,7 +169,7 @@ holdRows("`.timeout(d)`", [
     told: [...starts, "20 Work AttemptInterrupted 1 after 20", "20 Work RunFinished after 20: StateTimeout"]
   },
   {
-    what: "uninterruptible work is completed after the timeout",
+    what: "an `uninterruptible` handler finishes after the timeout",
     run: trial(
       Trial.task("Work", ({ to }) => succeedAfter(20, to.Next("y")))
         .compensate({ Next: () => Effect.sleep(3) }, { uninterruptible: true })
@@ -307,12 +307,12 @@ const refusingOnce = () => {
 
 holdRows("`.guard(g)`", [
   {
-    what: "the guard refuses the work",
+    what: "the guard refuses to run the handler",
     run: trial(failing(0).guard((work) => Effect.andThen(refuse, work))),
     told: [...begins, "0 Work RunFinished after 0: Boom"]
   },
   {
-    what: "the refusal is caught",
+    what: "the guard's error is caught",
     run: trial(
       failing(0)
         .guard((work) => Effect.andThen(refuse, work))
@@ -321,7 +321,7 @@ holdRows("`.guard(g)`", [
     told: [...begins, '0 Work TransitionTaken to Next with "caught" in attempt 1 after 0', ...ends(0, '"caught"')]
   },
   {
-    what: "the refusal is retried",
+    what: "the guard refuses, then allows a retry",
     run: Effect.suspend(() => trial(failing(0).guard(refusingOnce()).retry(Schedule.spaced("100 millis")))),
     told: [
       ...begins,
@@ -343,7 +343,7 @@ const withSignalHandler = Trial.implement({
 
 holdRows("`.on(f)`", [
   {
-    what: "a signal handler ends the work",
+    what: "a signal handler interrupts the main handler",
     run: signalled(10, hanging(0).on({ Go: ({ signal, to }) => to.Next(signal) })),
     told: [
       ...starts,

@@ -87,7 +87,7 @@ holdRows("a rollback", [
     told: [...booked, "30 Car AttemptInterrupted 1 after 10", ...undone(30), "36 Car RunFinished after 36: RunTimeout"]
   },
   {
-    what: "an exit rolls back",
+    what: "the run reaches an exit that rolls back",
     visit: "Car",
     run: trip(inTime, ({ to }) => succeedAfter(10, to.Cancelled("no car"))).run("Rome"),
     told: [
@@ -98,7 +98,7 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "compensations are retried, and time out",
+    what: "compensations fail or time out, then succeed on retry",
     visit: "Car",
     run: Effect.suspend(() => {
       const cancel = stubborn()
@@ -154,7 +154,7 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "unfinished work is undone",
+    what: "`unfinished` undoes an interrupted attempt",
     run: trial(
       Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("in time")))
         .compensate({}, { unfinished: () => Effect.sleep(3) })
@@ -172,7 +172,7 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "the failure is not rolled back",
+    what: "the `rollback` option returns `false`",
     visit: "Car",
     run: trip(inTime, failingCar, { rollback: () => false }).run("Rome"),
     told: [...booked, "30 Car AttemptFailed 1 after 10: Boom", "30 Car RunFinished after 30: Boom"]

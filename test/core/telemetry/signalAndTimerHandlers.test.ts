@@ -97,7 +97,7 @@ holdRows("`.after(d, f)`", [
     ]
   },
   {
-    what: "a wait has several of these policies",
+    what: "a wait has several timers",
     run: trial(
       Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) })
         .after(5, ({ stay }) => stay())
