@@ -29,8 +29,8 @@ export interface SkippedRun extends Pick<LoadedRun, "workflow" | "id"> {
  * Selects a run for an operation that applies to `statuses`. The operation later skips the run if its status has
  * changed. For example, `retry` skips a blocked run that has since been cancelled.
  *
- * Operations that apply to `running` runs allow a change, so `cancel` still cancels a queued run that has since
- * started.
+ * However, status changes are ignored if `statuses` includes `running`. So `cancel` still cancels a queued run that has
+ * since started.
  */
 export const selectRun = (statuses: ReadonlyArray<RunStatus>, run: LoadedRun): SelectedRun => {
   const { id, key, origin, since, status, workflow } = run

@@ -51,8 +51,8 @@ const withoutDefaults = (stored: unknown, request: unknown): unknown => {
 }
 
 /**
- * Whether `run` was started with the same input as a new start request, either before or after schema defaults were
- * applied. The new input is JSON, encoded with the client's version of the definition.
+ * Whether `run` was started with the same input as a new start request. The inputs may match with or without schema
+ * defaults. The new input is JSON, encoded with the client's version of the definition.
  */
 export const wasStartedWith = (
   { codecs, graph, journal, migrations }: RunReader,

@@ -8,8 +8,8 @@ import { findWorker } from "../worker/Worker.ts"
 import { Client } from "./Client.ts"
 
 /**
- * A client uses a worker when it waits for runs. If this process has no worker for `workflow`, we use the worker for
- * `parent`.
+ * Creates a client for `workflow`. The client needs a worker to wait for runs. If this process has no worker for
+ * `workflow`, the client uses the worker for `parent`.
  */
 export const foreignClient = (journal: Journal, workflow: string, parent: string): Client => {
   const worker = findWorker(journal, workflow)

@@ -12,8 +12,8 @@ import { withOwnWrites } from "./inTransaction.ts"
 export const isNumeric = (id: unknown): boolean => Number.isFinite(id) || typeof id === "bigint"
 
 /**
- * Returns the run id that an older release stored for a numeric id, or else the number as a string. Some journals die
- * when given a number. They cannot have stored a numeric id, so a defect counts as "not found".
+ * Returns the run id that an older release stored for a numeric id, or else the number as a string. Some journals
+ * reject numbers with a defect. Such a journal cannot hold a numeric id, so a defect means "not found".
  */
 export const resolveNumericId = (
   id: string,

@@ -23,8 +23,8 @@ export const findPreviousRuns = Effect.fnUntraced(function* (
   const previousRuns: Array<LoadedRun> = []
   for (let begin = end; begin > first; ) {
     const previous = yield* findPreviousRun(journal, run, (previousRuns.at(-1) ?? run).key)
-    // If the entry numbers have a gap, the runs in between were deleted. Numbering may have restarted after that, so
-    // the numbers of older runs cannot be trusted.
+    // A gap in the entry numbers means that runs were deleted. A deletion can restart the numbering, so stop before any
+    // older run.
     if (previous?.stream?.next !== begin) break
     previousRuns.push(previous)
     // The previous run has a stream, so this journal must implement `batches`.
