@@ -18,7 +18,7 @@ class Report extends Workflow.define("Report")
 /** Returns a workflow that takes the given time, and fails on the days listed in `bad`. */
 const report = (takes: "1 minute" | "3 hours", ...bad: ReadonlyArray<string>) =>
   Report.implement({
-    Write: Report.pause("Write", takes, ({ payload, to }) =>
+    Write: Report.wait("Write", {}).after(takes, ({ payload, to }) =>
       bad.includes(payload) ? Effect.fail(payload) : Effect.succeed(to.Sent(payload))
     )
   })
@@ -28,7 +28,7 @@ const day = ({ time }: Scheduler.Tick) => DateTime.formatIsoDate(time)
 /** Gives a new process time to start whatever is due. */
 const begun = TestClock.adjust("1 second")
 
-const midnight = Scheduler.cron("0 0 * * *")
+const midnight = "0 0 * * *"
 
 /** Opens the journal that successive processes share. */
 const journalOf = (memory: MemoryDatabase) => Layer.sync(Durable.Journal, () => make(memory))
@@ -40,7 +40,7 @@ const runs = Effect.map(Durable.list(Report), (runs) =>
 
 describe("a scheduler over durable workflows", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    report: Scheduler.entry(Report, midnight, { input: day, trip: 2, backoff: Schedule.spaced("2 days") })
+    report: Scheduler.job(Report, { cron: midnight, input: day, trip: 2, backoff: Schedule.spaced("2 days") })
   }) {}
 
   const process = (memory: MemoryDatabase, workflow: ReturnType<typeof report>) =>
@@ -191,7 +191,7 @@ describe("a scheduler in two processes", () => {
   )
 
   class Jobs extends Scheduler.define("Jobs", {
-    report: Scheduler.entry(Report, midnight, { input: day, trip: 2, backoff: Schedule.exponential("1 hour") })
+    report: Scheduler.job(Report, { cron: midnight, input: day, trip: 2, backoff: Schedule.exponential("1 hour") })
   }) {}
 
   it.effect("a run triggered in one process prevents overlapping triggers and ticks in the other", () =>
@@ -293,7 +293,7 @@ describe("the `missed` option", () => {
   ] as const)("after three days of downtime, a daily job runs $missed of its missed ticks", ({ expected, missed }) =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
-        report: Scheduler.entry(Report, midnight, { input: day, missed, overlap: "queue" })
+        report: Scheduler.job(Report, { cron: midnight, input: day, missed, overlap: "queue" })
       }) {}
       const memory = new MemoryDatabase()
       const live = Jobs.layer().pipe(

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Clock, DateTime, Duration, Effect, Exit, Layer, Option, Schedule } from "effect"
 import { TestClock } from "effect/testing"
 import * as Scheduler from "sluice/scheduler"
-import type { Trigger } from "sluice/types"
+import type { TimeOptions } from "sluice/types"
 import { sleepyClock } from "../support/clock.ts"
 import { brief, briefly, dueAt, fail, Work, workFor, working } from "./work.ts"
 
@@ -11,11 +11,12 @@ import { brief, briefly, dueAt, fail, Work, workFor, working } from "./work.ts"
  * Runs a job for `days` days, starting at `midnight` (by default, New Year 2026 in Berlin), and returns its ticks and
  * runs.
  */
-const daysInBerlin = (trigger: Trigger, days: number, midnight = "2025-12-31T23:00:00Z") =>
+const daysInBerlin = (trigger: TimeOptions<string>, days: number, midnight = "2025-12-31T23:00:00Z") =>
   Effect.gen(function* () {
     const ticks: Array<DateTime.DateTime> = []
     class Jobs extends Scheduler.define("Jobs", {
-      job: Scheduler.entry(Work, trigger, {
+      job: Scheduler.job(Work, {
+        ...trigger,
         input: ({ time }) => {
           ticks.push(time)
           return brief(time)
@@ -45,7 +46,7 @@ describe("a cron schedule in Berlin, on the night the clocks go forward", () => 
   ] as const)(
     "the schedule '%s' neither loses nor repeats a tick (scheduler started at %s UTC)",
     ([text, from, times]) =>
-      Effect.map(daysInBerlin(Scheduler.cron(text, "Europe/Berlin"), 1, `2026-03-29T${from}:00Z`), ({ ticks }) =>
+      Effect.map(daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 1, `2026-03-29T${from}:00Z`), ({ ticks }) =>
         expect(onDays(ticks, "2026-03-29").map((time) => time.slice(11, 16))).toEqual(times)
       )
   )
@@ -77,7 +78,7 @@ describe("a cron schedule in Berlin, on the night the clocks go back", () => {
 describe("a cron schedule in Berlin, across daylight saving changes", () => {
   it.effect("a daily job runs exactly once on each day of a year, including the days when the clocks change", () =>
     Effect.gen(function* () {
-      const { missed, runs, ticks } = yield* daysInBerlin(Scheduler.cron("0 2 * * *", "Europe/Berlin"), 365)
+      const { missed, runs, ticks } = yield* daysInBerlin({ cron: "0 2 * * *", zone: "Europe/Berlin" }, 365)
       expect(ticks).toHaveLength(365)
       expect(localDates(ticks).size).toBe(365)
       expect(missed).toBe(0)
@@ -104,7 +105,7 @@ describe("a cron schedule in Berlin, across daylight saving changes", () => {
     ["0 0 * * *", "2026-03-28T23:00:00.000Z", "2026-10-24T22:00:00.000Z"]
   ] as const)("the daily schedule '%s' neither loses nor repeats a tick over a year", ([text, spring, autumn]) =>
     Effect.gen(function* () {
-      const { ticks } = yield* daysInBerlin(Scheduler.cron(text, "Europe/Berlin"), 365)
+      const { ticks } = yield* daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 365)
       expect(ticks).toHaveLength(365)
       expect(localDates(ticks).size).toBe(365)
       const times = ticks.map(DateTime.formatIso)
@@ -117,7 +118,7 @@ describe("a cron schedule in Berlin, across daylight saving changes", () => {
     'with `onDstOverlap: "both"`, an hourly job ticks exactly once an hour for 30 days from %s',
     (midnight) =>
       Effect.gen(function* () {
-        const both = Scheduler.cron("0 * * * *", "Europe/Berlin", { onDstOverlap: "both" })
+        const both = { cron: "0 * * * *", zone: "Europe/Berlin", onDstOverlap: "both" } as const
         const { runs, ticks } = yield* daysInBerlin(both, 30, midnight)
         const times = ticks.map(DateTime.toEpochMillis)
         expect(times).toHaveLength(30 * 24)
@@ -128,7 +129,7 @@ describe("a cron schedule in Berlin, across daylight saving changes", () => {
 
   it.effect("by default, a job does not tick in the second occurrence of a repeated hour", () =>
     Effect.gen(function* () {
-      const { ticks } = yield* daysInBerlin(Scheduler.cron("0 1-3 * * *", "Europe/Berlin"), 365)
+      const { ticks } = yield* daysInBerlin({ cron: "0 1-3 * * *", zone: "Europe/Berlin" }, 365)
       expect(onDays(ticks, "2026-10-25")).toEqual(["2026-10-25T00:00:00.000Z", "2026-10-25T02:00:00.000Z"])
     })
   )
@@ -137,7 +138,7 @@ describe("a cron schedule in Berlin, across daylight saving changes", () => {
 describe("cron expressions", () => {
   it.effect.each(["0 2 L * *", "0 0 2 l * *"] as const)("'%s' ticks on the last day of each month", (text) =>
     Effect.gen(function* () {
-      const { ticks } = yield* daysInBerlin(Scheduler.cron(text, "Europe/Berlin"), 366 + 365, "2027-12-31T23:00:00Z")
+      const { ticks } = yield* daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 366 + 365, "2027-12-31T23:00:00Z")
       expect(ticks).toHaveLength(24)
       expect(onDays(ticks, "2028-02-29", "2028-04-30", "2029-02-28")).toEqual([
         "2028-02-29T01:00:00.000Z",
@@ -304,10 +305,10 @@ describe("setting the system clock back", () => {
   /**
    * Starts a job with the given trigger. Returns a function that sets the clock back, and the times of the job's ticks.
    */
-  const ticking = (trigger: Trigger) =>
+  const ticking = (trigger: TimeOptions<string>) =>
     Effect.gen(function* () {
       const { clock, sleep } = yield* sleepyClock
-      class Jobs extends Scheduler.define("Jobs", { job: Scheduler.entry(Work, trigger, { input: dueAt }) }) {}
+      class Jobs extends Scheduler.define("Jobs", { job: Scheduler.job(Work, { ...trigger, input: dueAt }) }) {}
       const layer = Jobs.layer({ history: 10_000 }).pipe(Layer.provide(working(() => Effect.void)))
       const context = yield* Layer.build(layer).pipe(Effect.provideService(Clock.Clock, clock))
       const history = Effect.provide(Jobs.history("job"), context)
@@ -317,11 +318,11 @@ describe("setting the system clock back", () => {
       return { back: (minutes: number) => sleep(-minutes), times }
     })
 
-  const tenMinutes = Scheduler.cron("*/10 * * * *")
+  const tenMinutes = { cron: "*/10 * * * *" }
 
   it.effect.each([
     { name: "a cron schedule", trigger: tenMinutes },
-    { name: "an interval", trigger: Scheduler.interval("10 minutes") }
+    { name: "an interval", trigger: { every: "10 minutes" as const } }
   ])("after the clock goes back a day, $name continues from the new time without repeating a tick", ({ trigger }) =>
     Effect.gen(function* () {
       yield* TestClock.setTime(Date.parse("2026-06-15T12:00:00Z"))
@@ -366,7 +367,7 @@ describe("setting the system clock back", () => {
   it.effect("a daily job still runs only once that day if the clock goes back 19 hours", () =>
     Effect.gen(function* () {
       yield* TestClock.setTime(Date.parse("2026-06-15T00:00:00Z"))
-      const { back, times } = yield* ticking(Scheduler.cron("0 2 * * *"))
+      const { back, times } = yield* ticking({ cron: "0 2 * * *" })
       yield* TestClock.adjust("20 hours")
       yield* back(19 * 60)
       yield* TestClock.adjust("24 hours")
@@ -379,7 +380,7 @@ describe("setting the system clock back", () => {
   it.effect("no tick is repeated or skipped if the clock goes back several times", () =>
     Effect.gen(function* () {
       yield* TestClock.setTime(Date.parse("2026-06-15T12:00:00Z"))
-      const { back, times } = yield* ticking(Scheduler.cron("* * * * *"))
+      const { back, times } = yield* ticking({ cron: "* * * * *" })
       for (const minutes of [3, 20, 1, 45, 7, 30, 0]) {
         yield* TestClock.adjust("13 minutes")
         yield* back(minutes)
@@ -398,7 +399,7 @@ describe("setting the system clock back", () => {
     Effect.gen(function* () {
       const { clock, sleep } = yield* sleepyClock
       class Jobs extends Scheduler.define("Jobs", {
-        job: Scheduler.entry(Work, tenMinutes, { input: dueAt, backoff: Schedule.spaced("15 minutes") })
+        job: Scheduler.job(Work, { ...tenMinutes, input: dueAt, backoff: Schedule.spaced("15 minutes") })
       }) {}
       const context = yield* Layer.build(
         Layer.provide(

@@ -1,11 +1,9 @@
 /** Collects the events of runs, and formats them as text for assertions. */
 import { Cause, type Context, Effect, Exit, Layer, Predicate, type Scope } from "effect"
-import type { Event } from "sluice"
+import type { RunEvent } from "sluice/types"
 import { match, P } from "ts-pattern"
 import { observerLayer } from "../../src/core/engine/telemetry/observers.ts"
 import { settle } from "./runs.ts"
-
-type RunEvent = Event.RunEvent
 
 /** An observer Layer that synchronously appends every run event to `events`. */
 export const collecting = (events: Array<RunEvent>): Layer.Layer<never> =>

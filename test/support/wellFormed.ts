@@ -6,9 +6,8 @@
  * The check supports only guards that either run the work once or reject it.
  */
 import { Cause, Exit } from "effect"
-import type { Event } from "sluice"
+import type { RunEvent } from "sluice/types"
 
-type RunEvent = Event.RunEvent
 type Tagged<Tag extends RunEvent["_tag"]> = Extract<RunEvent, { readonly _tag: Tag }>
 type Compensation = Tagged<"Compensating" | "Compensated" | "CompensationFailed">
 type OfRun =

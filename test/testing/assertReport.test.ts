@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, Data, Effect, Exit, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
+import type * as Types from "sluice/types"
 
 class Busy extends Data.TaggedError("Busy")<{ readonly line: string }> {}
 class Fault extends Error {
@@ -34,7 +35,7 @@ const errand = Errand.implement({
 
 const report = (input: string) => Testing.run(errand, input, { patience: "10 millis" })
 
-type Expected = Testing.Expected<typeof Errand, Busy>
+type Expected = Types.Expected<typeof Errand, Busy>
 
 /** Returns the error that `assertReport` throws for a run that does not match `expected`. */
 const mismatch = (input: string, expected: Expected) =>

@@ -6,6 +6,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Clock, Duration, Effect, Layer, Schedule, Schema, Semaphore } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Testing from "sluice/testing"
+import type * as Types from "sluice/types"
 import { steppedClock } from "../support/steppedClock.ts"
 import { checkout, Delivery, openShop, order } from "./checkout.ts"
 
@@ -46,7 +47,7 @@ const patient = patientWith({})
 
 const delivered = Testing.layer(Delivery, ({ to }) => to.NoBox())
 
-type Stubs = Testing.Stubs<typeof Patient>
+type Stubs = Types.Stubs<typeof Patient>
 
 describe("the report of a run that hangs", () => {
   it.effect.each<[string, Stubs, string, string]>([

@@ -415,7 +415,7 @@ describe("a workflow that calls itself", () => {
     .exit("Done", Schema.Number)
     .start("Choose") {}
 
-  const Choose = Sum.route("Choose", ({ payload, to }) => (payload === 0 ? to.Done(0) : to.Rest(payload)))
+  const Choose = Sum.task("Choose", ({ payload, to }) => (payload === 0 ? to.Done(0) : to.Rest(payload)))
 
   const Rest = Sum.task(
     "Rest",

@@ -103,8 +103,8 @@ describe("`Workflow.failureContext`", () => {
         const slow = Order.task("Pay", ({ to }) => succeedAfter(200, to.Done())).timeout(100)
         const failures = [
           Order.implement({ Check, Pay: split.join(Join.all, ({ to }) => to.Done()) }),
-          Order.implement({ Check, Pay: split.join(Join.quorum(2), ({ to }) => to.Done()) }),
-          Order.implement({ Check, Pay: dying.join(Join.settled, ({ to }) => to.Done()) }),
+          Order.implement({ Check, Pay: split.join(Join.atLeast(2), ({ to }) => to.Done()) }),
+          Order.implement({ Check, Pay: dying.join(Join.allSettled, ({ to }) => to.Done()) }),
           Order.implement({ Check, Pay: slow }),
           Order.implement({ Check, Pay: slow.catch(() => Effect.fail("caught")) })
         ]

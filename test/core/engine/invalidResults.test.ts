@@ -53,7 +53,10 @@ const given = (made: unknown): unknown => (Exit.isExit(made) && Exit.isSuccess(m
 
 /** The functions that return a value rather than a transition, labelled as in the error message. */
 const positions: ReadonlyArray<readonly [giver: string, work: (make: () => unknown) => unknown]> = [
-  ["branch 'constructor'", (make) => loose.split("Work", { ok: () => 1, constructor: make }).join(Join.settled, next)],
+  [
+    "branch 'constructor'",
+    (make) => loose.split("Work", { ok: () => 1, constructor: make }).join(Join.allSettled, next)
+  ],
   [
     "branch 'a'",
     (make) =>

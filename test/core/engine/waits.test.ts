@@ -714,8 +714,7 @@ describe("invalid time limits that are only known at run time", () => {
         ({ to }) => to.Late("late")
       )
       const paused = Later.implement({
-        First: Later.pause(
-          "First",
+        First: Later.wait("First", {}).after(
           () => given,
           ({ payload, to }) => to.Second(payload)
         ),
@@ -805,7 +804,7 @@ describe("waiting on a machine that suspends or changes its clock", () => {
   /** Builds one workflow for each way of waiting. */
   const waiting = (limit: Duration.Input | DateTime.DateTime) => ({
     pause: Later.implement({
-      First: Later.pause("First", limit, ({ payload, to }) => to.Second(payload)),
+      First: Later.wait("First", {}).after(limit, ({ payload, to }) => to.Second(payload)),
       Second: ({ payload, to }) => to.Third(payload),
       Third: ({ payload, to }) => to.Done(payload)
     }),
@@ -973,7 +972,7 @@ describe("waiting with the system clock", () => {
   }
 
   const months = Later.implement({
-    First: Later.pause("First", "30 days", ({ payload, to }) => to.Second(payload)),
+    First: Later.wait("First", {}).after("30 days", ({ payload, to }) => to.Second(payload)),
     Second: Later.wait("Second", { Note: ({ payload, to }) => to.Third(payload) }).after("30 days", ({ payload, to }) =>
       to.Third.after("30 days", payload)
     ),
@@ -984,7 +983,7 @@ describe("waiting with the system clock", () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] })
     const end = DateTime.makeUnsafe(Date.now() + 90 * 86_400_000)
     const until = Later.implement({
-      First: Later.pause("First", end, ({ payload, to }) => to.Second(payload)),
+      First: Later.wait("First", {}).after(end, ({ payload, to }) => to.Second(payload)),
       Second: ({ payload, to }) => to.Third(payload),
       Third: ({ payload, to }) => to.Done(payload)
     })

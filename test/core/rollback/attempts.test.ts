@@ -5,8 +5,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Schedule, Schema, type Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
-import type * as Guard from "sluice/guard"
-import type { Handler } from "sluice/types"
+import type { Guard, Handler } from "sluice/types"
 import {
   Boom,
   causeOf,
@@ -72,7 +71,7 @@ describe("compensations inside a guard", () => {
     })
   )
 
-  const starts = (guard: Guard.Guard<never, never>) => {
+  const starts = (guard: Guard<never, never>) => {
     const log: Array<string> = []
     let started = 0
     const task = Job.task("Work", ({ to }) =>

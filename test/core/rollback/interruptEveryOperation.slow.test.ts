@@ -167,20 +167,22 @@ const kinds: ReadonlyArray<Kind> = [
         .join(Join.any, (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
-    name: "split quorum, two at a time",
+    name: "split atLeast, two at a time",
     handler: (journal, give) =>
       loose
         .split("Work", branches(journal, give), { concurrency: 2 })
         .compensate(undoneBranches(journal))
-        .join(Join.quorum(2), (context: LooseContext) => give(() => goesAfter(journal)(context)))
+        .join(Join.atLeast(2), (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
-    name: "split partialTimeout",
+    name: "split allSettled within",
     handler: (journal, give) =>
       loose
         .split("Work", { ...branches(journal, give), never: () => Effect.never })
         .compensate(undoneBranches(journal))
-        .join(Join.partialTimeout("20 millis"), (context: LooseContext) => give(() => goesAfter(journal)(context)))
+        .join(Join.allSettled({ within: "20 millis" }), (context: LooseContext) =>
+          give(() => goesAfter(journal)(context))
+        )
   },
   {
     name: "forEach, one at a time",
@@ -207,7 +209,7 @@ const kinds: ReadonlyArray<Kind> = [
           ({ item }: { readonly item: string }) => (item === "z" ? Effect.fail("z") : give(() => does(journal, item)))
         )
         .compensate(undone(journal))
-        .join(Join.settled, (context: LooseContext) => give(() => goesAfter(journal)(context)))
+        .join(Join.allSettled, (context: LooseContext) => give(() => goesAfter(journal)(context)))
   },
   {
     name: "wait for a signal",

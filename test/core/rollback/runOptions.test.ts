@@ -264,34 +264,36 @@ describe("a run's `timeout` option", () => {
     })
   )
 
-  it.effect("the timeout applies to `run`, `runFrom` and `fork` when the workflow is provided by a Layer", () =>
-    Effect.gen(function* () {
-      class Served extends Workflow.define("Served")
-        .failure(Schema.Never)
-        .state("First", Schema.String, ["Second"])
-        .state("Second", Schema.String, ["Done"])
-        .exit("Done", Schema.String)
-        .start("First", "Second") {}
-      const layer = Workflow.layer(
-        Served.implement({
-          First: ({ payload, to }) => succeedAfter(500, to.Second(payload)),
-          Second: ({ payload, to }) => succeedAfter(1_000, to.Done(payload))
+  it.effect(
+    "the timeout applies to `run`, `run` with `from`, and `fork` when the workflow is provided by a Layer",
+    () =>
+      Effect.gen(function* () {
+        class Served extends Workflow.define("Served")
+          .failure(Schema.Never)
+          .state("First", Schema.String, ["Second"])
+          .state("Second", Schema.String, ["Done"])
+          .exit("Done", Schema.String)
+          .start("First", "Second") {}
+        const layer = Workflow.layer(
+          Served.implement({
+            First: ({ payload, to }) => succeedAfter(500, to.Second(payload)),
+            Second: ({ payload, to }) => succeedAfter(1_000, to.Done(payload))
+          })
+        )
+        const served = <A, E>(effect: Effect.Effect<A, E, Served>) => Effect.provide(effect, layer)
+        const late = Served.run("in", { timeout: "1 second" })
+        expect(yield* failureOf(served(late))).toBeInstanceOf(RunTimeout)
+        const entered = Served.run("in", { from: { Second: "in" }, timeout: "900 millis" })
+        expect(yield* failureOf(served(entered))).toBeInstanceOf(RunTimeout)
+        expect(yield* valueOf(served(Served.run("in", { timeout: "2 seconds" })))).toEqual({
+          _tag: "Done",
+          payload: "in"
         })
-      )
-      const served = <A, E>(effect: Effect.Effect<A, E, Served>) => Effect.provide(effect, layer)
-      const late = Served.run("in", { timeout: "1 second" })
-      expect(yield* failureOf(served(late))).toBeInstanceOf(RunTimeout)
-      const entered = Served.runFrom("Second", "in", "in", { timeout: "900 millis" })
-      expect(yield* failureOf(served(entered))).toBeInstanceOf(RunTimeout)
-      expect(yield* valueOf(served(Served.run("in", { timeout: "2 seconds" })))).toEqual({
-        _tag: "Done",
-        payload: "in"
+        const context = yield* Layer.build(layer)
+        const handle = yield* Effect.provideContext(Served.fork("in", { timeout: "1 second" }), context)
+        yield* TestClock.adjust("2 seconds")
+        expect(errorOf(yield* Fiber.await(handle.fiber))).toBeInstanceOf(RunTimeout)
       })
-      const context = yield* Layer.build(layer)
-      const handle = yield* Effect.provideContext(Served.fork("in", { timeout: "1 second" }), context)
-      yield* TestClock.adjust("2 seconds")
-      expect(errorOf(yield* Fiber.await(handle.fiber))).toBeInstanceOf(RunTimeout)
-    })
   )
 
   it.effect("the timeout does not interrupt a rollback that has already started", () =>

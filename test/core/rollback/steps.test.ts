@@ -3,8 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { RunTimeout, StateTimeout, Workflow } from "sluice"
-import type * as Guard from "sluice/guard"
-import type { Handler } from "sluice/types"
+import type { Guard, Handler } from "sluice/types"
 import {
   Boom,
   causeOf,
@@ -304,7 +303,7 @@ describe("compensating a retried step", () => {
     Effect.gen(function* () {
       const ledger = new Ledger()
       let asked = 0
-      const reluctant: Guard.Guard<string, never> = (effect) =>
+      const reluctant: Guard<string, never> = (effect) =>
         Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
       const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
         .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })

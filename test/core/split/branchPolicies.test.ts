@@ -154,7 +154,7 @@ describe("policies on a single branch", () => {
           ({ item }) => item
         )
           .policy((item) => item.timeout(({ item }) => item))
-          .join(Join.settled, ({ results, to }) => to.Done(results))
+          .join(Join.allSettled, ({ results, to }) => to.Done(results))
       )
       const problem = "`timeout` is neither a duration nor a point in time: NaN"
       expect(defectsOf(yield* settle(workflow.run()))).toEqual([
@@ -175,10 +175,11 @@ describe("naming the items of a `forEach`", () => {
 
   it.effect("item names appear in the join's results and in error messages", () =>
     Effect.gen(function* () {
-      const settled = implement(named(["north", "south"]).join(Join.settled, ({ results, to }) => to.Done(results)))
+      const settled = implement(named(["north", "south"]).join(Join.allSettled, ({ results, to }) => to.Done(results)))
       expect((yield* valueOf(settled.run())).payload).toEqual({
         successes: [{ index: 0, item: "north", name: "north 0", value: 5 }],
-        failures: [{ index: 1, item: "south", name: "south 1", error: new Boom({ id: "south" }) }]
+        failures: [{ index: 1, item: "south", name: "south 1", error: new Boom({ id: "south" }) }],
+        interrupted: []
       })
       const any = implement(named(["south"]).join(Join.any, ({ results, to }) => to.Done(results)))
       const error = yield* failureOf(any.run())
@@ -195,7 +196,7 @@ describe("naming the items of a `forEach`", () => {
           () => [1],
           ({ item }) => item,
           { name: ({ item }) => item as never }
-        ).join(Join.settled, ({ results, to }) => to.Done(results))
+        ).join(Join.allSettled, ({ results, to }) => to.Done(results))
       )
       const exit = yield* settle(workflow.run())
       expect(Exit.isFailure(exit)).toBe(true)

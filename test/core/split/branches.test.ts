@@ -228,7 +228,7 @@ describe("the context of a branch", () => {
     "a branch receives `input`, `payload`, `store`, `attempt` and `run`, and a `forEach` item additionally receives `item` and `index`",
     () =>
       Effect.gen(function* () {
-        const start = Orders.route("Start", ({ payload, to }) => to.Fan(payload.length))
+        const start = Orders.task("Start", ({ payload, to }) => to.Fan(payload.length))
         const split = Orders.implement({
           Start: start,
           Fan: Orders.split("Fan", {

@@ -483,7 +483,7 @@ describe("interrupting a run during a split", () => {
 
   it.effect.each([
     { name: "all", strategy: Join.all },
-    { name: "partialTimeout", strategy: Join.partialTimeout("1 hour") }
+    { name: "allSettled within", strategy: Join.allSettled({ within: "1 hour" }) }
   ] satisfies ReadonlyArray<{ name: string; strategy: Strategy }>)(
     "the interruption waits until the branches have released their resources (join rule $name)",
     ({ strategy }) =>

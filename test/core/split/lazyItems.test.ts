@@ -122,7 +122,7 @@ describe.each(sources)("`forEach` over $name", ({ from }) => {
       for (const [strategy, most] of [
         [Join.any, 3],
         [Join.quorum(5), 7],
-        [Join.partialResults(5), 7]
+        [Join.atLeast(5), 7]
       ] as const) {
         const numbers = new Numbers()
         const workflow = implement(
@@ -145,7 +145,7 @@ describe.each(sources)("`forEach` over $name", ({ from }) => {
     Effect.gen(function* () {
       for (const [strategy, most] of [
         [Join.all, 4],
-        [Join.tolerate({ failures: 2 }), 8]
+        [Join.allSettled({ failures: 2 }), 8]
       ] as const) {
         const numbers = new Numbers()
         const workflow = implement(
@@ -247,7 +247,7 @@ describe("join rules that depend on the number of items", () => {
         () => items,
         ({ index }) => (index === 1 ? Effect.fail("one") : index)
       )
-      for (const strategy of [Join.percentage(0.5), Join.tolerate({ rate: 0.25 })]) {
+      for (const strategy of [Join.atLeast("50%"), Join.allSettled({ failures: "25%" })]) {
         const workflow = implement(
           forEach.join(strategy, function* ({ to }) {
             yield* time.mark("joined")
@@ -257,7 +257,7 @@ describe("join rules that depend on the number of items", () => {
         yield* valueOf(workflow.run())
       }
       expect(time.entries).toEqual(["40 joined", `${3_600_000 + 40} joined`])
-      expect(yield* failureOf(implement(forEach.join(Join.percentage(1), ({ to }) => to.Done(""))).run())).toEqual(
+      expect(yield* failureOf(implement(forEach.join(Join.atLeast("100%"), ({ to }) => to.Done(""))).run())).toEqual(
         new QuorumNotReached({
           state: "Work",
           required: 4,

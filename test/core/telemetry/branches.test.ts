@@ -11,7 +11,7 @@ const startsBoth = [...starts, "0 Work BranchStarted b in attempt 1"]
 /** A branch that never ends, and whose finalizer takes 5 milliseconds. */
 const slowToStop = Effect.ensuring(Effect.never, Effect.sleep(5))
 
-const unending = Trial.split("Work", { a: () => Effect.never, b: () => slowToStop }).join(Join.settled, ({ to }) =>
+const unending = Trial.split("Work", { a: () => Effect.never, b: () => slowToStop }).join(Join.allSettled, ({ to }) =>
   to.Next(0)
 )
 
@@ -98,14 +98,14 @@ holdRows("a split, a forEach", [
     run: trial(
       Trial.split("Work", { a: ({ attempt }) => failsTimes(1, attempt, "a"), b: () => succeedAfter(15, "b") })
         .policy({ a: (branch) => branch.retry({ times: 1, schedule: Schedule.spaced(2) }) })
-        .join(Join.settled, ({ to }) => to.Next(0))
+        .join(Join.allSettled, ({ to }) => to.Next(0))
     ),
     told: [
       ...startsBoth,
       "12 Work BranchRetried a in attempt 1 after 2: Boom",
       "15 Work BranchSucceeded b in attempt 1 after 15",
       "22 Work BranchSucceeded a in attempt 1 after 22",
-      "22 Work Joined proceeds, settled in attempt 1: 2 + 0 + 0 after 22",
+      "22 Work Joined proceeds, allSettled in attempt 1: 2 + 0 + 0 after 22",
       "22 Work TransitionTaken to Next with 0 in attempt 1 after 22",
       ...ends(22, "0")
     ]
@@ -231,12 +231,12 @@ holdRows("a split, a forEach", [
         "Work",
         (): ReadonlyArray<string> => [],
         ({ item }) => item
-      ).join(Join.settled, ({ to }) => to.Next(0))
+      ).join(Join.allSettled, ({ to }) => to.Next(0))
     ),
     told: [
       ...begins,
       "0 Work AttemptStarted 1",
-      "0 Work Joined proceeds, settled in attempt 1: 0 + 0 + 0 after 0",
+      "0 Work Joined proceeds, allSettled in attempt 1: 0 + 0 + 0 after 0",
       "0 Work TransitionTaken to Next with 0 in attempt 1 after 0",
       ...ends(0, "0")
     ]
@@ -260,7 +260,7 @@ holdRows("a split, a forEach", [
     what: "a failed branch fails the join",
     by: "making a quorum unreachable",
     run: trial(
-      Trial.split("Work", { a: () => failAfter(10, "a"), b: () => slowToStop }).join(Join.quorum(2), ({ to }) =>
+      Trial.split("Work", { a: () => failAfter(10, "a"), b: () => slowToStop }).join(Join.atLeast(2), ({ to }) =>
         to.Next(0)
       )
     ),
@@ -268,7 +268,7 @@ holdRows("a split, a forEach", [
       ...startsBoth,
       "10 Work BranchFailed a in attempt 1 after 10: Boom",
       "15 Work BranchInterrupted b in attempt 1 after 15",
-      "15 Work Joined fails, quorum in attempt 1: 0 + 1 + 1 after 15",
+      "15 Work Joined fails, atLeast in attempt 1: 0 + 1 + 1 after 15",
       "15 Work AttemptFailed 1 after 15: QuorumNotReached",
       "15 Work RunFinished after 15: QuorumNotReached"
     ]
@@ -311,7 +311,7 @@ holdRows("a split, a forEach", [
   {
     what: "a branch dies",
     run: trial(
-      Trial.split("Work", { a: () => dieAfter(10, "a"), b: () => slowToStop }).join(Join.settled, ({ to }) =>
+      Trial.split("Work", { a: () => dieAfter(10, "a"), b: () => slowToStop }).join(Join.allSettled, ({ to }) =>
         to.Next(0)
       )
     ),
@@ -319,7 +319,7 @@ holdRows("a split, a forEach", [
       ...startsBoth,
       '10 Work BranchFailed a in attempt 1 after 10: died of "a"',
       "15 Work BranchInterrupted b in attempt 1 after 15",
-      "15 Work Joined fails, settled in attempt 1: 0 + 1 + 1 after 15",
+      "15 Work Joined fails, allSettled in attempt 1: 0 + 1 + 1 after 15",
       '15 Work AttemptFailed 1 after 15: died of "a"',
       '15 Work RunFinished after 15: died of "a"'
     ]
@@ -345,7 +345,7 @@ holdRows("a split, a forEach", [
     what: "a branch interrupts itself",
     run: trial(
       Trial.split("Work", { a: () => Effect.andThen(Effect.sleep(10), Effect.interrupt), b: () => slowToStop }).join(
-        Join.settled,
+        Join.allSettled,
         ({ to }) => to.Next(0)
       )
     ),
@@ -353,7 +353,7 @@ holdRows("a split, a forEach", [
       ...startsBoth,
       "10 Work BranchInterrupted a in attempt 1 after 10",
       "15 Work BranchInterrupted b in attempt 1 after 15",
-      "15 Work Joined fails, settled in attempt 1: 0 + 0 + 2 after 15",
+      "15 Work Joined fails, allSettled in attempt 1: 0 + 0 + 2 after 15",
       "15 Work AttemptInterrupted 1 after 15",
       "15 Work RunFinished after 15: interrupted"
     ]

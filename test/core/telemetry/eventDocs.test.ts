@@ -2,11 +2,11 @@
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "@effect/vitest"
-import type { Event } from "sluice"
+import type { RunEvent } from "sluice/types"
 import { fields, orders } from "./table.ts"
 
 /** Every event type. The compiler checks that the list is complete. */
-const tags: Readonly<Record<Event.RunEvent["_tag"], true>> = {
+const tags: Readonly<Record<RunEvent["_tag"], true>> = {
   RunStarted: true,
   RunResumed: true,
   RunParked: true,

@@ -94,7 +94,7 @@ const handlers = {
     .compensate(({ item }) => Effect.log(`undo item ${item}`))
     .join(Join.all, ({ to }) => to.Wait()),
   Wait: Kinds.wait("Wait", { Go: ({ to }) => Effect.as(Effect.log("signal"), to.Pause()) }),
-  Pause: Kinds.pause("Pause", 10, ({ to }) => Effect.as(Effect.log("pause"), to.Poll())),
+  Pause: Kinds.wait("Pause", {}).after(10, ({ to }) => Effect.as(Effect.log("pause"), to.Poll())),
   Poll: Kinds.poll("Poll", ({ to }) => Effect.as(Effect.log("poll"), to.Call()), { schedule: Schedule.spaced(10) }),
   Call: Kinds.task(
     "Call",

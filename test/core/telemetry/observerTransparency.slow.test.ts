@@ -55,7 +55,7 @@ const undos = { flight: () => Effect.sleep(3), hotel: () => failAfter(3, "hotel"
 
 const runs: Readonly<Record<string, Effect.Effect<unknown, unknown>>> = {
   "a run that succeeds": trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y")))),
-  "a synchronous run": trial(Trial.route("Work", ({ to }) => to.Next("y"))),
+  "a synchronous run": trial(Trial.task("Work", ({ to }) => to.Next("y"))),
   "a run that fails": trial(joined),
   "a run that is retried": trial(joined.retry({ times: 1 })),
   "a run that exhausts its retries": trial(failing.retry({ times: 1 })),
@@ -64,7 +64,10 @@ const runs: Readonly<Record<string, Effect.Effect<unknown, unknown>>> = {
   "a run whose state times out": trial(
     Trial.task("Work", ({ to }) => Effect.as(Effect.never, to.Next("y"))).timeout(10)
   ),
-  "a run that times out": trialOf(Trial.pause("Work", 50, ({ to }) => to.Next("y"))).run("x", { id: "1", timeout: 20 }),
+  "a run that times out": trialOf(Trial.wait("Work", {}).after(50, ({ to }) => to.Next("y"))).run("x", {
+    id: "1",
+    timeout: 20
+  }),
   "an interrupted run": interruptedAfter(10, trial(Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) }))),
   "a run that compensates branches": trial(
     branches.compensate({ a: () => Effect.sleep(3) }).join(Join.all, ({ results, to }) => to.Next(results))

@@ -5,14 +5,13 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Clock, Duration, Effect, Exit, Fiber, Layer, Schedule, Scheduler, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { type Event, Join, RunIdInUse, Workflow } from "sluice"
+import { Join, RunIdInUse, Workflow } from "sluice"
+import type { RunEvent } from "sluice/types"
 import { observerLayer } from "../../../src/core/engine/telemetry/observers.ts"
 import { collecting, collectingIn, eventsOf, step, told } from "../../support/events.ts"
 import { Boom, failAfter, settle, succeedAfter } from "../../support/runs.ts"
 import { problemsOf } from "../../support/wellFormed.ts"
 import { failsTimes, Sub, sub, Trial, trial, trialOf } from "./trial.ts"
-
-type RunEvent = Event.RunEvent
 
 describe("events seen by handles and observers", () => {
   it.effect("a run's handle and an observer receive the same events in the same order", () =>

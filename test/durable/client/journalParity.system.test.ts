@@ -98,7 +98,7 @@ const trip = {
   GiveUp: Trip.wait("GiveUp", { Go: ({ signal, to }) => to.Pay(signal) })
     .after("20 millis", ({ to }) => Effect.as(record("late"), to.Pay("late")))
     .compensate(undo),
-  Pause: Trip.pause("Pause", "20 millis", ({ payload, to }) => to.Pay(payload)),
+  Pause: Trip.wait("Pause", {}).after("20 millis", ({ payload, to }) => to.Pay(payload)),
   Ask: Trip.poll(
     "Ask",
     ({ payload, pending, to }) =>

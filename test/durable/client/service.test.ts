@@ -14,7 +14,7 @@ class Note extends Workflow.define("Note")
   .start("Write") {}
 
 const note = Note.implement({ Write: ({ payload, to }) => to.Done(payload) })
-const later = Note.implement({ Write: Note.pause("Write", "1 hour", ({ payload, to }) => to.Done(payload)) })
+const later = Note.implement({ Write: ({ payload, to }) => to.Done.after("1 hour", payload) })
 
 /** Provides the workflow with an in-memory journal. `instead` overrides some of the journal's methods. */
 const over = (instead: Partial<Durable.Journal> = {}, workflow = note) =>

@@ -63,7 +63,7 @@ it.effect(
     const unlessAway = <A>(effect: Effect.Effect<A, JournalUnavailable>) =>
       Effect.suspend(() => (isAway ? new JournalUnavailable({ reason: "the server is away" }) : effect))
     const live = Layer.provide(
-      Durable.layer(Rest.implement({ Sleep: Rest.pause("Sleep", "1 hour", ({ to }) => to.Up()) })),
+      Durable.layer(Rest.implement({ Sleep: ({ to }) => to.Up.after("1 hour") })),
       Layer.succeed(Durable.Journal, {
         ...journal,
         find: (workflow, id) => unlessAway(journal.find(workflow, id)),

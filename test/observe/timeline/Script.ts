@@ -1,8 +1,8 @@
 /** Builds a run's events by hand, in the order in which the engine would emit them. */
 import { Cause, Exit } from "effect"
-import type { Event } from "sluice"
+import type { RunEvent } from "sluice/types"
 
-export type RunEvent = Event.RunEvent
+export type { RunEvent }
 type Tag = RunEvent["_tag"]
 type EventOf<T extends Tag> = Extract<RunEvent, { readonly _tag: T }>
 type Signature = "_tag" | "workflow" | "runId" | "time" | "state"

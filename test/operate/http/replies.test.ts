@@ -25,7 +25,7 @@ const onboarding = Onboarding.implement({
       signal.token === token ? to.Create().reply({ _tag: "Welcome", name }) : stay({ _tag: "WrongToken" }),
     Resend: ({ payload, to }) => to.Confirm(payload).reply()
   }),
-  Create: Onboarding.pause("Create", "1 day", ({ to }) => to.Created())
+  Create: ({ to }) => to.Created.after("1 day")
 })
 
 class Api extends HttpApi.make("Accounts").add(Http.group(Onboarding, { path: "/accounts" })) {}

@@ -39,8 +39,7 @@ const processes = (Copy_: typeof all | typeof first, report: "done" | "full" = "
     Write: Copy.task("Write", ({ payload, to }) => Effect.as(say(`write ${payload}`), to.Settle(payload))).compensate({
       Settle: ({ payload }) => say(`delete ${payload}`)
     }),
-    Settle: Copy.pause(
-      "Settle",
+    Settle: Copy.wait("Settle", {}).after(
       ({ payload }) => `${payload.length} hours`,
       ({ payload, to }) => to.Copied(payload.length)
     )

@@ -245,7 +245,7 @@ describe("`unfinished` with several unsuccessful attempts", () => {
       ]
       for (const run of runs) {
         const log: Array<string> = []
-        const Return = Purchase.route("Return", ({ to }) => to.Returned())
+        const Return = Purchase.task("Return", ({ to }) => to.Returned())
         const purchase = Purchase.implement({ Pay: around(paying(log, end)), Return }, options)
         assert.strictEqual((yield* passing(run(purchase)))?._tag, "Returned")
         const undone = log

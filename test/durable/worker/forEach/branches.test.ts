@@ -32,7 +32,7 @@ it.effect("a rollback undoes the items and child runs that were started by an ea
       Book: Hotel.task("Book", ({ payload, to }) => Effect.as(say("book"), to.Confirm(payload))).compensate({
         Confirm: ({ payload }) => say(`unbook ${payload}`)
       }),
-      Confirm: Hotel.pause("Confirm", "1 day", ({ payload, to }) => to.Booked(payload))
+      Confirm: Hotel.wait("Confirm", {}).after("1 day", ({ payload, to }) => to.Booked(payload))
     })
     const trip = Trip.implement({
       Flights: Trip.forEach(
@@ -44,7 +44,7 @@ it.effect("a rollback undoes the items and child runs that were started by an ea
         .compensate(({ item, value }) => say(`unfly ${item} ${value}`))
         .join(Join.all, ({ to }) => to.Hotel("Ritz")),
       Hotel: Workflow.call(Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Pay(result) }),
-      Pay: Trip.pause("Pay", "1 day", ({ payload, to }) =>
+      Pay: Trip.wait("Pay", {}).after("1 day", ({ payload, to }) =>
         payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("broke")
       )
     })
@@ -83,7 +83,7 @@ it.effect("cancelling a parent also cancels its child if the process crashed jus
   Effect.gen(function* () {
     const hotel = Hotel.implement({
       Book: ({ payload, to }) => to.Confirm(payload),
-      Confirm: Hotel.pause("Confirm", "1 day", ({ payload, to }) => to.Booked(payload))
+      Confirm: Hotel.wait("Confirm", {}).after("1 day", ({ payload, to }) => to.Booked(payload))
     })
     const rest = Rest.implement({
       Sleep: Workflow.call(Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Rested(result) })

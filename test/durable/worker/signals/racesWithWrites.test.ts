@@ -33,7 +33,7 @@ const shopOf = (log: Array<string>) =>
         )
     }),
     Pay: Order.wait("Pay", { Paid: ({ to }) => to.Rest() }),
-    Rest: Order.pause("Rest", "1 hour", ({ to }) => to.Ship()),
+    Rest: Order.wait("Rest", {}).after("1 hour", ({ to }) => to.Ship()),
     Ship: ({ run, to }) => {
       log.push(`${run.id} is shipped`)
       return to.Shipped()
