@@ -24,8 +24,8 @@ export const resolvePerRun = <A>(visit: Visit, option: PerRun<A>): A =>
 export const tagOf = (result: unknown): string => (result as Transition | undefined | null)?._tag as string
 
 /**
- * Several times faster than `Effect.isEffect`. The JIT cannot optimize that function's `in` check, because it is shared
- * code that sees objects of every shape.
+ * Several times faster than `Effect.isEffect`. The original sees objects of every shape, so the JIT cannot optimize its
+ * `in` check.
  */
 export const isEffect = (value: unknown): value is AnyEffect =>
   ((typeof value === "object" && value !== null) || typeof value === "function") && Effect.TypeId in value

@@ -30,8 +30,8 @@ export const checkChildCall = (
   const cancelled = run.keys.cancelledCall(generation?.branch)
   if (cancelled !== undefined && cancelled.id !== run.keys.childId(generation)) {
     const { state, id } = cancelled
-    // Record the cancellation again, for the current execution of the state. If an operator retries the run, only the
-    // cancellations recorded for the execution that failed are lifted.
+    // Record the cancellation again, for the current execution of the state. An operator's retry only clears the
+    // cancellations of the execution that failed.
     const pendingWrite = run.keys.recordCancellation(generation?.branch, id, state) ?? Effect.void
     const beforeFailing = state === "below" ? Effect.andThen(pendingWrite, child.failAgain(id)) : pendingWrite
     return Effect.andThen(beforeFailing, Effect.fail(new RunCancelled({ workflow: child.name, runId: id })))
@@ -91,7 +91,10 @@ export const flattenErrors = (failure: unknown): ReadonlyArray<unknown> =>
     ? failure.failures.flatMap(({ error }) => flattenErrors(error))
     : [failure]
 
-/** Returns the id of a child whose irreversible steps the next attempt of this state or branch would repeat. */
+/**
+ * Checks whether retrying this state or branch would repeat a child's irreversible steps. If so, returns the child's
+ * id.
+ */
 export const findChildRepeatedByRetry = ({ frame, named, runtime: { keys } }: Visit): string | undefined => {
   const { irreversibleCalls } = keys
   if (irreversibleCalls === undefined) return undefined
