@@ -1,5 +1,5 @@
 /** Deprecated exports of `sluice/durable/postgres`. */
 import type { PostgresOptions } from "../journalOptions.ts"
 
-/** @deprecated Use `import type { PostgresOptions } from "sluice/types"` instead. */
+/** @deprecated Write `import type { PostgresOptions } from "sluice/types"`. */
 export type Options = PostgresOptions

@@ -1,5 +1,5 @@
 /** Deprecated exports of `sluice/durable/sqlite`. */
 import type { SqliteOptions } from "../journalOptions.ts"
 
-/** @deprecated Use `import type { SqliteOptions } from "sluice/types"` instead. */
+/** @deprecated Write `import type { SqliteOptions } from "sluice/types"`. */
 export type Options = SqliteOptions
