@@ -14,7 +14,7 @@ import { annotateLogs } from "../telemetry/logAnnotations.ts"
 /** Makes an Effect interruptible if the run's caller is interruptible. */
 export type Restore = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
 
-/** A state may start in the caller's fiber. The state returns this to continue with `effect` in the run's own fiber. */
+/** Returned by a state that started in the caller's fiber, but must continue with `effect` in the run's own fiber. */
 export class WorkNeedingFiber {
   readonly effect: AnyEffect
 
@@ -37,8 +37,8 @@ const deriveRunContext = (caller: AnyFiber, run: Run): Context.Context<never> =>
   withCallerDispatcher(caller, annotateLogs(caller.context, run))
 
 /**
- * How many times `interruptionCheck` hands control back to the calling fiber. After that, the run's fiber yields
- * instead. The calling fiber then suspends, so no more checks are needed.
+ * How many times a synchronous run pauses so that the calling fiber can check for interruption. At this limit, the run
+ * yields, which suspends the calling fiber. A suspended fiber notices interruptions without any checks.
  */
 const maxHandovers = 256
 
@@ -61,7 +61,7 @@ export class RunFiber {
 
   /**
    * Executes `this.effect` in the run's fiber, then calls `end` in the calling fiber. If the calling fiber is
-   * interrupted, it interrupts the run's fiber and waits for it to stop. Call this in an uninterruptible region.
+   * interrupted, we interrupt the run's fiber too and wait for the run to stop. Call this in an uninterruptible region.
    */
   execute<R extends Run>(
     run: R,

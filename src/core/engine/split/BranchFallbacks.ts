@@ -14,7 +14,7 @@ import type { UnfinishedAttempts } from "./UnfinishedAttempts.ts"
 export class BranchFallbacks {
   private readonly parts: PartJournal
   private readonly waits: JournalWaits
-  /** Whether a catch has done work whose result is not stored, and which a restart would therefore repeat. */
+  /** Whether a `.catch` handler returned a result that is not stored. A restart would run that handler again. */
   hasUnstoredResult = false
 
   constructor(parts: PartJournal, waits: JournalWaits) {
@@ -62,8 +62,8 @@ export class BranchFallbacks {
         unfinished,
         kind.callsChild ? this.markUnstoredResult : undefined
       )
-    // Track the values that `.catch` handlers return, to tell if the final result is one of them. It may not be,
-    // because an outer policy can rerun the branch.
+    // Track whether the final result came from a `.catch` handler. Even after a catch, an outer policy can rerun the
+    // branch and get a different result.
     const caughtValues = new Set<unknown>()
     const trackedWork: EffectfulWork = (visit) => tapEffect(work(visit), (value) => void caughtValues.delete(value))
     const result = runWithBranchPolicies(branch, visit, trackedWork, unfinished, (value) => caughtValues.add(value))
