@@ -11,9 +11,9 @@ import { type EncodeMode, encodeAsNew, encodeAsValidated, type ValueCodec } from
 import { differsWithinType, hasPlaceholder, yieldsEncodedValues } from "./schemaPlaceholders.ts"
 
 /**
- * Chooses whether to enforce the new schema's refinements on a migrated value. They are skipped if the old schema had
- * any refinements, because the value may already have passed the same checks. Old and new refinements cannot be
- * compared, since a published definition file omits their code.
+ * Chooses whether to enforce the new schema's refinements on a migrated value. If the old schema had any refinements,
+ * the value may already have passed the same checks, so we skip validation. We cannot compare the refinements, because
+ * a published definition file omits their code.
  */
 const encodeModeAfter = (old: ValueCodec): EncodeMode => (old.hasRefinements() ? encodeAsValidated : encodeAsNew)
 
@@ -59,8 +59,9 @@ export const convertStoredValue = (
 }
 
 /**
- * Whether the old schema may have left a value in its stored form, such as cents instead of euros. We suspect this if
- * `encoded` and `read` have fields of the same type, and all those fields are equal.
+ * Whether a value may still be in its stored form, such as cents instead of euros. `encoded` comes from the old schema,
+ * and `read` from the new schema. We compare only fields with the same type in both. Returns true if such fields exist
+ * and are all equal.
  */
 const mayLackCodec = (encoded: unknown, read: unknown): boolean =>
   !differsWithinType(encoded, read) && hasSameTypedLeaf(encoded, read)
@@ -89,9 +90,8 @@ const shouldKeepOriginalJson = (from: ValueCodec, to: ValueCodec, text: string, 
   )
   rejectDoubleEncoding(sameTypeChanges, to, written, from.decode(text))
   if (suspectChanges.every(isDropped) && !decodesAllFields(() => to, text)) return false
-  // We cannot convert the value if its fields need opposite treatment. Suspect fields must be decoded with the new
-  // schema. However, a field whose transformation is new must not be, because it was stored without that
-  // transformation.
+  // Suspect fields are already encoded, so they need the new schema to decode them. Fields with a newly added
+  // transformation need the old schema instead. We cannot convert a value with both kinds of field.
   if (
     changes.some((change) => !isDropped(change) && !hasPlaceholder(from.ast, change.path)) &&
     suspectChanges.length < changes.length
@@ -120,9 +120,9 @@ const findLeafChanges = (text: string, written: string): ReadonlyArray<LeafChang
 const isDropped = ({ now }: LeafChange): boolean => now === undefined
 
 /**
- * Returns the changes that are suspect, meaning that the old schema may lack the field's transformation. A published
- * definition file marks such fields with placeholders. However, it has none for a Standard Schema, so any field can be
- * suspect if the new schema is a Standard Schema.
+ * Returns the changes to fields whose transformation may be missing from the old schema. A published definition file
+ * marks such fields with placeholders, except in a Standard Schema. So if the new schema is a Standard Schema, any
+ * field can be suspect.
  */
 const findSuspectChanges = (
   changes: ReadonlyArray<LeafChange>,
@@ -142,8 +142,8 @@ const valueAt = (value: unknown, path: ReadonlyArray<string>): unknown =>
   path.reduce((child, key) => (Predicate.hasProperty(child, key) ? child[key] : undefined), value)
 
 /**
- * Throws if a stored field might be encoded twice, as when 100 cents are mistaken for euros and stored as 10000. We
- * cannot tell whether the old schema had already encoded the field.
+ * Throws if a field might be encoded twice. For example, a stored 100 could mean cents. Treating it as euros would
+ * store 10000.
  */
 const rejectDoubleEncoding = (
   changes: ReadonlyArray<LeafChange>,
@@ -154,8 +154,8 @@ const rejectDoubleEncoding = (
   const sameTypeChanges = changes.filter(({ before, now }) => typeof before === typeof now)
   if (sameTypeChanges.length === 0) return
   const value = to.decode(written)
-  // Ignore a schema that only normalizes the value, for example by trimming it. We can recognize such a schema because
-  // decoding does not reverse the change.
+  // Ignore a schema that only normalizes the value, such as by trimming a string. We recognize this case because the
+  // trimmed string stays the same when decoded.
   const recoded = sameTypeChanges.find(
     ({ before, now, path }) => valueAt(sourceValue, path) === before && valueAt(value, path) !== now
   )

@@ -26,8 +26,8 @@ export const isConverted = (
   )
 
 /**
- * Records which states and store keys these migrations convert, so that this is still known after the migrations are
- * deleted from the code.
+ * Records the names of the states and store keys that these migrations convert. We still need those names after the
+ * migrations are deleted from the code.
  */
 export const recordConvertedNames = Effect.fnUntraced(function* (
   journal: Journal,

@@ -86,8 +86,8 @@ const toOutline = (ast: SchemaAST.AST): Outline => {
 }
 
 /**
- * Returns the name of the built-in schema in `codecs` that has the same type and transformations as `ast`, provided
- * that `ast` also has all of that schema's checks.
+ * Finds `ast` in `codecs` and returns its name. The type and transformations must match, but `ast` may have extra
+ * checks.
  */
 const knownCodecName = (ast: SchemaAST.AST): string | undefined =>
   Object.entries(codecs()).find(([, codec]) => {

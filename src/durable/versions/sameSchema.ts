@@ -68,8 +68,8 @@ const resolveReference = (definitions: unknown, reference: unknown): unknown => 
 }
 
 /**
- * Merges an `allOf` member into its parent node, unless they share a keyword. Effect generates an `allOf` even if they
- * only share an annotation. Without merging, an annotation could therefore make two schemas differ.
+ * Merges an `allOf` member into its parent node, unless the two share a keyword. Adding an annotation can make Effect
+ * generate an `allOf`. Without this merge, that annotation would count as a schema change.
  */
 const mergeNodes = (node: Node, part: Node): Node =>
   Object.keys(part).some((key) => key in node)

@@ -12,8 +12,8 @@ const isPlaceholder = (check: SchemaAST.Check<unknown>): boolean =>
   check.annotations === undefined ? ignoresValue(check) : check.annotations.standIn === true
 
 /**
- * Recognises the placeholder checks in definition files from releases up to 0.1.0c, which have no annotation. Unlike a
- * real refinement, a placeholder accepts any value without looking at it.
+ * Releases up to 0.1.0c did not annotate their placeholders. We recognise those placeholders by their behaviour: they
+ * accept any value without looking at it.
  */
 const ignoresValue = Function.memoize((check: SchemaAST.Check<unknown>): boolean => {
   const { proxy, revoke } = Proxy.revocable({}, {})

@@ -20,11 +20,10 @@ interface AbandonedFunction {
   readonly run: number
   readonly state: string
   readonly settled: Promise<unknown>
-  /** When the function stops holding the slot even if it has not finished, in epoch milliseconds. */
+  /** The deadline for the function to finish, in epoch milliseconds. After that, the run may give up its slot. */
   readonly until: number
   /**
-   * True if one of the run's timeouts has expired since this function was abandoned. The run must then wait for the
-   * function to return.
+   * Whether the run must wait for this function before ending. A timeout sets this on all the run's aborted functions.
    */
   isHeld: boolean
 }
@@ -39,7 +38,7 @@ export class AbandonedFunctions {
 
   add(run: number, state: string, promise: Promise<unknown>): void {
     const now = this.now()
-    // Drop expired entries. Their runs may have ended in another process, so nothing else would remove them.
+    // If a run ends in another process, its entries stay in this set. So drop expired entries here.
     for (const old of this.all) {
       if (old.until > now) break
       this.all.delete(old)
