@@ -83,7 +83,8 @@ export interface WorkerHost {
   isSuspect(run: number): boolean
   readonly slots: SlotReservations
   /**
-   * Records whether a run can do without its slot, because it only waits for durable children or a shared rate limit.
+   * Records whether a run is only waiting for durable children or a shared rate limit. Such a run needs no concurrency
+   * slot.
    */
   setQueued(run: number, isQueued: boolean): void
   /** Frees the run's slot for another run until `waiting` ends. */

@@ -65,9 +65,9 @@ export class PoisonRuns {
   }
 
   /**
-   * Returns how many more suspected runs may start. We test one run at first. Once N active suspects have survived for
-   * `trialMillis`, we test N more at a time. With long steps, 1 run starts immediately, 1 after 10 seconds, 2 after 20,
-   * and 4 after 30.
+   * Returns how many more suspected runs may start. We start with one. Each active suspect that survives for
+   * `trialMillis` lets us test one more at a time. With long steps, 1 run starts immediately, 1 after 10 seconds, 2
+   * after 20, and 4 after 30.
    */
   private capacityAt(now: number): number {
     const onTrial = [...this.active.values()].filter((startedAt) => now - startedAt < trialMillis).length

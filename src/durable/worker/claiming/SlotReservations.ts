@@ -13,8 +13,8 @@ export class SlotReservations {
   private readonly onFreed: () => void
 
   /**
-   * `countUnused` returns the number of slots in which no run is executing. `onFreed` is called when the end of a
-   * reservation frees a slot in a full worker.
+   * `countUnused` returns the number of slots in which no run is executing. `onFreed` is called when releasing a
+   * reservation gives a full worker a free slot.
    */
   constructor(countUnused: () => number, onFreed: () => void) {
     this.countUnused = countUnused
@@ -40,8 +40,8 @@ export class SlotReservations {
   }
 
   /**
-   * Whether the worker is executing more runs than it has slots. If only reserved slots put the worker over its limit,
-   * we wait for their release before answering, because most are reserved by polls that find no runs.
+   * Whether the worker is executing more runs than it has slots. Reservations alone may put the worker over its limit.
+   * If so, we wait until they are released, because most belong to polls that find nothing.
    */
   get isOverbooked(): Effect.Effect<boolean> {
     return Effect.suspend(() =>

@@ -13,8 +13,8 @@ import { statusRecord } from "../execution/nextStatus.ts"
 import type { WorkerHost } from "../WorkerHost.ts"
 
 /**
- * Whether a newer run may have finished before this one. That can happen if the run's tag has the `latest` option and
- * the run's start was scheduled for later.
+ * Whether this run may have to take over a newer run's input. Only applies to delayed runs with the tag option
+ * `latest`.
  */
 export const mayBeSuperseded = ({ graph }: CompiledWorkflow, run: LoadedRun): boolean =>
   run.isFirst &&

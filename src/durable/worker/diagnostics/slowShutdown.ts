@@ -42,7 +42,7 @@ const abandon = (execution: Execution): Effect.Effect<void> => {
   const warning = Effect.logWarning(
     `Run '${id}' of workflow '${workflow}' is left to the next process, although ${pending}. If the work has a compensation, it stays in \`toUndo\` until a later attempt succeeds`
   )
-  // Interrupt work that is still in its grace period, so that it does not outlive the Layer's services.
+  // Interrupt Effects that are still in their grace period, so that they do not outlive the Layer's services.
   const cutOff = Effect.forEach(open, (work) => work.cutOff, { concurrency: "unbounded", discard: true })
   return Effect.andThen(Effect.andThen(warning, execution.abandon()), cutOff)
 }
