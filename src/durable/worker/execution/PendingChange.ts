@@ -20,8 +20,8 @@ export class PendingChange {
   handled: Handled | undefined
   settled: ReadonlyArray<PartKey> | undefined
   /**
-   * Records of the child workflows whose steps can no longer be undone. If the journal might reject a write, these
-   * records are also kept for the next write, so that they are not lost.
+   * Records of the child workflows whose steps can no longer be undone. The journal may reject a write that changes the
+   * run's status. So the following write includes these records again.
    */
   finalCalls: EncodedEntries | undefined
 

@@ -50,8 +50,8 @@ export class StopController {
    */
   release(reason: "suspended" | "lost"): void {
     if (this.reason !== "lost") this.reason = reason
-    // Opening the latch aborts compensations, so interrupt the run first. Otherwise the run would start and abort each
-    // remaining compensation in turn.
+    // Interrupt the run first. Opening `releasedLatch` aborts the running compensation. If the run were not interrupted
+    // yet, it would then start and abort each remaining compensation.
     this.fiber?.interruptUnsafe()
     this.releasedLatch?.openUnsafe()
   }

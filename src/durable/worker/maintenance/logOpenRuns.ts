@@ -10,8 +10,8 @@ import type { WorkerHost } from "../WorkerHost.ts"
 const pageSize = 100
 
 /**
- * Returns the key of the newest open run that had started by `now`. A database server may store newer runs before it
- * executes this query, so those are skipped.
+ * Returns the key of the newest open run that had started by `now`. More runs may be created before the database
+ * executes the query, so we check `startedAt`.
  */
 export const findNewestOpenRun = ({ code, journal }: WorkerHost, now: number): JournalEffect<number | undefined> =>
   Effect.gen(function* () {

@@ -54,7 +54,7 @@ const readRecord = (
     const after = run.visit.seq === seq ? run.cells : yield* journal.cellsAt(run.key, seq + 1)
     const record = readOnceRecord(run, seq, after, readMetadata(after))
     if (isTimer || !record.hasGaps) return record
-    // If the run ended in this state, no later step can have deleted the state's row in `sluice_once`, so no result is
+    // Only a later step deletes a state's row in `sluice_once`. So if the run ended in this state, no result is
     // missing.
     const hasEndedThere =
       after[earlierVisitsEntryName] !== (yield* journal.cellsAt(run.key, seq))[earlierVisitsEntryName]
