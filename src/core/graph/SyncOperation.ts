@@ -7,8 +7,8 @@ import { Cause, Effectable, Exit, Function } from "effect"
 type AnyExit = Exit.Exit<unknown, unknown>
 
 /**
- * When a user's function creates a store or `emit` operation, the current call of that function owns the operation. We
- * track the owner only until we know whether the function returns an Effect or a Promise.
+ * The call of a user's function that created a store or `emit` operation. We track it only until we know whether the
+ * function returns an Effect or a Promise.
  */
 export interface OperationOwner {
   /** Called just before an awaited operation runs, to report that the user's function is async. */

@@ -1,14 +1,14 @@
-/** Lets the built-in guards, such as rate limiters, cooperate with the durable run whose work they wrap. */
+/**
+ * A guard, such as a rate limiter, wraps a handler. This module lets built-in guards cooperate with the handler's
+ * durable run.
+ */
 import { Context, type Effect, Function } from "effect"
 
 /** A call that is queued at a rate limiter. */
 export interface QueuedCall {
   /** The call's position among the queued calls of the same tenant: the lowest number goes first. */
   readonly order: number
-  /**
-   * Whether the limiter should skip this call, because the process is shutting down and the next process will make the
-   * call.
-   */
+  /** Whether the limiter should skip this call because of a shutdown. The next process then makes the call. */
   readonly isLeft: () => boolean
   /** The limiter calls this to report the earliest time at which the call can start, in epoch milliseconds. */
   readonly notBefore: (at: number) => void
@@ -21,11 +21,11 @@ export interface QueuedCall {
 export type Queueing = (service: string, wait: (call: QueuedCall) => Effect.Effect<void>) => Effect.Effect<void>
 
 /**
- * Built-in guards, such as rate limiters, have a factory function under this symbol. The factory creates a version of
- * the guard that marks the run as idle while a call is queued.
+ * Built-in guards, such as rate limiters, have a factory function under this symbol. The factory creates a variant of
+ * the guard. While a call is queued, that variant marks the run as idle.
  *
- * If a user wraps such a guard in a function, the wrapper lacks the symbol, so the run is not marked as idle. This is
- * intended, because the wrapper may be doing other work.
+ * A user's wrapper around such a guard lacks the symbol, so the run is not marked as idle. This is intended, because
+ * the wrapper may still be busy.
  */
 export const WithQueueing: unique symbol = Symbol.for("sluice/WithQueueing")
 

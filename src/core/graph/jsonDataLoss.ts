@@ -84,8 +84,8 @@ export const readPrimitiveGetters = (value: object): Properties =>
   )
 
 /**
- * Returns an object's data as properties. An instance of a class with methods or getters may have private fields, so we
- * use its `toJSON`, and return `undefined` if it has none.
+ * Returns an object's data as properties. An instance with methods or getters may have private fields, so we call its
+ * `toJSON`. Returns `undefined` if the instance has no `toJSON`.
  */
 export const extractData = (value: Properties): Properties | undefined => {
   if (isPlainObject(value) || inheritedMembers(value).length === 0) return value
@@ -162,8 +162,8 @@ const isJson = (value: unknown, depth: number): boolean => {
  * Returns the first difference between a value and its round-tripped copy. An `undefined` property equals a missing
  * one.
  *
- * `untyped` holds the nested objects whose declared type is `unknown`, or is `true` if the whole value is untyped. No
- * code can rely on the class of such an object, so it may come back as the result of its `toJSON`.
+ * `untyped` holds the nested objects declared as `unknown`. Pass `true` if the whole value is untyped. An untyped
+ * object may lose its class. Its copy then only has to match its `toJSON` result.
  */
 export const findDataLoss = (
   value: unknown,

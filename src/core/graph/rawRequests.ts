@@ -1,6 +1,6 @@
 /**
- * Remembers the raw request that each input was decoded from, in order to detect duplicate starts. The decoded inputs
- * cannot be compared, because a schema may fill in computed defaults, such as the current time.
+ * Remembers the raw request behind each decoded input. We compare requests to detect a run being started twice.
+ * Comparing inputs would not work, because a schema may fill in defaults such as the current time.
  */
 import { Predicate, Result } from "effect"
 

@@ -26,8 +26,8 @@ export const relaxArkType = (schema: ForeignSchema): ForeignSchema | undefined =
         hasRefinements = true
         return null
       }
-      // `transform` does not descend into the types passed to `.pipe`, so we recurse ourselves. If nothing is left of
-      // such a type without its refinements, we drop the type.
+      // `transform` does not descend into the types passed to `.pipe`, so we recurse ourselves. A piped type that
+      // consists only of refinements is dropped.
       const morphs = inner.morphs?.flatMap((morph) => (isNode(morph) ? (relax(morph) ?? []) : [morph]))
       return morphs === undefined ? inner : { ...inner, morphs }
     })

@@ -20,8 +20,8 @@ type Check = SchemaAST.Check<unknown>
 const descriptiveSchemas = new WeakSet<AST>()
 
 /**
- * Marks a schema that was rebuilt from another application's published definition. Its checks come from that
- * description and never call user code, so they don't count as refinements.
+ * Marks a schema as having no refinements. Used for schemas that we rebuild from another application's published
+ * definition. Their checks never call user code.
  */
 export const markAsDescriptive = (schema: Schema.Top): Schema.Top => {
   descriptiveSchemas.add(schema.ast)

@@ -72,9 +72,9 @@ type StripRefinements = (schema: ForeignSchema) => ForeignSchema | undefined
 type GetRelaxedAst = (strip: StripRefinements) => SchemaAST.AST | undefined
 
 /**
- * If the AST came from a Standard Schema, returns a function that gives the AST without refinements, or `undefined` if
- * there are none to remove. That function takes `strip` as an argument, so that applications with only in-memory
- * workflows don't bundle the stripping code.
+ * Returns a function that removes this AST's refinements. Only ASTs from a Standard Schema have one. The function
+ * returns `undefined` if there are no refinements. The caller supplies `strip`, so that applications without durable
+ * workflows don't bundle it.
  */
 export const getRelaxedVariant = ({ annotations }: SchemaAST.AST): GetRelaxedAst | undefined =>
   // The cast is safe because only `makeCodec` writes this annotation.

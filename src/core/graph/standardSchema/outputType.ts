@@ -238,8 +238,8 @@ const readJsonSchemaType = (schema: ForeignSchema): OutputType => {
   const root = Result.getOrUndefined(
     Result.try(() => jsonSchema?.output({ target: "draft-2020-12", libraryOptions: libraryOptions[vendor] }))
   )
-  // ArkType emits the same JSON Schema whether it deletes or rejects undeclared keys, so we look at ArkType's `json`
-  // property instead.
+  // An ArkType schema may delete or reject undeclared keys. Its JSON Schema does not say which, but its `json` property
+  // does.
   const deletesUndeclared =
     vendor === "arktype" && !JSON.stringify(getProperty(schema, "json"))?.includes('"undeclared":"reject"')
   const othersOf = (rest: unknown): ObjectType["others"] => {

@@ -23,8 +23,8 @@ export const checkDecoded = (schema: ForeignSchema, value: unknown): ValidationR
   if (Result.isSuccess(checked) || encodeWithZod(schema, value) !== undefined) return Result.succeed(value)
   const stored = encodeAndVerify(schema, value)
   if (Result.isSuccess(stored)) return Result.succeed(value)
-  // If the JSON round trip lost data, report the loss rather than the error in `checked`. That error can mislead: a
-  // schema that parses strings into Dates rejects even a valid Date as input.
+  // If the JSON round trip lost data, report that loss. The error in `checked` can mislead. For example, a
+  // string-to-Date schema rejects even a valid Date as input.
   return "_tag" in stored.failure ? checked : Result.fail(issueOf(stored.failure))
 }
 

@@ -58,8 +58,8 @@ const typesAt = (objects: ReadonlyArray<ObjectType>, key: string): ReadonlyArray
 }
 
 /**
- * Returns an object's properties, including the values of getters that the schema names. Returns `undefined` if the
- * object may hide its data in private fields and the schema names no properties to read.
+ * Returns an object's properties, including the values of getters that the schema names. An object may hide its data in
+ * private fields. If the schema then names no properties, returns `undefined`.
  */
 const propertiesOf = (objects: ReadonlyArray<ObjectType>, value: Properties): Properties | undefined => {
   if (isPlainObject(value)) return value
