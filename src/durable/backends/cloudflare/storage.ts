@@ -158,7 +158,8 @@ const cacheCounts = (counts: Journal["counts"], revision: () => string): Journal
 const adaptSql = ({ sql }: ObjectStorage): Sql => {
   const callSqlFunction = (functionName: string) => Number(sql.exec(`select ${functionName}() as n`).toArray()[0]!.n)
   return {
-    // Cloudflare rejects SQL that consists only of a comment, such as the upgrade to format 6.
+    // Replace SQL comments with a no-op query. The upgrade to format 6 is only a comment, which Cloudflare would
+    // reject.
     exec: (text) => void sql.exec(text.replaceAll(/^--.*$/gm, "select 1")).toArray(),
     prepare: (text) => ({
       all: (...values) => sql.exec(text, ...values).toArray(),

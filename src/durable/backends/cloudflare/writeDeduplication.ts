@@ -6,8 +6,8 @@ import type { ObjectCall } from "./protocol.ts"
 import type { ObjectStorage } from "./storage.ts"
 
 /**
- * Responses are stored for far longer than a Worker keeps retrying, because the Worker's clock may differ from the
- * Durable Object's.
+ * How long responses are stored. Their timestamps come from the Worker's clock, which may be off. So this is far longer
+ * than a Worker keeps retrying.
  */
 const receiptRetentionMillis = 600_000
 

@@ -12,8 +12,8 @@ import type { TextStorage } from "./TextStorage.ts"
 import type { WriteLock } from "./WriteLock.ts"
 
 /**
- * Padding that is appended to the storage item. When the storage is full, dropping it frees enough space to cancel a
- * run.
+ * Padding that is appended to the storage item. If the storage fills up, we remove the padding to make room for
+ * cancelling a run.
  */
 const reservePadding = " ".repeat(2048)
 

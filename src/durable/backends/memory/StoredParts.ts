@@ -9,8 +9,8 @@ import { binarySearch } from "./binarySearch.ts"
 
 export class StoredParts {
   /**
-   * Branch results and work to undo, sorted by step number and then by completion order. Most insertions and removals
-   * happen at the end.
+   * Branch results and records of what to undo, sorted by step number and then by completion order. Most insertions and
+   * removals happen at the end.
    */
   private ordered: Array<Part> = []
   /** Replies to requests, keyed by the request's message number. */
@@ -70,7 +70,10 @@ export class StoredParts {
     return new Set(this.ordered.flatMap(({ seq, undo }) => (undo ? seq : [])))
   }
 
-  /** Deletes the results and replies of deleted steps, except for the replies to `keptMessages`. */
+  /**
+   * Called when old steps are deleted from the history. Deletes their results and replies too, but keeps the replies to
+   * `keptMessages`.
+   */
   trim(isDeleted: (seq: number) => boolean, keptMessages: ReadonlySet<number>): void {
     this.ordered = this.ordered.filter(({ seq }) => !isDeleted(seq))
     for (const [message, reply] of this.replies)

@@ -2,9 +2,9 @@
  * Lets one tab at a time write a `localStorage` item. A tab keeps the lock until another tab asks for it, so a lone tab
  * can write synchronously.
  *
- * A lock alone would lose updates, because each browser process caches the storage, and its copy may be stale when it
- * gets the lock. So a tab that hands over the lock also takes a second lock (the "receipt"), whose name contains a hash
- * of the item. The next tab waits until its own copy has that hash.
+ * A lock alone would lose updates, because each browser process caches the storage. The next lock holder could read a
+ * stale item. So the previous holder takes a second lock, called the "receipt". The receipt's name contains a hash of
+ * the item. The next holder waits until its cached item has that hash.
  */
 import { Effect, type Exit, Hash } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
@@ -17,8 +17,8 @@ import { holdLock, listenToPage } from "./browserApis.ts"
 const waitWithoutReceiptMillis = 100
 
 /**
- * The longest that this tab waits for the previous lock holder's last write to become visible. The write may never
- * appear, because other code may have overwritten the item.
+ * The longest that this tab waits to see the previous lock holder's last write. If other code has overwritten the
+ * storage item, that write never appears.
  */
 const maxReceiptWaitMillis = 5000
 
@@ -91,8 +91,8 @@ export class WriteLock {
   }
 
   /**
-   * Releases all Web Locks. `isHeld` is left unchanged, so that `pagehide` listeners can still write. That is safe
-   * because the next tab to get the lock waits briefly for those writes.
+   * Releases all Web Locks. `pagehide` listeners may still need to write, so we do not reset `isHeld`. Their writes are
+   * safe, because the next lock holder waits briefly before reading.
    */
   private disconnect(): void {
     this.channel?.close()
@@ -133,7 +133,7 @@ export class WriteLock {
     })
   }
 
-  /** A lock name that contains a hash of the storage item as this tab currently sees it. */
+  /** The name of the receipt lock. Contains a hash of this tab's copy of the storage item. */
   private get receiptName(): string {
     const text = localStorage.getItem(this.itemName) ?? ""
     return `${this.lockName}/${text.length}/${Hash.string(text)}`
