@@ -65,9 +65,8 @@ export const sameQueueFilter = ({ tags: names }: QueueLimits, { tags, workflow }
 export const waitsForSlot = ({ isFirst, queue }: LoadedRun): boolean => queue !== undefined && !isFirst
 
 /**
- * Returns the move that puts a run into the right queue for these limits, or `undefined` if it is already there. A run
- * that has none of the limited tags stays where it is, because otherwise all runs that predate a new tag would share
- * one queue.
+ * Returns the move that puts a run into the right queue, or `undefined` if it is already there. A run without any
+ * limited tag is not moved. Otherwise, adding a tag would put all existing runs into one queue.
  */
 export const requiredQueueMove = ({ tags: names }: QueueLimits, run: LoadedRun): Move | undefined => {
   const queue = queueOf(names, run.tags)
@@ -108,9 +107,8 @@ export interface Queue {
 export const maxDateMillis = 8.64e15
 
 /**
- * Gives slots to the next runs in a queue, as far as the limits allow. If the queue is then full, marks its other runs
- * that are due to start as `queued`. Otherwise a worker would have to claim all those runs before it reached another
- * queue.
+ * Gives slots to the next runs in a queue, as far as the limits allow. Due runs that get no slot are marked `queued`.
+ * Otherwise a worker would have to claim them all before it reached another queue.
  */
 export const admitQueuedRuns = ({ concurrency, rate }: QueueLimits, queue: Queue, now: number): void => {
   // Skip counting runs if the queue is too short to reach the limit. The factor is 2 because a rate limit can count a

@@ -1,6 +1,6 @@
 /**
- * The JSON format in which a run's event stream is stored. The events emitted by one function call form a "group",
- * which is later either kept or discarded. `worker/stream` writes the batches.
+ * The JSON format in which a run's event stream is stored. The events emitted by one function call form a "group".
+ * Later, the group is either kept (its events are final) or discarded. `worker/stream` writes the batches.
  */
 import type { Batch, StreamEnd } from "../journal/Journal.ts"
 
@@ -16,8 +16,9 @@ export type StoredEntry =
 export type GroupLink = readonly [group: number, part: number]
 
 /**
- * Tells the run's next process which groups of events may not have been kept or discarded yet. A full list would have
- * to be rewritten for every `forEach` item. So we store only the oldest such group and this batch's new `GroupLink`s.
+ * A group of events is "open" until it is kept or discarded. The run's next process must find the open groups. Listing
+ * them all would mean a rewrite for every `forEach` item. So we store only the oldest open group and this batch's new
+ * `GroupLink`s.
  */
 export type OpenGroups = readonly [] | readonly [oldest: number, ...links: ReadonlyArray<GroupLink>]
 

@@ -49,8 +49,8 @@ export const readDeparture = (
 const overdueEntry = declareOwnEntry<[seq: number, what: string]>(overdueFunctionEntryName)
 
 /**
- * Returns a change that records that the run is still waiting for the Promise of an interrupted user function. Passing
- * no `description` removes the record.
+ * Returns a change that marks the run as waiting for an interrupted user function's Promise. Passing no `description`
+ * removes the mark.
  */
 export const writeOverdue = (run: number, seq: number, description: string | undefined): Change => ({
   run,
@@ -59,8 +59,8 @@ export const writeOverdue = (run: number, seq: number, description: string | und
 })
 
 /**
- * Describes the interrupted user function whose Promise the run is still waiting for. Ignores a stale record from an
- * earlier state, which a retry may have copied.
+ * Describes the interrupted user function that the run is still waiting for. A retry may copy this record from an
+ * earlier state, so we check its `seq`.
  */
 export const readOverdue = (run: LoadedRun): string | undefined => {
   const [seq, description] = isEncoded(run.cells[overdueFunctionEntryName] ?? "") ? [] : overdueEntry.read(run)
@@ -102,9 +102,9 @@ export const transitionSignalsEntry = declareEntry<TransitionSignals | undefined
 export const rewoundSignalsEntry = declareEntry<Readonly<Record<number, boolean>>>(rewoundSignalsEntryName, {})
 
 /**
- * Store values written by a newer definition `version`. Until the run's next transition, a process with the old version
- * may still pick up the run. It could not read these values, so they are stored separately. A key that is in `keys` but
- * not in `cells` has been removed.
+ * Store values written by a newer definition `version`. Until the run's next transition, a process with an older
+ * definition may still pick up the run. That process could not read these values, so they are stored separately. A key
+ * that is in `keys` but not in `cells` has been removed.
  */
 export interface SeparateStore {
   readonly version: number
@@ -112,8 +112,8 @@ export interface SeparateStore {
   readonly keys: ReadonlyArray<string>
   readonly cells: Readonly<Record<string, string>>
   /**
-   * The definition version of the run's input. Set if the run was moved back to a step from an older version, while its
-   * input stayed in the newer format.
+   * The definition version of the run's input. Moving a run back to an older version's step does not convert its input.
+   * Only set in that case.
    */
   readonly inputVersion?: number | undefined
 }
@@ -129,15 +129,14 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   /** How often the state and each of its branches were undone and restarted. Each restart has a new idempotency key. */
   readonly lives?: EndedGenerations | undefined
   /**
-   * If the run left the state: whether the state's main handler chose the transition. If the run ended in the state:
-   * whether a step was still left to undo. Only set together with `lives`.
+   * Only set together with `lives`. The meaning depends on how the visit ended:
+   * - The run left the state: true if the main handler chose the transition.
+   * - The run ended in the state: true if a step still needed undoing.
    */
   readonly isComplete?: boolean
-  /** Which units of work (the state itself, or its branches) a later rollback has undone, by name. */
+  /** Names what a later rollback has undone: the state itself, or individual branches. */
   readonly undone?: ReadonlyArray<string> | undefined
-  /**
-   * Which units of work (the state itself, or its branches) have a compensation, by name. Only set if `lives` is set.
-   */
+  /** Names what has a compensation: the state itself, or individual branches. Only set if `lives` is set. */
   readonly compensated?: ReadonlyArray<string> | undefined
   /**
    * The signal whose handler received the state's idempotency key:
@@ -165,16 +164,16 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
 export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
   readonly work: EarlierWork
   /**
-   * Set if an equal payload does not prove that a new execution of the state repeats this one. That is the case if this
-   * execution belonged to a child run with a different input, was blocked partway through, or was rewound by an
-   * operator.
+   * Normally, entering the same state with an equal payload counts as repeating this visit. This flag turns that rule
+   * off. It is set if the visit belonged to a child run with a different input, was blocked partway through, or was
+   * rewound by an operator.
    */
   readonly isOther?: true
 }
 
 /**
- * The executions of states that a retried run may repeat. `origin` is the run's idempotency key prefix. A different
- * prefix means that this record was copied from another run.
+ * The visits from before a retry. The retried run may repeat them. `origin` is the run's idempotency key prefix. A
+ * different prefix means that this record was copied from another run.
  */
 export const earlierVisitsEntry = declareEntry<
   { readonly origin: string; readonly visits: ReadonlyArray<EarlierVisit> } | undefined

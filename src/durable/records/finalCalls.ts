@@ -8,8 +8,8 @@ import { finalChildEntryName } from "../journal/storedNames.ts"
 const prefix = finalChildEntryName("")
 
 /**
- * Returns the store changes that mark child `id` as having `final` steps, and unmark the `replaced` children. `run` is
- * the parent run's key.
+ * Returns the store changes that mark child `id` as having `final` steps. They also remove that mark from the children
+ * in `replaced`. `run` is the parent run's key.
  */
 export const writeFinalCall = (
   run: number,
