@@ -37,8 +37,8 @@ export class Copy {
 type ReusableCopies = Copy | ((original: object) => object | undefined)
 
 /**
- * Makes a copy of one fixed value. If `reusable` is given, arrays, Sets and Maps are filled with its elements instead
- * of fresh copies. Returns `undefined` if one of those elements is missing or has been modified.
+ * Makes a copy of one fixed value. If `reusable` is given, it supplies the elements of arrays, Sets and Maps. Returns
+ * `undefined` if such an element is missing or has been modified.
  */
 type CopyTemplate = (reusable?: ReusableCopies) => Copy | undefined
 

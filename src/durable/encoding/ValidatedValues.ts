@@ -25,8 +25,8 @@ export class ValidatedValues {
    */
   private readonly written = new Map<string, readonly [StoredValue, StoredValue?]>()
   /**
-   * Signal payloads by message number. After a signal is consumed, its payload stays here until one more journal write
-   * has happened.
+   * Signal payloads by message number. A consumed signal's payload still counts as validated for one more journal
+   * write.
    */
   private readonly signals = new Map<number, StoredValue>()
   private taken: ReadonlyArray<number> = []

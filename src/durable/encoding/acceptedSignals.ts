@@ -1,7 +1,9 @@
 /**
- * Records whether a signal has already passed its schema's refinements. Not every sender can check refinements: the CLI
- * only knows a signal's structure, and an older deployment may have an older schema. A sender that has checked them
- * ends the JSON with a line break, and the run checks all other signals itself.
+ * Marks a signal that has passed its schema's refinements, by ending its JSON with a line break. The run checks
+ * unmarked signals itself.
+ *
+ * Not every sender can check refinements. The CLI only knows a signal's structure, and an older deployment may have an
+ * older schema.
  */
 import type { ValueCodec } from "./codecs.ts"
 
