@@ -21,9 +21,10 @@ const list = `create or replace function sluice_list(
     end $$`
 
 /**
- * Returns a run's store as it was when step number `before` began. The caller may have cached some lists, and passes
- * their versions in `stamps`. For a cached list, `lists` returns only the items added after that version. The recursive
- * query finds the distinct store keys without reading every old value.
+ * Returns a run's store as it was when step number `before` began. The caller passes the versions of its cached lists
+ * in `stamps`. For those lists, the result contains only the newer items.
+ *
+ * The recursive query finds the distinct store keys without reading every old value.
  */
 const store = `create or replace function sluice_store(of_run bigint, before integer, is_bare boolean, stamps jsonb)
     returns jsonb language plpgsql stable ${settings} as $$
