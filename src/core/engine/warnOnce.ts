@@ -4,8 +4,7 @@ const warnedSubjects = /* @__PURE__ */ new WeakMap<object, Set<string>>()
 
 /**
  * Returns an Effect that logs a warning, or `undefined` if `owner` has already warned about this subject. To warn once
- * per workflow, pass `machine.specs` as `owner`. The `Machine` itself would not do, because it is recreated for each
- * worker and each call of `work`.
+ * per workflow, pass `machine.specs` as `owner`. Do not pass `machine`, because each worker compiles its own.
  */
 export const warnOnce = (
   owner: object,

@@ -1,10 +1,10 @@
 import { Cause, Effect, Exit } from "effect"
 
 /**
- * Calls `undo` if the work failed. If the work was interrupted, the code that interrupted it does the undoing.
+ * Calls `undo` if `exit` is a failure. If this fiber was interrupted, the interrupting code does the undoing instead.
  *
- * A cause can contain both a failure and an interruption even though this fiber was not interrupted, as when one side
- * of a race fails and the other is cancelled. A catch or retry will handle such a cause, so we undo in that case too.
+ * An interruption in the cause does not prove that this fiber was interrupted. For example, one side of a race can fail
+ * and cancel the other side. A catch or retry will handle that failure, so we still undo.
  */
 export const undoFailedWork = (
   exit: Exit.Exit<unknown, unknown>,
