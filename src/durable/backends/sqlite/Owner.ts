@@ -5,9 +5,11 @@
  * releases the lock, and another process takes over immediately. A suspended owner keeps its lock but stops touching
  * the file, so it is replaced when its lease expires.
  *
- * Each change of owner increases a counter in the database (the epoch), from which a former owner learns that it was
- * replaced. Even and odd epochs use different lock files, so a new owner can skip an epoch to avoid a file that a
- * suspended process has locked. If both files are locked, the new owner deletes and recreates one.
+ * Each takeover increases a counter in the database: the epoch. A former owner sees the new epoch and knows that it was
+ * replaced.
+ *
+ * Even and odd epochs use different lock files. If a suspended process holds the next epoch's file, the new owner skips
+ * that epoch. If both files are locked, the new owner deletes and recreates one.
  *
  * All timing uses the real clock, not the application's `Clock`.
  */
@@ -120,9 +122,9 @@ export class Owner {
   }
 
   /**
-   * Tries to make this process the one that executes runs, by advancing the database's takeover counter from
-   * `previousEpoch` to `epoch`. Returns whether we got the lock file for `epoch`. A result of `true` does not mean that
-   * we took over, because another process may have advanced the counter first.
+   * Tries to take over the runs. First locks the file for `epoch`, then advances the database from `previousEpoch` to
+   * `epoch`. Returns whether we got the lock. Even with the lock, the takeover fails if another process advanced the
+   * epoch first.
    */
   private tryBeginEpoch(previousEpoch: number, epoch: number): Effect.Effect<boolean, JournalUnavailable> {
     const takeover = this.withLockFile(epoch, (file) =>

@@ -62,8 +62,8 @@ export const toRun = (
   storeValues: LoadedRun["cells"],
   parts: LoadedRun["parts"]
 ): LoadedRun => {
-  // Transitions do not update `sluice_run`, so its saved progress (`notes`) and crash count (`recoveries`) may belong
-  // to a state that the run has already left.
+  // Transitions do not update `sluice_run`, so the row may describe an earlier state. If so, ignore its saved progress
+  // (`notes`) and crash count (`recoveries`).
   const isRowCurrent = row.seq === visit.seq
   const { notes, reason, since, status, waitsFor, wakeAt } = toStatusRecord(row)
   return {
