@@ -17,7 +17,7 @@ const tabLockName = ({ id }: MemoryDatabase): string => `sluice/tab/${id}`
 /** Iframes share their tab's `sessionStorage`, so only the top-level page takes the lock that represents the tab. */
 const tabLocks = (): LockManager | undefined => (window.top === window ? webLocks() : undefined)
 
-/** Whether the tab that opened this one has a storage item with the same id, which means that ours is a copy. */
+/** Whether our storage item was copied from the tab that opened this one. A copy has the same id. */
 const isCopiedFromOpener = ({ id }: MemoryDatabase, name: string): boolean => {
   try {
     return JSON.parse(window.top?.opener.sessionStorage.getItem(name)).id === id
@@ -27,7 +27,7 @@ const isCopiedFromOpener = ({ id }: MemoryDatabase, name: string): boolean => {
   }
 }
 
-/** Whether another tab is executing these same runs, which means that our storage is a copy of that tab's. */
+/** Whether another tab is executing these same runs. If so, our storage was copied from that tab. */
 const isInOtherTab = (memory: MemoryDatabase): Effect.Effect<boolean> => {
   const locks = tabLocks()
   if (locks === undefined || memory.owner === undefined) return Effect.succeed(false)
@@ -40,8 +40,8 @@ const isInOtherTab = (memory: MemoryDatabase): Effect.Effect<boolean> => {
 }
 
 /**
- * Stops the runs that were copied from another tab from continuing on their own. A run that is waiting for a signal
- * keeps waiting until this tab sends the signal. All other runs are paused.
+ * Keeps copied runs from continuing on their own. A run that is waiting for a signal keeps waiting until this tab sends
+ * the signal. All other runs are paused.
  */
 const detachCopiedRuns = (memory: MemoryDatabase): void => {
   memory.id = randomId()
@@ -59,8 +59,8 @@ const detachCopiedRuns = (memory: MemoryDatabase): void => {
 }
 
 /**
- * If this tab's `sessionStorage` was copied from another tab, stops the copied runs. Every tab also holds a lock until
- * the scope closes, so that its duplicates can detect that they are copies.
+ * If this tab's `sessionStorage` was copied from another tab, stops the copied runs. Then holds a lock until the scope
+ * closes. A duplicate of this tab finds the lock taken, and so knows that it is a copy.
  */
 export const separateFromCopies = (
   item: StorageBackedMemory,

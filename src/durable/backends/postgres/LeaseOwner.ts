@@ -28,8 +28,8 @@ import { heartbeatsPerLease } from "./statements.ts"
 export const pollIntervalMillis = 200
 
 /**
- * The heartbeat query is also how this process learns that another process could not continue a run. That news should
- * arrive quickly, even with a long lease.
+ * Heartbeats are at most this far apart, even with a long lease. They also report newly blocked runs, and that news
+ * should arrive quickly.
  */
 const maxHeartbeatIntervalMillis = 1000
 
@@ -41,8 +41,8 @@ interface HeartbeatRow {
   /** The other processes that are not behind a pooler, each with its heartbeat count and interval. */
   readonly others: ReadonlyArray<{ readonly n: number; readonly beats: number; readonly beats_every: number }>
   /**
-   * Runs that recently could not be continued, or could not decode a signal. Each string is the run's numeric key,
-   * followed by a value that differs each time this happens.
+   * One entry for each time a run was recently blocked or could not decode a signal. An entry is the run's numeric key,
+   * followed by a value that tells repeats apart.
    */
   readonly news: ReadonlyArray<string>
 }
