@@ -2,8 +2,8 @@
  * Remembers how far a state's retries, polls, timeouts and timers have got, so that they continue after a restart
  * instead of starting over. The journal stores this as JSON in the run's `notes` field.
  *
- * Progress is stored per layer. Layer 0 is the state's work, and the policies around it count outwards from 1. A deploy
- * may reorder the policies, so stored layers are matched to the current ones by name.
+ * Progress is stored per layer. Layer 0 is the state's handler, and the policies around it count outwards from 1. A
+ * deploy may reorder the policies, so stored layers are matched to the current ones by name.
  */
 import { Duration, Effect, Function, Record } from "effect"
 import type { Limit } from "../../../core/base/numericValidation.ts"
@@ -41,8 +41,8 @@ export class Checkpoint implements VisitCheckpoint {
   calling: string | undefined
   readonly durations: Set<string>
   /**
-   * A copy of the deadline in `limits` for layer 0, in epoch milliseconds. An interruption clears `limits`, but a
-   * restart still needs the deadline.
+   * A copy of the handler's own deadline (layer 0 of `limits`), in epoch milliseconds. An interruption clears `limits`,
+   * but a restart still needs the deadline.
    */
   private deadline: number | undefined
   /**
@@ -178,14 +178,12 @@ export class Checkpoint implements VisitCheckpoint {
     return heard !== undefined && timers.some(({ name }) => name !== waitDeadlineName && !(name in heard.times))
   }
 
-  /** When the state's delayed work starts, in epoch milliseconds, or `undefined` if it is not delayed. */
+  /** When a delayed state starts, in epoch milliseconds, or `undefined` if it is not delayed. */
   get begins(): number | undefined {
     return this.limits.get(startLayer)
   }
 
-  /**
-   * Records that the work in the journal row with number `part` was interrupted or failed, so its outcome is unknown.
-   */
+  /** Records that the step in journal row `part` failed or was interrupted, so its outcome is unknown. */
   markUnfinished(part: number): void {
     this.over.set(part, workLayer)
   }

@@ -48,8 +48,8 @@ export const matchStoredTimers = (
   const isAmbiguous =
     (storedMatches.includes(undefined) && removed.some((timer) => mayHaveActed(checkpoint, timer))) ||
     current.some((timer, index) => changesFirstCallKey(checkpoint, storedMatches[index], timer))
-  // Checkpoints from earlier releases have no `timers`, so store an empty list. A missing list would later default to
-  // the current timers, hiding that a deploy changed them.
+  // Checkpoints from earlier releases have no `timers`, so store an empty list. Otherwise we would later fill in the
+  // current timers, and miss that a deploy changed them.
   if (isAmbiguous) return { notes: { ...checkpoint, timers: checkpoint.timers ?? [] }, isAmbiguous }
 
   const since = checkpoint.heard?.since ?? checkpoint.began ?? enteredAt
@@ -92,8 +92,8 @@ export const matchStoredTimers = (
 }
 
 /**
- * Whether a deploy rescaled the timers: the longest duration changed, but there are as many timers as before, in the
- * same order of duration. Such timers match by position. If [3, 7] days becomes [1, 3], the old 3 becomes 1.
+ * Whether a deploy rescaled the timers, such as from [3, 7] days to [1, 3]. The longest duration must have changed. The
+ * number of timers and their ranking by duration must be the same. Rescaled timers match by position.
  */
 const areRescaled = (stored: ReadonlyArray<TimerIdentity>, current: ReadonlyArray<TimerIdentity>): boolean => {
   const limitsOf = (timers: ReadonlyArray<TimerIdentity>) => timers.map(({ limit }) => Number.parseFloat(limit))
@@ -129,16 +129,16 @@ const inferLegacyTimers = (checkpoint: CheckpointData, { timers, isWait }: State
   const current = timers.flatMap(({ name }) => (name === waitDeadlineName ? [] : name))
   const isSameNumber = stored.length === current.length
   const removed = Array.difference(stored, current)
-  // Sort the new durations by using them as object keys, which JavaScript orders numerically. The shortest new duration
-  // then pairs with the shortest removed one.
+  // Pair the new durations with the removed ones, shortest first. `Object.keys` does the sorting, because it returns
+  // numeric keys in ascending order.
   const added = Object.keys(Object.fromEntries(Array.difference(current, stored).map((name) => [name, name])))
   const names = isSameNumber ? current.map((name) => removed[added.indexOf(name)] ?? name) : stored
   const afterTimers = names.map((name) => ({ name, limit: baseTimerName(name) }))
   const mayBeComputed = !isSameNumber && stored.includes(computedTimerName) && timers[0]?.limit === computedTimerName
   const deadline = { name: waitDeadlineName, limit: mayBeComputed ? computedTimerName : "" }
   const hasStoredDeadline = isWait && (progressOf(checkpoint, deadline) !== undefined || checkpoint.isExpiring === true)
-  // A checkpoint written between two attempts does not show whether the state had a deadline for receiving a signal. If
-  // the current code has one, assume that the old code did too.
+  // A `wait` state may have a deadline, but a checkpoint written between two attempts does not show it. If the current
+  // code has a deadline, assume that the old code did too.
   const isPresumed = isSameNumber && stored.length > 0 && timers.length > current.length
   return hasStoredDeadline || isPresumed ? [deadline, ...afterTimers] : afterTimers
 }
@@ -173,8 +173,8 @@ const mayHaveActed = (checkpoint: CheckpointData, timer: TimerIdentity): boolean
   progressOf(checkpoint, timer)?.isPlain ? pendingTimerOf(checkpoint) === timer.name : wasCalled(checkpoint, timer)
 
 /**
- * Whether a deploy changed a timer's idempotency key during the timer's first call. This happens if the deadline for
- * receiving a signal becomes an ordinary timer, or the reverse, because only the deadline uses the state's own key.
+ * Whether a deploy changed a timer's idempotency key during the timer's first call. A `wait` state's deadline uses the
+ * state's own key, but an ordinary timer does not. So turning one into the other changes the key.
  */
 const changesFirstCallKey = (
   checkpoint: CheckpointData,
