@@ -44,8 +44,8 @@ class ResumableRecords<A> {
 export class IdleCheckpoint {
   readonly positions: ResumableRecords<Position>
   /**
-   * The causes with which work failed or was interrupted, or a compensation gave up. A restart replays these causes
-   * instead of repeating the work.
+   * The causes of failures, interruptions and compensations that gave up. A restart replays these causes instead of
+   * repeating the work.
    */
   readonly failures: ResumableRecords<Cause.Cause<unknown>>
   readonly activeTimeouts: Set<Position> = new Set()
