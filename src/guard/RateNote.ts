@@ -1,6 +1,6 @@
 /**
- * The journal record through which all processes share the rate limits of one service. It stores the time until which
- * each limit is used up:
+ * The journal record through which all processes share the rate limits of one service. It stores when each limit is
+ * free again:
  *
  *     [["1x9f2k", 1700000000450, 1700000000000], ["8c01mq", 1700000060000]]
  *

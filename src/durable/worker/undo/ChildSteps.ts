@@ -77,8 +77,8 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   }
 
   /**
-   * Warns that some steps will be undone because an in-memory child did not repeat them after a restart. Undoing them
-   * is a mistake if the child skipped them because they were already done.
+   * Warns that we are undoing steps that an in-memory child did not repeat after a restart. The child may have seen
+   * that a step was already done, and skipped it. The undo is then a mistake.
    */
   warnOfUnrepeated(steps: ReadonlyArray<CompletedStep>): Effect.Effect<void> {
     const { id, state, workflow } = this.execution.run
@@ -120,14 +120,17 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
     // not add a second row that lists it as unfinished.
     if (undo.kind === "unfinished" && key === undefined && this.wasCompletedEarlier(workId, branch)) return false
     this.tracked.set(step, { run, path, workKey, work: run.keys.toChildWorkId(seq, generation), name, key })
-    // Skip the write if this step has finished before and is only being repeated. Every write resets the run's count of
-    // consecutive crashes, so we would never detect a run that keeps crashing.
+    // Write nothing if this step already finished before a restart. Every write resets the run's crash count. If each
+    // restart wrote the step again, we would never detect a crash loop.
     if (key === undefined && !execution.cells.metadata.has(finishedStepMarker(execution.seq, name)))
       this.ensurePartKey(step)
     return true
   }
 
-  /** Records a call whose Promise has not settled, unless an earlier process had already completed the same work. */
+  /**
+   * Records that a call's Promise is still pending. No record is needed if an earlier process already completed this
+   * step.
+   */
   abandon(call: CompensatedCall, path: TrackedStep["path"], branch: Named | undefined): void {
     const { cells, parts, seq } = this.execution
     const { frame, named, run } = call

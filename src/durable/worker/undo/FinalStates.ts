@@ -29,8 +29,8 @@ export class FinalStates extends ExecutionHelper<{ inbox: { readonly cancelledAt
   private readonly loadedAtFinal = this.execution.run.node.isFinal ? this.execution.seq : undefined
 
   /**
-   * Loads the list of children whose steps can no longer be undone. `addIrreversibleCall` uses `execution.finality`,
-   * which is not yet set while the constructor runs.
+   * Loads the list of children whose steps can no longer be undone. The constructor cannot do this, because
+   * `addIrreversibleCall` needs `execution.finality` to be set.
    */
   recover(loaded: LoadedRun): void {
     for (const id of readFinalCalls(loaded)) {

@@ -19,8 +19,8 @@ export class RecoveredParts {
   private readonly childStepsByBranch = new Map<string, ReadonlyArray<CompletedStep>>()
   private readonly restarted = new Set<string>()
   /**
-   * The journal row numbers of steps whose undo must still be finished: steps that an in-memory child was about to
-   * undo, and calls to children that failed.
+   * The journal row numbers of steps that must still be undone after the restart. Either an in-memory child was about
+   * to undo the step, or the step called a child that failed.
    */
   readonly interruptedUndos = new Set<number>()
 

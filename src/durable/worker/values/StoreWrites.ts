@@ -1,7 +1,7 @@
 /**
- * Writes store values in the middle of a state: when a branch's result is saved or undone, or when a signal or timer
- * handler keeps the run in its state. Each value builds on the earlier changes, so these writes must happen one at a
- * time.
+ * Writes store values in the middle of a state. This happens when a branch's result is saved or undone, or a signal or
+ * timer handler returns `stay()`. A written value includes all earlier changes to its key, so the writes must not
+ * overtake each other.
  */
 import { Effect, Option, Result, Semaphore } from "effect"
 import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
