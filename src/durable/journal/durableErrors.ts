@@ -112,9 +112,9 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
 }
 
 /**
- * A durable run has called an in-memory child workflow that completed steps with compensations. Those steps could not
- * be undone once the parent leaves the calling state, so the parent dies with this error. Provide the child workflow
- * with `Durable.layer` too.
+ * A durable run called an in-memory child workflow, and the child completed steps that have compensations. Once the
+ * parent leaves the calling state, it could no longer undo those steps. So the parent dies with this error. Provide the
+ * child workflow with `Durable.layer` too.
  */
 export class StepsNotKept extends Data.TaggedError("StepsNotKept")<{
   readonly workflow: string

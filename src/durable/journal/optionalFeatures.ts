@@ -16,7 +16,7 @@ export const supportsFeature = (journal: Journal, feature: "appends" | "batches"
 /** Marks a backend's `commit` or `send` as storing all optional fields. */
 export const markStoresAll = <F extends object>(method: F): F & StoresAll => Object.assign(method, { storesAll: true })
 
-/** Copies the journal's `storesAll` markers to a wrapper that forwards all data to it. */
+/** Copies the `storesAll` markers from `journal` to `wrapper`. The wrapper must forward all data to the journal. */
 export const inheritFeatureMarkers = (journal: Journal, wrapper: Journal): Journal => {
   Object.assign(wrapper.commit, journal.commit)
   Object.assign(wrapper.send, journal.send)
