@@ -8,23 +8,21 @@ import { say, Talk, testStarts } from "./talk.ts"
 describe("sending a signal with `start` (memory journal)", () => testStarts(memoryJournal))
 describe("sending a signal with `start` (SQLite journal)", () => testStarts(sqliteJournal))
 
-it.effect(
-  "a signal with `start` is rejected, and nothing is stored, if the new run could not be created or would drop the signal",
-  () =>
-    Effect.gen(function* () {
-      const journal = make()
-      const refusal = (sending: ReturnType<typeof say>, given = journal) =>
-        Effect.map(Effect.flip(Effect.sandbox(sending)), Cause.pretty).pipe(
-          Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, given)))
-        )
-      const send = (signal: "Say" | "Knock", input: string) =>
-        Durable.signal(Talk, "t", { signal, payload: 1, start: { input } })
-      expect(yield* refusal(send("Knock", ""))).toContain("a new run would drop this signal")
-      expect(yield* refusal(send("Say", "x".repeat(2 ** 21)))).toContain("PayloadTooLarge")
-      expect(yield* refusal(say(1, ""))).toContain("cannot be part of a URL")
-      expect(yield* refusal(say(1), { ...journal, send: (...given) => journal.send(...given) })).toContain(
-        "does not store `start`"
+it.effect("an invalid signal with `start` is rejected without creating a run", () =>
+  Effect.gen(function* () {
+    const journal = make()
+    const refusal = (sending: ReturnType<typeof say>, given = journal) =>
+      Effect.map(Effect.flip(Effect.sandbox(sending)), Cause.pretty).pipe(
+        Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, given)))
       )
-      expect(yield* journal.list({}, undefined, 1)).toEqual([])
-    })
+    const send = (signal: "Say" | "Knock", input: string) =>
+      Durable.signal(Talk, "t", { signal, payload: 1, start: { input } })
+    expect(yield* refusal(send("Knock", ""))).toContain("a new run would drop this signal")
+    expect(yield* refusal(send("Say", "x".repeat(2 ** 21)))).toContain("PayloadTooLarge")
+    expect(yield* refusal(say(1, ""))).toContain("cannot be part of a URL")
+    expect(yield* refusal(say(1), { ...journal, send: (...given) => journal.send(...given) })).toContain(
+      "does not store `start`"
+    )
+    expect(yield* journal.list({}, undefined, 1)).toEqual([])
+  })
 )

@@ -91,7 +91,7 @@ it.effect("1,000 readers of one stream share their journal queries, and a stuck 
   )
 )
 
-it.effect("a reader gets the first event within 75 ms after its own process wakes the run with a signal", () =>
+it.effect("a reader gets an event within 75 ms of a signal from the same process", () =>
   inClient(() =>
     Effect.gen(function* () {
       yield* begin

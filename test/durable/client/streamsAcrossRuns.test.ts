@@ -38,7 +38,7 @@ const read = async (id: string, after?: number) => {
   return entries
 }
 
-it("a reader that resumes with `after` gets the later entries of every run with exactly that id", async () => {
+it("resuming a stream with `after` continues across all runs that used the same id", async () => {
   await complete("c", "ab", "cd", "")
   await complete("c~other", "uvwxy", "z")
   await complete("c", "ef", "gh")

@@ -126,7 +126,7 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
     )
   )
 
-  it.live("a signal is not passed to the next run if its handler fails after reading the idempotency key", () =>
+  it.live("a failed signal is not forwarded to the next run once its idempotency key was read", () =>
     Effect.gen(function* () {
       const journal = Layer.effect(Durable.Journal, yield* make)
       const keys = new Set<string>()

@@ -33,7 +33,7 @@ it.each(
     "a method": [{ f: () => 1 }],
     "an object as a Map key": new Map([[row, 1]])
   })
-)("a value gets no template for making copies if it contains %s", (_, value) => {
+)("no copy template is created for a value that contains %s", (_, value) => {
   expect(prepared(value)).toBeUndefined()
 })
 
@@ -43,7 +43,7 @@ it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]
   ["a Date", (row) => row.at.setTime(1)],
   ["an inner object", (row) => Object.assign(row.tags[0]!, { more: 1 })],
   ["the identity of a nested object", (row) => row.tags.fill({})]
-])("a template reuses the rows of an earlier copy only if they are unchanged (changed: %s)", (_, change) => {
+])("a template reuses objects from an earlier copy only if they are unchanged (changed: %s)", (_, change) => {
   const value = [{ n: 1, tags: [{}], at: new Date(0) }]
   const template = prepared(value)!
   const first = template()!

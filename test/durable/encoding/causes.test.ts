@@ -126,7 +126,7 @@ it("an error can be stored even if it is circular, has a field that throws, or d
   expect(readBack(new DOMException("late", "TimeoutError"))).toMatchObject({ name: "TimeoutError", code: 23 })
 })
 
-it("a declared error keeps its class and long fields, and `AllBranchesFailed` keeps all 200 of its failures", () => {
+it("storing a declared error or `AllBranchesFailed` does not truncate long fields or lists", () => {
   const error = callPartner()
   const read = readBack(
     declared({ message: error.message, lines: [`?a=${"b".repeat(5000)}`], first: Option.some(error) })
@@ -184,7 +184,7 @@ it("a stored error is still decoded as its declared class after its schema becom
   }
 })
 
-it("a stored `CompensationFailed` keeps the payloads of its steps, but removes secrets from errors inside those payloads", () => {
+it("a stored `CompensationFailed` keeps step payloads but removes secrets from nested errors", () => {
   const payload = { token: "t-1", lines: [{ cents: 5 }], error: callPartner() }
   const read = readBack(notUndone("no", [payload])) as CompensationFailed
   expect(read.failures[0]!.payload).toMatchObject({ token: "t-1", lines: [{ cents: 5 }], error: { status: 401 } })
@@ -205,7 +205,7 @@ it.each([
   expect(readBack(error)).toBeInstanceOf(type)
 })
 
-it("a failure stored by an earlier release can be read, and its displayed details omit the HTTP request", () => {
+it("`failureDetails` omits the HTTP request from an error that an earlier release stored", () => {
   const cause = {
     name: "AxiosError",
     message: "401",
@@ -277,7 +277,7 @@ it.each([
 })
 
 describe("a declared error with plain JSON in a `Schema.Defect` field", () => {
-  it("the JSON is stored unchanged, and so is a harmless URL in the error's message", () => {
+  it("an error that contains no secrets is stored unchanged", () => {
     const fields = { message: "Confirm at https://bank.test/confirm?payment=17", cause: { declines: [{ code: 65 }] } }
     expect(readBack(declared(fields))).toMatchObject(fields)
   })

@@ -210,7 +210,7 @@ test("trimming a run's history with `keep.visits` loses no appended list items",
     yield* expectLines(Array.range(0, 30))
   }).pipe(over(Durable.layer(chat, { keep: { visits: 2 } }))))
 
-test("a worker reads only the items that another worker appended, but rereads a list that was replaced", () =>
+test("a worker reads only the new items after another worker appends to a list", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const { items, journal } = counting(make(memory))
@@ -341,7 +341,7 @@ describe("journaled `forEach` items that append to a list in the store", () => {
     expect(numbers(store.lines).sort((one, other) => one - other)).toEqual(Array.range(0, 12))
   })
 
-  test("each item writes only its own entry, and the whole list is rewritten at most once", () => {
+  test("the whole list is not rewritten for each appended entry", () => {
     const { items, journal } = counting()
     return Effect.map(over(Durable.layer(gather), journal)(gathered), () => expect(items.written).toBeLessThan(2 * 13))
   })
@@ -360,7 +360,7 @@ describe.each([
   ["grows and shrinks", (step: number) => 40_000 + 4000 * (step % 5), 0],
   ["grows a little", (step: number) => step, 0]
 ])("a payload that %s", (_, lengthAt, expected) => {
-  test(`the number of warnings about a growing payload is ${expected} after two runs`, () => {
+  test(`two runs log a total of ${expected} warning(s) about payload growth`, () => {
     class Talk extends Workflow.define("Talk").state("Say", Line, ["Say", "Done"]).exit("Done").start("Say") {}
     const talk = Talk.implement({
       Say: ({ payload: { n }, to }) =>
@@ -384,7 +384,7 @@ describe.each<
   ["only shrinks", (lines) => lines.slice(1), 0],
   ["has a line replaced", (lines, n) => lines.with(0, line(n)), 0]
 ])("a long list that %s", (_, next, expected) => {
-  test(`the number of warnings about rewriting the list to drop old items is ${expected}`, () => {
+  test(`a run logs ${expected} warning(s) about dropping old list items`, () => {
     class Talk extends Workflow.define("Talk")
       .store({ lines: Lines }, { lines: Array.makeBy(60, line) })
       .state("Say", z.int(), ["Say", "Done"])

@@ -38,13 +38,13 @@ it.each<readonly [Schema.Top, unknown]>([
   [Schema.Record(Schema.String, Schema.Unknown), { coupon: undefined, b: null }],
   [Schema.Record(Schema.String, Schema.NullishOr(Schema.String)), { coupon: undefined, b: null }]
 ])(
-  "`None` or `undefined` at the top level, or in an array, `Option` or record, is read back unchanged (case %#)",
+  "`None` and `undefined` are read back unchanged, whether top-level or inside a container (case %#)",
   (schema, value) => {
     expect(readBack(schema, value)).toEqual(value)
   }
 )
 
-it("storing `None` throws if the schema gives `null` and `undefined` different meanings, which JSON cannot preserve", () => {
+it("storing `None` throws if the schema gives `null` and `undefined` different meanings", () => {
   const schema = Schema.OptionFromUndefinedOr(Schema.NullOr(Schema.String))
   expect(() => readBack(schema, Option.none())).toThrow("an earlier member")
 })
@@ -56,14 +56,11 @@ it.each<readonly [Schema.Top, unknown, unknown]>([
   [Schema.Struct({ coupon: Coupon }), { coupon: undefined }, { coupon: null }],
   [Schema.Array(Schema.UndefinedOr(Schema.NullOr(Schema.Date))), [undefined], [null]],
   [Schema.NullOr(Schema.UndefinedOr(Schema.String)), null, undefined]
-])(
-  "if an Effect schema allows both `null` and `undefined`, both are read back as whichever it lists first (case %#)",
-  (schema, value, read) => {
-    expect(readBack(schema, value)).toStrictEqual(read)
-  }
-)
+])("`null` and `undefined` are both read back as whichever the schema lists first (case %#)", (schema, value, read) => {
+  expect(readBack(schema, value)).toStrictEqual(read)
+})
 
-it("`Schema.Any` stores a valid Date as an ISO string, unless the schema requires a Date on reading", () => {
+it("a Date in a plain `Schema.Any` value is stored as an ISO string", () => {
   const at = new Date(0)
   expect(readBack(Schema.Any, { log: [{ at, by: undefined }] })).toEqual({ log: [{ at: at.toJSON() }] })
   expect(() => textCodec(Schema.Any).encode(new Date(Number.NaN))).toThrow("another one")

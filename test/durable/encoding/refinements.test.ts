@@ -97,17 +97,14 @@ describe("reading a stored value whose schema has refinements", () => {
     ["`property`", z.object({ on: z.string() }).check(z.property("on", zodDay)), { on: text }],
     ["`properties`", z.object({ on: z.string() }).check(z.properties({ on: zodDay })), { on: text }],
     ["a refinement that throws", z.string().refine((on) => isOffered(on) || JSON.parse("")), text]
-  ])(
-    "a stored value stays readable after a refinement starts to reject it, but cannot be stored as a new value (%s)",
-    (_, schema, value) => {
-      const codec = codecOf(schema)
-      const stored = codec.encode(value)
-      offer()
-      expect(codec.decode(stored)).toEqual(value)
-      expect(codec.encodeLenient(value)).toBe(stored)
-      expect(() => codec.encode(value)).toThrow()
-    }
-  )
+  ])("a value that a refinement now rejects can be read but not newly stored (%s)", (_, schema, value) => {
+    const codec = codecOf(schema)
+    const stored = codec.encode(value)
+    offer()
+    expect(codec.decode(stored)).toEqual(value)
+    expect(codec.encodeLenient(value)).toBe(stored)
+    expect(() => codec.encode(value)).toThrow()
+  })
 
   it.each([
     ["a `stringFormat` with a pattern", z.stringFormat("sku", /^a+$/).refine(isOffered), "b"],
@@ -147,7 +144,7 @@ describe("reading a stored value whose schema has refinements", () => {
     expect(() => codecOf(schema).decode('"a"')).toThrow("The schema is asynchronous")
   })
 
-  it("the decoding error suggests a fix when a refinement fails before a transform in a wrapped Valibot pipe", () => {
+  it("the decoding error for a wrapped Valibot pipe suggests putting it into a `v.object`", () => {
     const codec = codecOf(toStandardJsonSchema(v.pipe(valibotDay, v.toDate())))
     expect(() => codec.decode('"2000"')).toThrow("put the pipe into a `v.object`")
   })
@@ -177,22 +174,20 @@ describe.each(bookings)("durable runs whose schemas have refinements and default
     })
   const later = Effect.andThen(withdraw, TestClock.adjust("2 hours"))
 
-  it.effect(
-    "a run can still read and pass on its input, store and signal after a refinement starts to reject them",
-    () =>
-      Effect.gen(function* () {
-        const id = yield* Durable.start(Trip, booking)
-        yield* TestClock.adjust("1 minute")
-        offer(otherDay)
-        yield* Durable.signal(Trip, id, { signal: "Change", payload: { ...booking, on: otherDay } })
-        yield* later
-        expect(yield* Durable.get(Trip, id)).toMatchObject({
-          status: "done",
-          input: booking,
-          payload: { on: otherDay },
-          store: { kept: { on: day, seats: 3 } }
-        })
-      }).pipe(Effect.provide(Durable.layer(trip())), inJournal)
+  it.effect("a run still completes after a refinement starts to reject its stored values", () =>
+    Effect.gen(function* () {
+      const id = yield* Durable.start(Trip, booking)
+      yield* TestClock.adjust("1 minute")
+      offer(otherDay)
+      yield* Durable.signal(Trip, id, { signal: "Change", payload: { ...booking, on: otherDay } })
+      yield* later
+      expect(yield* Durable.get(Trip, id)).toMatchObject({
+        status: "done",
+        input: booking,
+        payload: { on: otherDay },
+        store: { kept: { on: day, seats: 3 } }
+      })
+    }).pipe(Effect.provide(Durable.layer(trip())), inJournal)
   )
 
   it.effect("a run can still be compensated, retried and forked after a refinement starts to reject its input", () => {
@@ -297,7 +292,7 @@ describe("a value that a refinement used to accept but now rejects", () => {
     }).pipe(inJournal)
   })
 
-  it.live("a signal that was valid when it was sent is still handled by a worker that starts later", () => {
+  it.live("a worker still handles a signal that was valid when it was sent", () => {
     const W = Workflow.define("W").signal("Go", Day).state("A", Day, ["B"]).exit("B", Day).start("A")
     const layer = Durable.layer(W.implement({ A: W.wait("A", { Go: ({ signal, to }) => to.B(signal) }) }))
     const payload = otherDay.toISOString()
@@ -312,7 +307,7 @@ describe("a value that a refinement used to accept but now rejects", () => {
     }).pipe(inSqlite)
   })
 
-  it.effect("a signal that carries the value is set aside if the sender's schema did not have the refinement", () => {
+  it.effect("a signal is set aside if the sender's schema lacked the refinement", () => {
     const hearing = (on: z.ZodType<string, string>) =>
       Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
     const [Sender, W] = [hearing(z.string()), hearing(Day)]
@@ -325,35 +320,28 @@ describe("a value that a refinement used to accept but now rejects", () => {
   })
 })
 
-it.effect(
-  "a `forEach` over values that a refinement now rejects evaluates the refinement fewer than 50 times per item",
-  () => {
-    let asked = 0
-    const Line = Schema.Struct({
-      id: Schema.Int,
-      on: Schema.Date.check(Schema.makeFilter((on) => ++asked > 0 && isOffered(on)))
-    })
-    const Lines = Schema.Array(Line)
-    const W = Workflow.define("W")
-      .state("Wait", Lines, ["Pay"])
-      .state("Pay", Lines, ["Done"])
-      .exit("Done")
-      .start("Wait")
-    const workflow = W.implement({
-      Wait: ({ payload, to }) => Effect.as(withdraw, to.Pay(payload)),
-      Pay: W.forEach(
-        "Pay",
-        ({ payload }) => payload,
-        ({ item }) => Effect.succeed(item),
-        { concurrency: 4 }
-      )
-        .journal(Line)
-        .join(Join.all, ({ to }) => to.Done())
-    })
-    const lines = Array.from({ length: 100 }, (_, id) => ({ id, on: day }))
-    return Effect.gen(function* () {
-      expect(yield* W.run(lines, { id: "a" })).toMatchObject({ _tag: "Done" })
-      expect(asked).toBeLessThan(50 * lines.length)
-    }).pipe(Effect.provide(Durable.layer(workflow)), inJournal)
-  }
-)
+it.effect("a `forEach` evaluates a failing refinement fewer than 50 times per item", () => {
+  let asked = 0
+  const Line = Schema.Struct({
+    id: Schema.Int,
+    on: Schema.Date.check(Schema.makeFilter((on) => ++asked > 0 && isOffered(on)))
+  })
+  const Lines = Schema.Array(Line)
+  const W = Workflow.define("W").state("Wait", Lines, ["Pay"]).state("Pay", Lines, ["Done"]).exit("Done").start("Wait")
+  const workflow = W.implement({
+    Wait: ({ payload, to }) => Effect.as(withdraw, to.Pay(payload)),
+    Pay: W.forEach(
+      "Pay",
+      ({ payload }) => payload,
+      ({ item }) => Effect.succeed(item),
+      { concurrency: 4 }
+    )
+      .journal(Line)
+      .join(Join.all, ({ to }) => to.Done())
+  })
+  const lines = Array.from({ length: 100 }, (_, id) => ({ id, on: day }))
+  return Effect.gen(function* () {
+    expect(yield* W.run(lines, { id: "a" })).toMatchObject({ _tag: "Done" })
+    expect(asked).toBeLessThan(50 * lines.length)
+  }).pipe(Effect.provide(Durable.layer(workflow)), inJournal)
+})

@@ -155,7 +155,7 @@ const play = ({ list, row, values }: Case, pause: "1 second" | "1 minute", dies:
   }).pipe(passing, Effect.scoped, Effect.provide([patientClock, Logger.layer([])]), Effect.runPromise)
 }
 
-it.each(seeds)("a run sees the same values and idempotency keys whether or not it parks or crashes (seed %s)", (seed) =>
+it.each(seeds)("unloading or crashing a run does not change its values or idempotency keys (seed %s)", (seed) =>
   fc.assert(
     fc.asyncProperty(cases, async (given) => {
       const undisturbed = await play(given, "1 second", false)

@@ -100,7 +100,7 @@ describe("storing a value with a Standard Schema", () => {
       z.codec(z.int(), long.partial({ cents: true }), { decode: (id) => ({ id }), encode: ({ id }) => id }),
       paid
     ]
-  ])("encoding throws if a property that belongs to the Zod output type would be lost (%s)", (_, schema, value) => {
+  ])("encoding throws rather than lose a property of the Zod output type (%s)", (_, schema, value) => {
     expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
   })
 

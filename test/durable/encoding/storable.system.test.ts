@@ -432,7 +432,7 @@ describe("encoding a value for the journal", () => {
     Schema.fromJsonString(Schema.StructWithRest(Short, [Counts])),
     Schema.ReadonlyMap(Schema.String, Schema.OptionFromNullOr(Counts)),
     Schema.Record(Schema.FiniteFromString, Schema.Result(Schema.NullOr(Schema.Date), Schema.Duration))
-  ])("a value that loses nothing is encoded to the same JSON as Effect's own codec produces (case %#)", (schema) =>
+  ])("a storable value is encoded to the same JSON as with Effect's codec (case %#)", (schema) =>
     Effect.map(Arbitrary.sampleEffect(Arbitrary.schema(schema), { count: 40, seed: 1 }), (values) => {
       const plain = Schema.encodeSync(Schema.toCodecJson(schema))
       expect(values.map((value) => codecOf(schema).encode(value))).toEqual(

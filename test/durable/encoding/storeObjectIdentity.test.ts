@@ -199,7 +199,7 @@ describe.each(Object.entries(forms))("objects stored in %s", (_, form) => {
       return leaves("a,b", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("a mutated object keeps its change when one `update` removes it and another adds it back", () => {
+    it.effect("a mutation is kept when the object is removed and then added back", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.get("due")
         const taken: Array<Row> = []

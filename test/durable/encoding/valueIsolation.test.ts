@@ -205,7 +205,7 @@ describe.each(["10 millis", "1 minute"] as const)("a durable run with a retry de
 })
 
 it.effect.each(["memory", "journal"] as const)(
-  "runs do not share a class instance that is an initial store value (%s)",
+  "each run gets its own copy of a class instance in the initial store (%s)",
   (where) => {
     class Cart extends Schema.Class<Cart>("Cart")({ lines: Schema.mutable(Schema.Array(Schema.String)) }) {}
     class Shop extends Workflow.define("Shop")

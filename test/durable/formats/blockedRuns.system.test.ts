@@ -20,7 +20,7 @@ describe("runs that 0.3.0 left blocked or waiting for a shared rate limit", () =
   it.live.each([
     ["SQLite", inFile(stored, age)],
     ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)("the runs resume in %s with the same idempotency keys that 0.3.0 would use", ([, copy]) =>
+  ] as const)("the runs resume in %s with the same idempotency keys as in release 0.3.0", ([, copy]) =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(continuedBy(resume), yield* copy)).toEqual(expected)
     }).pipe(Effect.scoped)

@@ -24,7 +24,7 @@ describe.each([stored, storedBy030])("runs stored in the fixture $name", (stored
 
   system.describe("in PostgreSQL", () => {
     const server = serverOfTests()
-    it.live("the runs resume with the same requests, keys and outcomes as in the release that stored them", () =>
+    it.live("the resumed runs behave as they did in the release that stored them", () =>
       Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
     )
   })

@@ -30,19 +30,19 @@ describe.each([
   it.live.each([
     ["SQLite", inFile(stored, age)],
     ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)("no run pays twice when the fixture is resumed in %s", ([, copy]) =>
+  ] as const)("the runs resume in %s without repeating a payment", ([, copy]) =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
     }).pipe(Effect.scoped)
   )
 
-  it.live("no run pays twice when the fixture is resumed in browser storage", () =>
+  it.live("the runs resume in browser storage without repeating a payment", () =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(continued, inStorage(textOf(asTexts, age, "storage")))).toEqual(expected)
     })
   )
 
-  it("no run pays twice when the fixture is resumed in a Durable Object", async () => {
+  it("the runs resume in a Durable Object without repeating a payment", async () => {
     await using object = await startObject()
     await object.call("query", textOf(asTexts, age, "object.sql"))
     expect(await object.call("continueMarks")).toEqual(expected)
@@ -59,7 +59,7 @@ it.live.each([
   "moving signals",
   "signals behind",
   "endedWithCaller"
-])("the fixture's runs resume differently if a stored marker is removed (%s)", (mark) =>
+])("removing a marker from stored runs changes how they resume (marker: %s)", (mark) =>
   Effect.gen(function* () {
     const filename = yield* copyOf(stored, age)
     const db = new DatabaseSync(filename)

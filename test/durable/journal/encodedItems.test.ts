@@ -97,7 +97,7 @@ const layerOf = (bank: Bank) => {
 it.effect.each([
   ["contains all of the run's data in plain text if there is no codec", {}, kinds],
   ["contains none of the run's data in plain text if there is a codec", { codec }, []]
-] as const)("the SQLite file of a rolled-back `forEach` run %s", ([, options, expected]) =>
+] as const)("after a `forEach` run is rolled back, the SQLite file %s", ([, options, expected]) =>
   Effect.gen(function* () {
     const folder = mkdtempSync(join(tmpdir(), "sluice-encoded-"))
     yield* Effect.addFinalizer(() => Effect.sync(() => rmSync(folder, { recursive: true })))
@@ -121,19 +121,17 @@ it.effect.each([
   })
 )
 
-it.effect(
-  "a journal with a codec can read both encoded item names and the unencoded names that earlier releases stored",
-  () =>
-    Effect.gen(function* () {
-      const plain = make()
-      const journal = encodedJournal(plain, codec)
-      yield* journal.own(() => {})
-      const { key: run } = yield* journal.create(newRun("o-1"))
-      const [old, ...added] = ["DE89", "DE90", "encoded:", "a\nb"].map(
-        (name, n) => ({ seq: 0, n, state: "Pay", kind: "item", name, value: "{}", undo: true }) as const
-      )
-      yield* plain.commit({ run, seq: 0, parts: [{ ...old!, value: `encoded:${codec.encode("{}")}` }] })
-      yield* journal.commit({ run, seq: 0, parts: added })
-      expect((yield* journal.find("Order", "o-1"))?.parts).toMatchObject([old, ...added])
-    })
+it.effect("a journal with a codec still reads unencoded item names from earlier releases", () =>
+  Effect.gen(function* () {
+    const plain = make()
+    const journal = encodedJournal(plain, codec)
+    yield* journal.own(() => {})
+    const { key: run } = yield* journal.create(newRun("o-1"))
+    const [old, ...added] = ["DE89", "DE90", "encoded:", "a\nb"].map(
+      (name, n) => ({ seq: 0, n, state: "Pay", kind: "item", name, value: "{}", undo: true }) as const
+    )
+    yield* plain.commit({ run, seq: 0, parts: [{ ...old!, value: `encoded:${codec.encode("{}")}` }] })
+    yield* journal.commit({ run, seq: 0, parts: added })
+    expect((yield* journal.find("Order", "o-1"))?.parts).toMatchObject([old, ...added])
+  })
 )
