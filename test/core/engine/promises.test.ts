@@ -77,7 +77,7 @@ describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
     })
   )
 
-  it.effect("a retry reuses the idempotency key of a timed-out attempt if the handler has no compensation", () =>
+  it.effect("without a compensation, a retry after a timeout reuses the idempotency key", () =>
     Effect.gen(function* () {
       const partner = new Partner()
       const Pay = Order.task("Pay", form(partner)).timeout(10).retry({ times: 1 })
@@ -106,7 +106,7 @@ describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
   )
 
   it.effect.each(["state", "branch", "callee"])(
-    "an `unfinished` compensation runs only after the timed-out handler's Promise has settled (in a %s)",
+    "the compensation for an interrupted step waits for the handler's Promise to settle (in a %s)",
     (place) =>
       Effect.gen(function* () {
         const partner = new Partner()
@@ -150,7 +150,7 @@ describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
   }
 
   it.each(Object.keys(handlers) as Array<keyof typeof handlers>)(
-    "a handler's completed work is always compensated, no matter when the run is interrupted (%s)",
+    "completed work is compensated no matter when the run is interrupted (%s)",
     async (place) => {
       let charges = 0
       for (let moment = 0; moment < 80; moment++) {
@@ -203,20 +203,18 @@ it.effect("`Join.any` waits for a losing async branch only if that branch has a 
 )
 
 describe("`store` and `emit` in handlers that return a Promise", () => {
-  it.effect(
-    "a store operation in an async handler takes effect immediately and exactly once, with or without `await`",
-    () =>
-      Effect.gen(function* () {
-        const Pay = Order.task("Pay", async ({ store, to }) => {
-          store.set("sum", 1)
-          const added = store.update("sum", (sum) => sum + 1)
-          await added
-          await added
-          store.update("sum", (sum) => sum * 10)
-          return to.Ship(`${await store.keys}`)
-        })
-        expect((yield* Order.implement({ Pay, Ship }).run()).payload).toEqual({ receipt: "sum", sum: 20 })
+  it.effect("a store operation takes effect exactly once, with or without `await`", () =>
+    Effect.gen(function* () {
+      const Pay = Order.task("Pay", async ({ store, to }) => {
+        store.set("sum", 1)
+        const added = store.update("sum", (sum) => sum + 1)
+        await added
+        await added
+        store.update("sum", (sum) => sum * 10)
+        return to.Ship(`${await store.keys}`)
       })
+      expect((yield* Order.implement({ Pay, Ship }).run()).payload).toEqual({ receipt: "sum", sum: 20 })
+    })
   )
 
   it.effect("store operations apply in order in a non-async function that returns a Promise", () =>
@@ -229,7 +227,7 @@ describe("`store` and `emit` in handlers that return a Promise", () => {
     })
   )
 
-  it.effect("an async handler fails if a `store` or `emit` call that it did not await fails", () =>
+  it.effect("a failing `store` or `emit` call fails the handler even without `await`", () =>
     Effect.gen(function* () {
       const missing = Order.task("Pay", async ({ store, to }) => {
         store.update("note", (note) => `${note}!`)
@@ -287,7 +285,7 @@ describe("`store` and `emit` in handlers that return a Promise", () => {
     })
   )
 
-  it.effect("in a synchronous handler, a store Effect that is never run changes nothing and logs one warning", () =>
+  it.effect("a synchronous handler logs one warning if it never runs a store Effect", () =>
     Effect.gen(function* () {
       const lines: Array<unknown> = []
       const Pay = Order.task("Pay", ({ store, to }) => {

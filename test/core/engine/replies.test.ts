@@ -25,7 +25,7 @@ describe("signals that expect a reply", () => {
     })
   )
 
-  it.effect("a request can be sent through a workflow definition whose implementation comes from a Layer", () =>
+  it.effect("a request can be sent through a definition that is provided by a Layer", () =>
     Effect.gen(function* () {
       const handle = yield* Onboarding.fork({ token: "t" }, { id: "ada" })
       yield* TestClock.adjust(10)
@@ -144,33 +144,31 @@ describe("signals that expect a reply", () => {
     })
   )
 
-  it.effect(
-    "a pending request fails with `NotWaiting` as soon as the run times out, without waiting for the rollback",
-    () =>
-      Effect.gen(function* () {
-        const undone = Onboarding.implement({
-          Send: Onboarding.task("Send", ({ payload, to }) => to.Confirm(payload)).compensate({
-            Confirm: () => Effect.sleep("1 hour")
-          }),
-          Confirm: Onboarding.wait("Confirm", {
-            Confirm: () => Effect.never,
-            Resend: ({ payload, to }) => to.Send(payload).reply(),
-            Withdraw: ({ to }) => to.Expired()
-          }).after("1 day", ({ to }) => to.Create()),
-          Create
-        })
-        const handle = yield* undone.fork({ token: "t" }, { id: "ada", timeout: "1 minute" })
-        const asked = yield* Effect.forkChild(handle.signal("Confirm", { token: "t" }))
-        yield* TestClock.adjust("1 minute")
-        expect(errorOf(ended(asked)!)).toEqual(notWaiting("Confirm"))
-        expect(yield* Effect.flip(handle.signal("Resend"))).toEqual(notWaiting("Resend"))
-        expect(handle.fiber.pollUnsafe()).toBeUndefined()
-        yield* TestClock.adjust("1 hour")
-        expect(errorOf(ended(handle.fiber)!)).toMatchObject({ _tag: "RunTimeout" })
+  it.effect("a pending request fails with `NotWaiting` as soon as the run times out", () =>
+    Effect.gen(function* () {
+      const undone = Onboarding.implement({
+        Send: Onboarding.task("Send", ({ payload, to }) => to.Confirm(payload)).compensate({
+          Confirm: () => Effect.sleep("1 hour")
+        }),
+        Confirm: Onboarding.wait("Confirm", {
+          Confirm: () => Effect.never,
+          Resend: ({ payload, to }) => to.Send(payload).reply(),
+          Withdraw: ({ to }) => to.Expired()
+        }).after("1 day", ({ to }) => to.Create()),
+        Create
       })
+      const handle = yield* undone.fork({ token: "t" }, { id: "ada", timeout: "1 minute" })
+      const asked = yield* Effect.forkChild(handle.signal("Confirm", { token: "t" }))
+      yield* TestClock.adjust("1 minute")
+      expect(errorOf(ended(asked)!)).toEqual(notWaiting("Confirm"))
+      expect(yield* Effect.flip(handle.signal("Resend"))).toEqual(notWaiting("Resend"))
+      expect(handle.fiber.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust("1 hour")
+      expect(errorOf(ended(handle.fiber)!)).toMatchObject({ _tag: "RunTimeout" })
+    })
   )
 
-  it.effect("a run dies with `InvalidTransition` if a request's handler bypasses the types and omits the reply", () =>
+  it.effect("a run dies with `InvalidTransition` if a request handler omits the reply", () =>
     Effect.gen(function* () {
       const wait = untyped<(state: string, cases: object) => typeof Confirm>(Onboarding.wait.bind(Onboarding))
       const forgetful = Onboarding.implement({
@@ -196,7 +194,7 @@ describe("resending a rejected request with the same `id`", () => {
   it.effect.each([
     { hasPaid: true, answers: ["refused", "refused", "refused"], warnings: 2 },
     { hasPaid: false, answers: ["refused", "paid", "paid"], warnings: 0 }
-  ])("resending a payment request after its handler timed out pays only once (already paid: $hasPaid)", (given) => {
+  ])("a payment request that is resent after a timeout pays only once (already paid: $hasPaid)", (given) => {
     const bank = new Set<string>()
     const warnings: Array<string> = []
     let calls = 0

@@ -221,7 +221,7 @@ describe("`workflow.step`", () => {
     })
   )
 
-  it.effect("`input: undefined` counts as an input only if the start state's schema allows `undefined`", () =>
+  it.effect("`step` ignores `input: undefined` unless the input schema allows `undefined`", () =>
     Effect.gen(function* () {
       class Maybe extends Workflow.define("Maybe")
         .state("Begin", Schema.UndefinedOr(Schema.String), ["End"])

@@ -136,7 +136,7 @@ describe("the `Scope` of a step", () => {
     })
   )
 
-  it.effect("a release that is already in progress finishes even if the run is interrupted", () =>
+  it.effect("interrupting a run does not cut short a finalizer that is already running", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = stages(time, ({ to }) => Effect.as(time.resource("a", 100), to.Second()))

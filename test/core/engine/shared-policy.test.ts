@@ -67,7 +67,7 @@ describe("a workflow-wide policy", () => {
     })
   )
 
-  it.effect("`Testing.run` does not apply the policy to a stubbed state that is listed in `except`", () =>
+  it.effect("a state listed in `except` stays exempt from the policy when it is stubbed", () =>
     Effect.gen(function* () {
       const job = Job.implement(
         { First: Job.task("First", ({ payload, to }) => Effect.as(boom("first"), to.Second(payload))), Second },
@@ -159,7 +159,7 @@ describe("a workflow-wide policy", () => {
       })
   )
 
-  it.effect("a workflow-wide `retry` wraps a handler's own `retry`, and both share one attempt counter", () =>
+  it.effect("a workflow-wide `retry` shares the attempt counter with a handler's own `retry`", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const plain = Plain.implement(
@@ -184,7 +184,7 @@ describe("a workflow-wide policy", () => {
     })
   )
 
-  it.effect("the policy does not see a failure that the handler's own catch has handled", () =>
+  it.effect("a handler's own `catch` takes precedence over the policy", () =>
     Effect.gen(function* () {
       let attempts = 0
       const job = Job.implement(
@@ -234,7 +234,7 @@ describe("a workflow-wide policy", () => {
     })
   )
 
-  it.effect("workflow-wide guards wrap each step and receive the current state and payload", () =>
+  it.effect("a workflow-wide `.guard` wrapper receives the state and payload of each step", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const line = yield* Semaphore.make(1)
@@ -358,7 +358,7 @@ describe("a workflow-wide policy", () => {
     })
   )
 
-  it.effect("the policy also applies, and gets its services, when the workflow is provided as a Layer", () =>
+  it.effect("the policy can use services when the workflow is provided as a Layer", () =>
     Effect.gen(function* () {
       class Limits extends Context.Service<Limits, { readonly note: string }>()("test/Limits") {}
       const layer = Workflow.layer(
@@ -545,7 +545,7 @@ describe("fallback targets", () => {
     })
   )
 
-  it.effect("the workflow-wide policy skips a fallback state, but applies to the states that follow it", () =>
+  it.effect("the workflow-wide policy applies to the states after a fallback, but not to the fallback", () =>
     Effect.gen(function* () {
       const attempts: Array<string> = []
       const error: Bust = yield* failureOf(rescue(attempts).run("beyond repair"))
@@ -580,7 +580,7 @@ describe("fallback targets", () => {
     })
   )
 
-  it("the graph records the fallback targets and lists workflow-wide policies separately from each state's policies", () => {
+  it("the graph records fallback targets and workflow-wide policies separately from state policies", () => {
     const policy = Job.implement(
       { First, Second: Job.task("Second", Second).retry({ times: 3 }) },
       {
@@ -665,38 +665,36 @@ describe("fallbacks in a workflow with compensations", () => {
     })
   )
 
-  it.effect(
-    "the completed branches of a failed join are compensated before the workflow-wide policy sees the failure",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        class Fan extends Workflow.define("Fan")
-          .fallback(["Broken"])
-          .state("Work", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .exit("Broken", Schema.String)
-          .start("Work") {}
-        const split = (undo: Effect.Effect<void, Boom>) =>
-          Fan.implement(
-            {
-              Work: Fan.split("Work", { good: () => "good", bad: () => failAfter(10, "bad") })
-                .compensate({ good: ({ value }) => Effect.andThen(time.mark(`undo ${value}`), undo) })
-                .join(Join.all, ({ to }) => to.Done())
-            },
-            {
-              policy: (step) =>
-                step.retry({ times: 1 }).catch(({ error, to }) => Effect.as(time.mark("caught"), to.Broken(error._tag)))
-            }
-          )
-        expect((yield* valueOf(split(Effect.void).run()))._tag).toBe("Broken")
-        expect(time.entries).toEqual(["10 undo good", "20 undo good", "20 caught"])
+  it.effect("a failed split is compensated before the workflow-wide policy handles the failure", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      class Fan extends Workflow.define("Fan")
+        .fallback(["Broken"])
+        .state("Work", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .exit("Broken", Schema.String)
+        .start("Work") {}
+      const split = (undo: Effect.Effect<void, Boom>) =>
+        Fan.implement(
+          {
+            Work: Fan.split("Work", { good: () => "good", bad: () => failAfter(10, "bad") })
+              .compensate({ good: ({ value }) => Effect.andThen(time.mark(`undo ${value}`), undo) })
+              .join(Join.all, ({ to }) => to.Done())
+          },
+          {
+            policy: (step) =>
+              step.retry({ times: 1 }).catch(({ error, to }) => Effect.as(time.mark("caught"), to.Broken(error._tag)))
+          }
+        )
+      expect((yield* valueOf(split(Effect.void).run()))._tag).toBe("Broken")
+      expect(time.entries).toEqual(["10 undo good", "20 undo good", "20 caught"])
 
-        // A failed compensation ends the run, and is neither retried nor caught.
-        const error: CompensationFailed = yield* failureOf(split(Effect.fail(new Boom({ id: "undo" }))).run())
-        expect(error._tag).toBe("CompensationFailed")
-        expect(errorOf(Exit.failCause(error.cause))).toEqual(new Boom({ id: "bad" }))
-        expect(time.entries.slice(3)).toEqual(["3600010 undo good"])
-      })
+      // A failed compensation ends the run, and is neither retried nor caught.
+      const error: CompensationFailed = yield* failureOf(split(Effect.fail(new Boom({ id: "undo" }))).run())
+      expect(error._tag).toBe("CompensationFailed")
+      expect(errorOf(Exit.failCause(error.cause))).toEqual(new Boom({ id: "bad" }))
+      expect(time.entries.slice(3)).toEqual(["3600010 undo good"])
+    })
   )
 
   it.effect("a workflow-wide policy neither retries nor catches a child workflow's `CompensationFailed` error", () =>
@@ -755,7 +753,7 @@ describe("fallbacks in a workflow with compensations", () => {
     })
   )
 
-  it.effect("a run reports both defects and does not fall back when two parallel child workflows die", () =>
+  it.effect("defects from two parallel child workflows are both reported and trigger no fallback", () =>
     Effect.gen(function* () {
       class Called extends Workflow.define("Called")
         .state("Work", Schema.Number, ["Done"])

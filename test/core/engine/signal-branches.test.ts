@@ -103,7 +103,7 @@ describe("branches that wait for a signal", () => {
     })
   )
 
-  it.effect("signal branches can be joined with ordinary branches, and their signals may arrive in any order", () =>
+  it.effect("a split can combine ordinary branches with branches that wait for signals", () =>
     Effect.gen(function* () {
       const run = yield* build().fork()
       yield* run.signal("Signed", "Ada")
@@ -114,7 +114,7 @@ describe("branches that wait for a signal", () => {
     })
   )
 
-  it.effect("if a branch's signal filter throws, the run dies but the sender succeeds", () =>
+  it.effect("an exception in a branch's signal filter kills the run but not the sender", () =>
     Effect.gen(function* () {
       const run = yield* build(() => {
         throw new Error("bug")
@@ -187,7 +187,7 @@ describe("branches that wait for a signal in a durable run", () => {
     })
   )
 
-  it.effect("branches that wait for signals can be joined with a branch whose result is not persisted", () =>
+  it.effect("a split can combine waiting branches with a branch that stores no result", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const done = yield* passing(

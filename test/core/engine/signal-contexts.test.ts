@@ -26,7 +26,7 @@ const collect = (filterCalls: Array<{ readonly item: number; readonly signal: nu
 })
 
 it.effect.each(["byName", "whole"] as const)(
-  "signals sent in reverse order each reach the branch whose filter accepts them (%s)",
+  "each signal reaches the matching branch, even when sent in reverse order (%s)",
   (kind) =>
     Effect.gen(function* () {
       const filterCalls: Parameters<typeof collect>[0] = []

@@ -137,7 +137,7 @@ describe("handling signals with `.on` while a state is running", () => {
     })
   )
 
-  it.effect("a workflow-wide `catch` handles a signal handler's failure during a delayed transition", () =>
+  it.effect("a workflow-wide `catch` applies to signal handlers that fail during a transition's delay", () =>
     Effect.gen(function* () {
       const Charge = ({ payload, to }: Workflow.Context<typeof Order, "Charge">) => to.Pack.after("1 hour", payload)
       const Pack = ({ payload, to }: Workflow.Context<typeof Order, "Pack">) => to.Sent(payload)
@@ -191,34 +191,32 @@ describe("handling signals with `.on` while a state is running", () => {
 })
 
 describe("signals that cannot be handled immediately", () => {
-  it.effect(
-    "the `early` option decides whether a signal that the current state does not handle is dropped or saved for later",
-    () =>
-      Effect.gen(function* () {
-        const heard: Array<string> = []
-        const hearing = Order.implement(
-          {
-            Charge: ({ payload, to }) => Effect.delay(Effect.succeed(to.Pack(payload)), "1 hour"),
-            Pack: Order.wait("Pack", {
-              Skip: ({ stay }) => Effect.sync(() => [stay(), heard.push("skip")][0] as Stay),
-              Move: ({ signal, stay }) => Effect.sync(() => [stay(), heard.push(signal)][0] as Stay),
-              Ask: ({ signal, to }) => to.Sent("asked").reply(signal)
-            })
-          },
-          { policy: (step) => step.catch(({ to }) => to.Cancelled("")) }
-        )
-        const run = yield* hearing.fork("book")
-        yield* run.signal("Skip")
-        yield* run.signal("Move", "Rome")
-        const asked = yield* Effect.forkChild(run.signal("Ask", 3))
-        assert.instanceOf(yield* Effect.flip(run.signal("Cancel", "")), NotWaiting)
-        yield* TestClock.adjust("1 hour")
-        assert.deepStrictEqual(heard, ["Rome"])
-        assert.strictEqual(yield* Fiber.join(asked), 3)
-      })
+  it.effect("the `early` option decides whether an unhandled signal is dropped or queued", () =>
+    Effect.gen(function* () {
+      const heard: Array<string> = []
+      const hearing = Order.implement(
+        {
+          Charge: ({ payload, to }) => Effect.delay(Effect.succeed(to.Pack(payload)), "1 hour"),
+          Pack: Order.wait("Pack", {
+            Skip: ({ stay }) => Effect.sync(() => [stay(), heard.push("skip")][0] as Stay),
+            Move: ({ signal, stay }) => Effect.sync(() => [stay(), heard.push(signal)][0] as Stay),
+            Ask: ({ signal, to }) => to.Sent("asked").reply(signal)
+          })
+        },
+        { policy: (step) => step.catch(({ to }) => to.Cancelled("")) }
+      )
+      const run = yield* hearing.fork("book")
+      yield* run.signal("Skip")
+      yield* run.signal("Move", "Rome")
+      const asked = yield* Effect.forkChild(run.signal("Ask", 3))
+      assert.instanceOf(yield* Effect.flip(run.signal("Cancel", "")), NotWaiting)
+      yield* TestClock.adjust("1 hour")
+      assert.deepStrictEqual(heard, ["Rome"])
+      assert.strictEqual(yield* Fiber.join(asked), 3)
+    })
   )
 
-  it.effect("concurrent requests to a state that loops back to itself are all answered, in order", () =>
+  it.effect("a looping state answers all concurrent requests in order", () =>
     Effect.gen(function* () {
       class Counter extends Workflow.define("Counter")
         .signal("Add", Schema.Int, { reply: Schema.Int })
@@ -303,7 +301,7 @@ describe("timers on a wait", () => {
     .exit("Expired")
     .start("Approve") {}
 
-  it.effect("a timer does not end a wait while the handler of an earlier signal is still running", () =>
+  it.effect("a timer cannot end a wait while a signal handler is still running", () =>
     Effect.gen(function* () {
       const request = Request.implement({
         Approve: Request.wait("Approve", {
@@ -323,7 +321,7 @@ describe("timers on a wait", () => {
     })
   )
 
-  it.effect("after a signal ends a wait, a workflow-wide timer starts again for the next state", () =>
+  it.effect("a workflow-wide timer restarts when a signal moves the run to the next state", () =>
     Effect.gen(function* () {
       class Parcel extends Workflow.define("Parcel")
         .signal("Approval", Schema.Void)

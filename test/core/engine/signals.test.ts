@@ -56,7 +56,7 @@ describe("sending a signal", () => {
     })
   )
 
-  it.effect("a signal can be sent through the run's handle, the workflow, or the definition with its Layer", () =>
+  it.effect("a signal can be sent through a run handle, an implementation or a definition", () =>
     Effect.gen(function* () {
       const first = yield* waiting("first")
       yield* first.signal("Approval", { by: "the handle" })
@@ -111,7 +111,7 @@ describe("sending a signal", () => {
     })
   )
 
-  it.effect("a signal that arrives before its wait is queued and handled when the wait begins", () =>
+  it.effect("a signal that arrives early is queued until the run starts waiting", () =>
     Effect.gen(function* () {
       const handle = yield* request.fork("plan", { id: "a" })
       yield* TestClock.adjust(50)
@@ -223,7 +223,7 @@ describe("queued signals", () => {
     })
   )
 
-  it.effect("a wait skips queued signals that it has no handler for, and takes the oldest matching signal", () =>
+  it.effect("a wait takes the oldest queued signal that it can handle", () =>
     Effect.gen(function* () {
       const handle = yield* collect.fork()
       yield* handle.signal("Stop")
@@ -279,36 +279,34 @@ describe("signal handlers", () => {
     })
   )
 
-  it.effect(
-    "a signal handler can be asynchronous, use services, and acquire resources that are released when the step ends",
-    () =>
-      Effect.gen(function* () {
-        class Names extends Context.Service<Names, { readonly of: (id: string) => Effect.Effect<string> }>()(
-          "test/Names"
-        ) {}
-        const time = new Timeline()
-        const named = Request.implement({
-          Draft,
-          Review: Request.wait("Review", {
-            *Approval({ signal, to }) {
-              yield* time.resource("ledger")
-              const name = yield* Names.use((_) => _.of(signal.by))
-              yield* time.mark(name)
-              return to.Approved(name)
-            },
-            Withdrawal: ({ to }) => Effect.succeed(to.Closed(""))
-          })
+  it.effect("an asynchronous signal handler can use services and scoped resources", () =>
+    Effect.gen(function* () {
+      class Names extends Context.Service<Names, { readonly of: (id: string) => Effect.Effect<string> }>()(
+        "test/Names"
+      ) {}
+      const time = new Timeline()
+      const named = Request.implement({
+        Draft,
+        Review: Request.wait("Review", {
+          *Approval({ signal, to }) {
+            yield* time.resource("ledger")
+            const name = yield* Names.use((_) => _.of(signal.by))
+            yield* time.mark(name)
+            return to.Approved(name)
+          },
+          Withdrawal: ({ to }) => Effect.succeed(to.Closed(""))
         })
-        const program = Effect.gen(function* () {
-          const handle = yield* named.fork("plan")
-          yield* handle.signal("Approval", { by: "ada" })
-          yield* TestClock.adjust(150)
-          expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Approved", payload: "Ada L." }))
-        })
-        const names = Layer.succeed(Names, Names.of({ of: () => succeedAfter(50, "Ada L.") }))
-        yield* Effect.provide(program, names)
-        expect(time.entries).toEqual(["100 ledger acquired", "150 Ada L.", "150 ledger released"])
       })
+      const program = Effect.gen(function* () {
+        const handle = yield* named.fork("plan")
+        yield* handle.signal("Approval", { by: "ada" })
+        yield* TestClock.adjust(150)
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Approved", payload: "Ada L." }))
+      })
+      const names = Layer.succeed(Names, Names.of({ of: () => succeedAfter(50, "Ada L.") }))
+      yield* Effect.provide(program, names)
+      expect(time.entries).toEqual(["100 ledger acquired", "150 Ada L.", "150 ledger released"])
+    })
   )
 
   it.effect("a run dies if its signal handler throws", () =>
@@ -333,7 +331,7 @@ describe("signal handlers", () => {
 })
 
 describe("policies around a wait", () => {
-  it.effect("a signal is handled only once when a guard runs two copies of a wait concurrently", () =>
+  it.effect("a signal is handled only once when a `.guard` wrapper runs a wait twice concurrently", () =>
     Effect.gen(function* () {
       const taken: Array<string> = []
       const twice = Request.wait("Review", {
@@ -364,7 +362,7 @@ describe("policies around a wait", () => {
     })
   )
 
-  it.effect("a wait still receives its signal after a guard abandons a concurrent copy of that wait", () =>
+  it.effect("a wait still receives a signal after a `.guard` wrapper abandons a duplicate wait", () =>
     Effect.gen(function* () {
       const review = Review.guard((wait) =>
         Effect.gen(function* () {
@@ -388,7 +386,7 @@ describe("policies around a wait", () => {
     Withdrawal: ({ payload, to }) => to.Closed(payload)
   })
 
-  it.effect("`retry` gives the next attempt the same signal that the failed attempt was handling", () =>
+  it.effect("`retry` passes the same signal to the next attempt", () =>
     Effect.gen(function* () {
       const seen: Array<string> = []
       const Review = Request.wait("Review", {
@@ -484,7 +482,7 @@ describe("policies around a wait", () => {
     })
   )
 
-  it.effect("a wait that is retried after timeouts handles a signal that arrives during a later attempt", () =>
+  it.effect("a wait that is retried after a timeout can still receive a signal", () =>
     Effect.gen(function* () {
       const again = Request.implement({
         Draft,
@@ -553,7 +551,7 @@ describe("a run that is waiting for a signal", () => {
     })
   )
 
-  it.effect("a waiting run fails with `RunTimeout` at its time limit, and later signals fail with `RunNotFound`", () =>
+  it.effect("a waiting run fails with `RunTimeout` when its time limit expires", () =>
     Effect.gen(function* () {
       const handle = yield* request.fork("plan", { id: "a", timeout: "1 minute" })
       yield* TestClock.adjust("1 minute")
@@ -623,7 +621,7 @@ describe("sending a signal to a run that is not in progress", () => {
     })
   )
 
-  it.effect("a signal sent through another implementation or Layer of the same definition does not find the run", () =>
+  it.effect("a signal cannot reach a run through a different implementation of the same definition", () =>
     Effect.gen(function* () {
       const other = Request.implement({ Draft, Review })
       yield* waiting("a")
@@ -637,7 +635,7 @@ describe("sending a signal to a run that is not in progress", () => {
     })
   )
 
-  it.effect("a signal fails with `RunNotFound` if the Effect returned by `run` has not been executed yet", () =>
+  it.effect("a signal fails with `RunNotFound` until the run's Effect is executed", () =>
     Effect.gen(function* () {
       const run = request.run("plan", { id: "a" })
       expect(yield* Effect.flip(request.signal("a", "Withdrawal"))).toEqual(notFound("a"))
@@ -683,7 +681,7 @@ describe("two runs with the same id", () => {
     })
   )
 
-  it.effect("an id can be reused after its run ends, or at the same time by a different workflow", () =>
+  it.effect("an id must be unique only among the active runs of one implementation", () =>
     Effect.gen(function* () {
       for (const _ of [1, 2]) {
         const handle = yield* waiting("a")
@@ -733,7 +731,7 @@ describe("sending a signal to a child workflow", () => {
     Ask: Purchase.wait("Ask", { Approval: ({ payload, signal, to }) => to.Done(`${payload}, then by ${signal.by}`) })
   })
 
-  it.effect("a child workflow receives signals sent to its own id, but not those sent to its parent", () =>
+  it.effect("a child workflow does not receive signals that are sent to its parent", () =>
     Effect.gen(function* () {
       const program = Effect.gen(function* () {
         const handle = yield* purchase.fork("plan", { id: "a" })

@@ -89,7 +89,7 @@ describe("the `snapshot` of a run handle", () => {
     }
 
     it.effect.each(Object.entries(handlers))(
-      "the status is `waiting` during %s, and `running` once a handler executes again",
+      "the status is `waiting` until the next handler starts (idle during %s)",
       ([_, Move]) =>
         Effect.gen(function* () {
           const run = yield* Parcel.implement({ Move }).fork(undefined)
@@ -132,7 +132,7 @@ describe("the `snapshot` of a run handle", () => {
     })
   )
 
-  it.effect("a failed run's snapshot gives the reason, and an interrupted run has the status `cancelled`", () =>
+  it.effect("the snapshot shows the status and reason of a failed or interrupted run", () =>
     Effect.gen(function* () {
       const failing = yield* request.fork("")
       const stopped = yield* request.fork("a")
@@ -146,7 +146,7 @@ describe("the `snapshot` of a run handle", () => {
     })
   )
 
-  it.effect("the snapshot of a run forked at an entry state has a path that starts at that state", () =>
+  it.effect("the snapshot's `path` begins at the entry state where the run started", () =>
     Effect.gen(function* () {
       const run = yield* request.fork("a", { from: { Review: { text: "b" } }, id: "r" })
       expect(yield* run.snapshot).toMatchObject({
@@ -160,7 +160,7 @@ describe("the `snapshot` of a run handle", () => {
     })
   )
 
-  it.effect("a durable run's handle returns the same snapshots as an in-memory run's handle", () =>
+  it.effect("a run has the same snapshots with and without a journal", () =>
     Effect.gen(function* () {
       // Creating the run in the journal is slow here, but the handle must still find it immediately.
       const journal = make()

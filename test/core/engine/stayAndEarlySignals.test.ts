@@ -97,7 +97,7 @@ describe("a signal handler that returns `stay()`", () => {
     })
   )
 
-  it.effect("a retried wait does not receive signals again that it already handled with `stay()`", () =>
+  it.effect("retrying a wait does not redeliver signals that were handled with `stay()`", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const flaky = Payments.implement({
@@ -120,7 +120,7 @@ describe("a signal handler that returns `stay()`", () => {
     })
   )
 
-  it.effect("a wait can pass over 2,000 signals with `stay()` and still handle the next signal", () =>
+  it.effect("a wait still works after handling 2,000 signals with `stay()`", () =>
     Effect.gen(function* () {
       const handle = yield* payments.fork([7])
       for (let sum = 10; sum < 2_010; sum++) yield* handle.signal("Approval", { of: sum })
@@ -192,7 +192,7 @@ describe("the deadline of a wait that is entered again", () => {
     })
   )
 
-  it('the graph records `since: "first"`, and `implement` rejects an unknown value for `since`', () => {
+  it("the `since` option is validated and recorded in the graph", () => {
     const [byDefault, on] = [payments, inAll].map(({ graph }) => graph.places[0]?.work)
     expect(byDefault).not.toHaveProperty("since")
     expect(on).toHaveProperty("since", "first")

@@ -77,7 +77,7 @@ describe("logging the failure of a forked run", () => {
     })
   )
 
-  it.effect("a failed rollback is logged if the caller only reads the run's events and never awaits it", () =>
+  it.effect("a failed rollback is logged if the caller only reads the run's events", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {
@@ -141,7 +141,7 @@ describe("logging the failure of a forked run", () => {
     })
   )
 
-  it.effect("a failure is logged if the only fiber that awaited the run timed out earlier", () =>
+  it.effect("a failure is logged if the caller has stopped awaiting the run's fiber", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {
@@ -231,42 +231,40 @@ describe("logging for interrupted runs", () => {
     })
   )
 
-  it.effect(
-    "a compensation that fails after an interruption is logged once, however the run was started or interrupted",
-    () =>
-      Effect.gen(function* () {
-        const workflow = booking(Effect.never, noRefund)
-        class Outer extends Workflow.define("Outer")
-          .state("Book", Schema.Number, ["Done"])
-          .exit("Done", Schema.String)
-          .start("Book") {}
-        const outer = Outer.implement({
-          *Book({ payload, to }) {
-            const { payload: shipped } = yield* workflow.run(payload, { id: "b-1" })
-            return to.Done(shipped)
-          }
-        })
-        const options = { id: "b-1" }
-        const interrupted: ReadonlyArray<Effect.Effect<unknown, unknown, Scope.Scope>> = [
-          Effect.flatMap(workflow.fork(0, options), ({ interrupt }) => Effect.andThen(Effect.sleep(10), interrupt)),
-          Effect.flatMap(Effect.forkChild(workflow.run(0, options)), (fiber) =>
-            Effect.andThen(Effect.sleep(10), Fiber.interrupt(fiber))
-          ),
-          Effect.flatMap(Effect.forkChild(outer.run(0)), (fiber) =>
-            Effect.andThen(Effect.sleep(10), Fiber.interrupt(fiber))
-          ),
-          Effect.timeoutOption(workflow.run(0, options), 10),
-          Effect.race(workflow.run(0, options), succeedAfter(10, "first")),
-          Effect.andThen(Effect.scoped(workflow.fork(0, options)), Effect.void)
-        ]
-        for (const effect of interrupted) {
-          const lines = yield* logged(settle(effect))
-          expect(lines.map(summarize)).toEqual([notUndone])
-          const failure = Cause.squash(lines[0]!.cause)
-          expect(failure).toBeInstanceOf(CompensationFailed)
-          expect((failure as CompensationFailed).message).toContain("'Charge': Error: no refund")
+  it.effect("a failed compensation is logged once, however the run was interrupted", () =>
+    Effect.gen(function* () {
+      const workflow = booking(Effect.never, noRefund)
+      class Outer extends Workflow.define("Outer")
+        .state("Book", Schema.Number, ["Done"])
+        .exit("Done", Schema.String)
+        .start("Book") {}
+      const outer = Outer.implement({
+        *Book({ payload, to }) {
+          const { payload: shipped } = yield* workflow.run(payload, { id: "b-1" })
+          return to.Done(shipped)
         }
       })
+      const options = { id: "b-1" }
+      const interrupted: ReadonlyArray<Effect.Effect<unknown, unknown, Scope.Scope>> = [
+        Effect.flatMap(workflow.fork(0, options), ({ interrupt }) => Effect.andThen(Effect.sleep(10), interrupt)),
+        Effect.flatMap(Effect.forkChild(workflow.run(0, options)), (fiber) =>
+          Effect.andThen(Effect.sleep(10), Fiber.interrupt(fiber))
+        ),
+        Effect.flatMap(Effect.forkChild(outer.run(0)), (fiber) =>
+          Effect.andThen(Effect.sleep(10), Fiber.interrupt(fiber))
+        ),
+        Effect.timeoutOption(workflow.run(0, options), 10),
+        Effect.race(workflow.run(0, options), succeedAfter(10, "first")),
+        Effect.andThen(Effect.scoped(workflow.fork(0, options)), Effect.void)
+      ]
+      for (const effect of interrupted) {
+        const lines = yield* logged(settle(effect))
+        expect(lines.map(summarize)).toEqual([notUndone])
+        const failure = Cause.squash(lines[0]!.cause)
+        expect(failure).toBeInstanceOf(CompensationFailed)
+        expect((failure as CompensationFailed).message).toContain("'Charge': Error: no refund")
+      }
+    })
   )
 
   it.effect("a child's failed compensation is logged once when its parent is interrupted from outside", () =>

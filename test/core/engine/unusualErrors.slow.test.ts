@@ -66,7 +66,7 @@ describe.for(strangeErrors)("an unusual error value: %s", ([, error]) => {
     })
   )
 
-  it.effect("`CompensationFailed` preserves the error value of a compensation that fails or dies", () =>
+  it.effect("`CompensationFailed` preserves the value that a compensation failed or died with", () =>
     Effect.gen(function* () {
       for (const undo of [Effect.fail(error), Effect.die(error)]) {
         const workflow = Two.implement({
@@ -80,7 +80,7 @@ describe.for(strangeErrors)("an unusual error value: %s", ([, error]) => {
     })
   )
 
-  it("Sluice errors that wrap this value have short message lines and can be serialized to JSON", () => {
+  it("library errors that wrap the value stay short and JSON-serializable", () => {
     const failures = [{ branch: "a", error }]
     const reasons = [Cause.fail(error), Cause.die(error)]
     const step = { workflow: "Two", state: "First", payload: error }

@@ -54,7 +54,7 @@ it.effect.each(["retry", "timeout", "beside work"] as const)(
   }
 )
 
-it.effect("`store.set` does not copy its value in a signal handler that runs concurrently with a step", () => {
+it.effect("`store.set` in a concurrent signal handler does not copy the value", () => {
   let reads = 0
   const cart = Object.defineProperty(empty(), "probe", { enumerable: true, get: () => reads++ })
   const Open = Shop.task("Open", ({ store }) =>
@@ -77,7 +77,7 @@ it.effect("`store.set` does not copy its value in a signal handler that runs con
   })
 })
 
-it("the number of copies that `MutationSnapshot` makes of an object does not grow with the number of updates", () => {
+it("`MutationSnapshot` copies an object equally often for 20 updates and for 200", () => {
   const copiesFor = (updates: number) => {
     let copies = 0
     const ownKeys = (row: object) => {

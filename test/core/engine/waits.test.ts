@@ -181,28 +181,26 @@ describe("the deadline of a wait", () => {
   it.effect.each([
     [50, "in time"],
     [99, "late"]
-  ] as const)(
-    "a signal queued before the wait began is handled only if it arrived before the deadline: %j",
-    ([sent, payload]) =>
-      Effect.gen(function* () {
-        class Slow extends Workflow.define("Slow")
-          .signal("Answer", Schema.String)
-          .state("Before", Schema.Void, ["Wait"])
-          .state("Wait", Schema.Void, ["Done"])
-          .exit("Done", Schema.String)
-          .start("Before") {}
-        const slow = Slow.implement({
-          Before: ({ to }) => succeedAfter(100, to.Wait()),
-          Wait: Slow.wait("Wait", { Answer: ({ signal, to }) => to.Done(signal) }).after(instant(50), ({ to }) =>
-            to.Done("late")
-          )
-        })
-        const handle = yield* slow.fork()
-        yield* TestClock.adjust(sent)
-        yield* handle.signal("Answer", "in time")
-        yield* TestClock.adjust(100 - sent)
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload }))
+  ] as const)("a queued signal is handled only if it arrived before the deadline: %j", ([sent, payload]) =>
+    Effect.gen(function* () {
+      class Slow extends Workflow.define("Slow")
+        .signal("Answer", Schema.String)
+        .state("Before", Schema.Void, ["Wait"])
+        .state("Wait", Schema.Void, ["Done"])
+        .exit("Done", Schema.String)
+        .start("Before") {}
+      const slow = Slow.implement({
+        Before: ({ to }) => succeedAfter(100, to.Wait()),
+        Wait: Slow.wait("Wait", { Answer: ({ signal, to }) => to.Done(signal) }).after(instant(50), ({ to }) =>
+          to.Done("late")
+        )
       })
+      const handle = yield* slow.fork()
+      yield* TestClock.adjust(sent)
+      yield* handle.signal("Answer", "in time")
+      yield* TestClock.adjust(100 - sent)
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload }))
+    })
   )
 
   it.effect("a signal that arrives at the exact moment of the deadline wins over the timer", () =>
@@ -219,7 +217,7 @@ describe("the deadline of a wait", () => {
     })
   )
 
-  it.effect("the time limit restarts on each retry and each time the run enters the state", () =>
+  it.effect("a wait's time limit restarts on every retry and every visit to the state", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       class Remind extends Workflow.define("Remind")
@@ -275,7 +273,7 @@ describe("the deadline of a wait", () => {
     })
   )
 
-  it.effect("a signal that arrives while the timer handler is running is not handled by the expired wait", () =>
+  it.effect("an expired wait does not handle a signal that arrives during the timer handler", () =>
     Effect.gen(function* () {
       const handle = yield* implement(wait.after(100, ({ to }) => succeedAfter(50, to.Late("late")))).fork(7)
       yield* TestClock.adjust(120)
@@ -633,26 +631,24 @@ describe("delayed transitions (`to.State.after`)", () => {
     })
   )
 
-  it.effect(
-    "a transition can be delayed until an instant, and takes effect immediately if that instant has passed",
-    () =>
-      Effect.gen(function* () {
-        const workflow = Later.implement({
-          First: ({ payload, to }) => succeedAfter(300, to.Second.after(instant(1_000), payload)),
-          Second: ({ payload, to }) => to.Third.after(instant(500), payload),
-          Third: ({ payload, to }) => to.Done.after(DateTime.setZoneOffset(instant(2_000), 3_600_000), payload)
-        })
-        const handle = yield* workflow.fork("a")
-        yield* TestClock.adjust(999)
-        expect(yield* handle.state).toBe("First")
-        yield* TestClock.adjust(1)
-        expect(yield* handle.state).toBe("Third")
-        yield* TestClock.adjust(999)
-        expect(isRunning(handle)).toBe(true)
-        yield* TestClock.adjust(1)
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: "a" }))
-        expect(yield* workflow.step("Second", "a")).toEqual({ _tag: "Third", payload: "a", after: instant(500) })
+  it.effect("a transition can be delayed until a given instant, whether future or past", () =>
+    Effect.gen(function* () {
+      const workflow = Later.implement({
+        First: ({ payload, to }) => succeedAfter(300, to.Second.after(instant(1_000), payload)),
+        Second: ({ payload, to }) => to.Third.after(instant(500), payload),
+        Third: ({ payload, to }) => to.Done.after(DateTime.setZoneOffset(instant(2_000), 3_600_000), payload)
       })
+      const handle = yield* workflow.fork("a")
+      yield* TestClock.adjust(999)
+      expect(yield* handle.state).toBe("First")
+      yield* TestClock.adjust(1)
+      expect(yield* handle.state).toBe("Third")
+      yield* TestClock.adjust(999)
+      expect(isRunning(handle)).toBe(true)
+      yield* TestClock.adjust(1)
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: "a" }))
+      expect(yield* workflow.step("Second", "a")).toEqual({ _tag: "Third", payload: "a", after: instant(500) })
+    })
   )
 
   it.effect("a delay can be 100 days, far beyond the 25-day limit of `setTimeout`", () =>
@@ -831,21 +827,23 @@ describe("waiting on a machine that suspends or changes its clock", () => {
 
   const kinds = ["pause", "wait", "transition"] as const
 
-  it.effect.each(kinds)("a fixed end time is noticed within a minute, even if the machine was suspended (%s)", (kind) =>
-    Effect.gen(function* () {
-      const { handle, sleep } = yield* started(kind, instant(8 * 3_600_000))
-      yield* TestClock.adjust("1 hour")
-      yield* sleep(6 * 60)
-      yield* TestClock.adjust("59 minutes")
-      expect(isRunning(handle)).toBe(true)
-      yield* TestClock.adjust("1 minute")
-      expect(isRunning(handle)).toBe(false)
+  it.effect.each(kinds)(
+    "an absolute deadline fires at most a minute late after the machine is suspended (%s)",
+    (kind) =>
+      Effect.gen(function* () {
+        const { handle, sleep } = yield* started(kind, instant(8 * 3_600_000))
+        yield* TestClock.adjust("1 hour")
+        yield* sleep(6 * 60)
+        yield* TestClock.adjust("59 minutes")
+        expect(isRunning(handle)).toBe(true)
+        yield* TestClock.adjust("1 minute")
+        expect(isRunning(handle)).toBe(false)
 
-      const other = yield* started(kind, instant(3 * 3_600_000))
-      yield* other.sleep(12 * 60)
-      yield* TestClock.adjust("1 minute")
-      expect(isRunning(other.handle)).toBe(false)
-    })
+        const other = yield* started(kind, instant(3 * 3_600_000))
+        yield* other.sleep(12 * 60)
+        yield* TestClock.adjust("1 minute")
+        expect(isRunning(other.handle)).toBe(false)
+      })
   )
 
   it.effect.each(kinds)("time that the machine spends suspended counts towards a duration (%s)", (kind) =>
@@ -860,7 +858,7 @@ describe("waiting on a machine that suspends or changes its clock", () => {
     })
   )
 
-  it.effect.each(kinds)("a %s with a duration does not last longer when the system clock is set back", (kind) =>
+  it.effect.each(kinds)("setting the system clock back does not extend a duration (%s)", (kind) =>
     Effect.gen(function* () {
       const { handle, sleep } = yield* started(kind, "2 hours")
       yield* TestClock.adjust("1 hour")
@@ -872,7 +870,7 @@ describe("waiting on a machine that suspends or changes its clock", () => {
     })
   )
 
-  it.effect.each(kinds)("a fixed end time is still respected after the system clock is set back (%s)", (kind) =>
+  it.effect.each(kinds)("an absolute deadline follows the system clock when the clock is set back (%s)", (kind) =>
     Effect.gen(function* () {
       const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
       yield* TestClock.adjust("1 hour")
@@ -884,7 +882,7 @@ describe("waiting on a machine that suspends or changes its clock", () => {
     })
   )
 
-  it.effect("a signal is handled immediately, without waiting for the next periodic check of the clock", () =>
+  it.effect("a signal is handled immediately, even between two periodic clock checks", () =>
     Effect.gen(function* () {
       const { handle } = yield* started("wait", instant(8 * 3_600_000))
       yield* TestClock.adjust(90_500)
@@ -893,7 +891,7 @@ describe("waiting on a machine that suspends or changes its clock", () => {
     })
   )
 
-  it.effect("a pause checks a real clock once a minute, but sets only one timer on the test clock", () =>
+  it.effect("a pause polls a real clock every minute, but does not poll the test clock", () =>
     Effect.gen(function* () {
       const sleepy = yield* started("pause", instant(3_600_000))
       const test = yield* Clock.Clock
@@ -915,7 +913,7 @@ describe("waiting on a machine that suspends or changes its clock", () => {
   )
 
   it.effect.each(["an arrow", "a function", "a method"] as const)(
-    "a day-long pause sets only one timer on a customized test clock (`currentTimeMillisUnsafe` is %s)",
+    "a pause does not poll a customized test clock (`currentTimeMillisUnsafe` is %s)",
     (form) =>
       Effect.gen(function* () {
         const test = yield* Clock.Clock
