@@ -44,26 +44,20 @@ describe("`Join.all`", () => {
     })
   )
 
-  it.effect(
-    "the join fails with the unwrapped error of the first branch to fail, and interrupts the other branches",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const first = new Boom({ id: "first" })
-        const workflow = implement(
-          Fan.split("Work", {
-            later: () => time.track("later", failAfter(20, "later")),
-            first: () => time.track("first", Effect.andThen(Effect.sleep(10), Effect.fail(first))),
-            never: () => time.track("never", Effect.never)
-          }).join(Join.all, ({ results, to }) => to.Done(results))
-        )
-        expect(yield* failure(workflow)).toBe(first)
-        expect(time.entries.slice(3).sort()).toEqual([
-          "10 first failed",
-          "10 later interrupted",
-          "10 never interrupted"
-        ])
-      })
+  it.effect("the join fails with the first branch error and interrupts the other branches", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const first = new Boom({ id: "first" })
+      const workflow = implement(
+        Fan.split("Work", {
+          later: () => time.track("later", failAfter(20, "later")),
+          first: () => time.track("first", Effect.andThen(Effect.sleep(10), Effect.fail(first))),
+          never: () => time.track("never", Effect.never)
+        }).join(Join.all, ({ results, to }) => to.Done(results))
+      )
+      expect(yield* failure(workflow)).toBe(first)
+      expect(time.entries.slice(3).sort()).toEqual(["10 first failed", "10 later interrupted", "10 never interrupted"])
+    })
   )
 
   it.effect("a `forEach` fails with the error of the first item to fail", () =>
@@ -157,30 +151,28 @@ describe("`Join.any`", () => {
 })
 
 describe("`Join.quorum`", () => {
-  it.effect(
-    "the join continues with the required number of successes, in completion order, and interrupts the remaining branches",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const workflow = implement(
-          Fan.split("Work", {
-            third: () => time.track("third", succeedAfter(30, 3)),
-            second: () => time.track("second", succeedAfter(20, "2")),
-            failing: () => time.track("failing", failAfter(15, "failing")),
-            first: () => time.track("first", succeedAfter(10, true))
-          }).join(Join.quorum(2), ({ results, to }) => to.Done(results))
-        )
-        expect(yield* results(workflow)).toEqual([
-          { branch: "first", value: true },
-          { branch: "second", value: "2" }
-        ])
-        expect(time.entries.slice(4)).toEqual([
-          "10 first done",
-          "15 failing failed",
-          "20 second done",
-          "20 third interrupted"
-        ])
-      })
+  it.effect("the join continues with the first successes and interrupts the remaining branches", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const workflow = implement(
+        Fan.split("Work", {
+          third: () => time.track("third", succeedAfter(30, 3)),
+          second: () => time.track("second", succeedAfter(20, "2")),
+          failing: () => time.track("failing", failAfter(15, "failing")),
+          first: () => time.track("first", succeedAfter(10, true))
+        }).join(Join.quorum(2), ({ results, to }) => to.Done(results))
+      )
+      expect(yield* results(workflow)).toEqual([
+        { branch: "first", value: true },
+        { branch: "second", value: "2" }
+      ])
+      expect(time.entries.slice(4)).toEqual([
+        "10 first done",
+        "15 failing failed",
+        "20 second done",
+        "20 third interrupted"
+      ])
+    })
   )
 
   it.effect("the results of a `forEach` are in completion order", () =>
@@ -328,34 +320,32 @@ describe("`Join.percentage`", () => {
 })
 
 describe("`Join.partialResults`", () => {
-  it.effect(
-    "once enough branches succeed, the join handler receives the successful, failed and interrupted branches, in declaration order",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const workflow = implement(
-          Fan.split("Work", {
-            slow: () => time.track("slow", succeedAfter(100, "slow")),
-            second: () => succeedAfter(30, 2),
-            bad: () => failAfter(20, "bad"),
-            worse: () => failAfter(10, "worse"),
-            first: () => succeedAfter(5, 1),
-            slower: () => time.track("slower", succeedAfter(200, "slower"))
-          }).join(Join.partialResults(2), ({ results, to }) => to.Done(results))
-        )
-        expect(yield* results(workflow)).toEqual({
-          successes: [
-            { branch: "second", value: 2 },
-            { branch: "first", value: 1 }
-          ],
-          failures: [
-            { branch: "bad", error: new Boom({ id: "bad" }) },
-            { branch: "worse", error: new Boom({ id: "worse" }) }
-          ],
-          interrupted: [{ branch: "slow" }, { branch: "slower" }]
-        })
-        expect(time.entries.slice(2).sort()).toEqual(["30 slow interrupted", "30 slower interrupted"])
+  it.effect("the join handler receives the successful, failed and interrupted branches in declaration order", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const workflow = implement(
+        Fan.split("Work", {
+          slow: () => time.track("slow", succeedAfter(100, "slow")),
+          second: () => succeedAfter(30, 2),
+          bad: () => failAfter(20, "bad"),
+          worse: () => failAfter(10, "worse"),
+          first: () => succeedAfter(5, 1),
+          slower: () => time.track("slower", succeedAfter(200, "slower"))
+        }).join(Join.partialResults(2), ({ results, to }) => to.Done(results))
+      )
+      expect(yield* results(workflow)).toEqual({
+        successes: [
+          { branch: "second", value: 2 },
+          { branch: "first", value: 1 }
+        ],
+        failures: [
+          { branch: "bad", error: new Boom({ id: "bad" }) },
+          { branch: "worse", error: new Boom({ id: "worse" }) }
+        ],
+        interrupted: [{ branch: "slow" }, { branch: "slower" }]
       })
+      expect(time.entries.slice(2).sort()).toEqual(["30 slow interrupted", "30 slower interrupted"])
+    })
   )
 
   it.effect("in a `forEach`, each success, failure and interruption includes the item and its index", () =>
@@ -418,30 +408,28 @@ describe("`Join.tolerate`", () => {
     })
   )
 
-  it.effect(
-    "the join fails with `ToleranceExceeded` as soon as the limit is exceeded, and interrupts the remaining branches",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const workflow = implement(
-          Fan.split("Work", {
-            b: () => failAfter(20, "b"),
-            slow: () => time.track("slow", succeedAfter(100, "slow")),
-            a: () => failAfter(10, "a")
-          }).join(Join.tolerate({ failures: 1 }), ({ results, to }) => to.Done(results))
-        )
-        expect(yield* failure(workflow)).toEqual(
-          new ToleranceExceeded({
-            state: "Work",
-            tolerated: 1,
-            failures: [
-              { branch: "b", error: new Boom({ id: "b" }) },
-              { branch: "a", error: new Boom({ id: "a" }) }
-            ]
-          })
-        )
-        expect(time.entries).toEqual(["0 slow starts", "20 slow interrupted"])
-      })
+  it.effect("the join fails with `ToleranceExceeded` as soon as too many branches fail", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const workflow = implement(
+        Fan.split("Work", {
+          b: () => failAfter(20, "b"),
+          slow: () => time.track("slow", succeedAfter(100, "slow")),
+          a: () => failAfter(10, "a")
+        }).join(Join.tolerate({ failures: 1 }), ({ results, to }) => to.Done(results))
+      )
+      expect(yield* failure(workflow)).toEqual(
+        new ToleranceExceeded({
+          state: "Work",
+          tolerated: 1,
+          failures: [
+            { branch: "b", error: new Boom({ id: "b" }) },
+            { branch: "a", error: new Boom({ id: "a" }) }
+          ]
+        })
+      )
+      expect(time.entries).toEqual(["0 slow starts", "20 slow interrupted"])
+    })
   )
 
   it.effect("with `failures: 0`, the first failed branch fails the join", () =>
@@ -576,7 +564,7 @@ describe("`Join.partialTimeout`", () => {
     })
   )
 
-  it.effect("the join continues at the deadline even if the only settled item has failed", () =>
+  it.effect("one failed item is enough for the join to continue at the deadline", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(

@@ -141,7 +141,7 @@ describe.each(sources)("`forEach` over $name", ({ from }) => {
     })
   )
 
-  it.live("an infinite source is closed as soon as more items fail than the join rule allows", () =>
+  it.live("an infinite source is closed as soon as too many items have failed", () =>
     Effect.gen(function* () {
       for (const [strategy, most] of [
         [Join.all, 4],
@@ -285,37 +285,35 @@ describe("join rules that depend on the number of items", () => {
 })
 
 describe("a join deadline with an infinite source", () => {
-  it.effect(
-    "`Join.allSettled({ within })` stops the Stream at the deadline and continues with the items that have settled",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(
-          Stream.onExit(() => Effect.andThen(Effect.sleep(7), time.mark("stream ends")))
-        )
-        const workflow = implement(
-          Fan.forEach(
-            "Work",
-            () => items,
-            ({ index }) => (index === 1 ? Effect.never : index)
-          ).join(Join.allSettled({ within: 35 }), function* ({ results, to }) {
-            yield* time.mark("joined")
-            return to.Done(results)
-          })
-        )
-        expect((yield* valueOf(workflow.run())).payload).toEqual({
-          successes: [0, 2].map((index) => ({ index, item: "item", value: index })),
-          failures: [],
-          interrupted: [{ index: 1, item: "item" }]
+  it.effect("`Join.allSettled({ within })` continues with the settled items at the deadline", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(
+        Stream.onExit(() => Effect.andThen(Effect.sleep(7), time.mark("stream ends")))
+      )
+      const workflow = implement(
+        Fan.forEach(
+          "Work",
+          () => items,
+          ({ index }) => (index === 1 ? Effect.never : index)
+        ).join(Join.allSettled({ within: 35 }), function* ({ results, to }) {
+          yield* time.mark("joined")
+          return to.Done(results)
         })
-        expect(time.entries).toEqual(["42 stream ends", "42 joined"])
+      )
+      expect((yield* valueOf(workflow.run())).payload).toEqual({
+        successes: [0, 2].map((index) => ({ index, item: "item", value: index })),
+        failures: [],
+        interrupted: [{ index: 1, item: "item" }]
       })
+      expect(time.entries).toEqual(["42 stream ends", "42 joined"])
+    })
   )
 })
 
 describe("errors in the source of a `forEach`", () => {
   it.effect.each(everyStrategy)(
-    "a failing Stream interrupts the running items and fails the state with its error (join rule $name)",
+    "a Stream error interrupts the running items and fails the state (join rule $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -409,7 +407,7 @@ describe("errors in the source of a `forEach`", () => {
 describe("the source of a `forEach`", () => {
   class Rate extends Context.Service<Rate, number>()("test/items/Rate") {}
 
-  it.effect("a Stream of items may use services, and its resources are released before the join handler runs", () =>
+  it.effect("a source Stream releases its resources before the join handler runs", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -427,7 +425,7 @@ describe("the source of a `forEach`", () => {
     })
   )
 
-  it.effect("the join gets the right results if reading the next item makes a running item complete", () =>
+  it.effect("results stay correct if an item completes while the next item is being read", () =>
     Effect.gen(function* () {
       let gate = Deferred.makeUnsafe<number>()
       let begun: Array<number> = []
@@ -484,24 +482,22 @@ describe("the source of a `forEach`", () => {
     })
   )
 
-  it.effect(
-    "an `items` function that returns a string, Effect, Promise or other invalid source causes an `InvalidResult` defect",
-    () =>
-      Effect.gen(function* () {
-        for (const given of ["text", Effect.succeed([1]), Promise.resolve([1]), 1, null, undefined, {}]) {
-          const workflow = implement(
-            Fan.forEach(
-              "Work",
-              // Plain JavaScript could return any of these values.
-              () => given as unknown as Iterable<number>,
-              ({ item }) => item
-            ).join(Join.allSettled, ({ to }) => to.Done("joined"))
-          )
-          expect(defectsOf(yield* settle(workflow.run()))).toMatchObject([
-            { _tag: "InvalidResult", state: "Work", giver: "`items`" }
-          ])
-        }
-      })
+  it.effect("an invalid source, such as a string or Promise, causes an `InvalidResult` defect", () =>
+    Effect.gen(function* () {
+      for (const given of ["text", Effect.succeed([1]), Promise.resolve([1]), 1, null, undefined, {}]) {
+        const workflow = implement(
+          Fan.forEach(
+            "Work",
+            // Plain JavaScript could return any of these values.
+            () => given as unknown as Iterable<number>,
+            ({ item }) => item
+          ).join(Join.allSettled, ({ to }) => to.Done("joined"))
+        )
+        expect(defectsOf(yield* settle(workflow.run()))).toMatchObject([
+          { _tag: "InvalidResult", state: "Work", giver: "`items`" }
+        ])
+      }
+    })
   )
 })
 
@@ -534,7 +530,7 @@ describe("a `forEach` of many synchronous items", () => {
     })
   )
 
-  it.effect("a timeout can interrupt an infinite sequence of synchronous items, and the source is closed", () =>
+  it.effect("a timeout interrupts and closes an infinite source of synchronous items", () =>
     Effect.gen(function* () {
       const numbers = new Numbers()
       const workflow = implement(

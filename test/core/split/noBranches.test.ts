@@ -73,28 +73,22 @@ describe("a `forEach` with fewer items than the quorum", () => {
 })
 
 describe("a split with no branches", () => {
-  it.effect(
-    "the join rules `all`, `settled` and `percentage` continue with empty results, while `any` and `partialTimeout` fail",
-    () =>
-      Effect.gen(function* () {
-        const split = Fan.split("Work", {})
-        expect((yield* implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run()).payload).toEqual(
-          {}
-        )
-        expect(
-          (yield* implement(split.join(Join.settled, ({ results, to }) => to.Done(results))).run()).payload
-        ).toEqual({ successes: [], failures: [] })
-        expect(
-          (yield* implement(split.join(Join.percentage(1), ({ results, to }) => to.Done(results))).run()).payload
-        ).toEqual([])
-        expect(
-          yield* Effect.flip(implement(split.join(Join.any, ({ results, to }) => to.Done(results))).run())
-        ).toEqual(new AllBranchesFailed({ state: "Work", failures: [] }))
-        expect(
-          yield* Effect.flip(
-            implement(split.join(Join.partialTimeout(10), ({ results, to }) => to.Done(results))).run()
-          )
-        ).toEqual(new NoBranchCompleted({ state: "Work", duration: Duration.millis(10) }))
-      })
+  it.effect("the join continues with empty results unless its rule needs at least one branch", () =>
+    Effect.gen(function* () {
+      const split = Fan.split("Work", {})
+      expect((yield* implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run()).payload).toEqual({})
+      expect((yield* implement(split.join(Join.settled, ({ results, to }) => to.Done(results))).run()).payload).toEqual(
+        { successes: [], failures: [] }
+      )
+      expect(
+        (yield* implement(split.join(Join.percentage(1), ({ results, to }) => to.Done(results))).run()).payload
+      ).toEqual([])
+      expect(yield* Effect.flip(implement(split.join(Join.any, ({ results, to }) => to.Done(results))).run())).toEqual(
+        new AllBranchesFailed({ state: "Work", failures: [] })
+      )
+      expect(
+        yield* Effect.flip(implement(split.join(Join.partialTimeout(10), ({ results, to }) => to.Done(results))).run())
+      ).toEqual(new NoBranchCompleted({ state: "Work", duration: Duration.millis(10) }))
+    })
   )
 })

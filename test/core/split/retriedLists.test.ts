@@ -27,27 +27,24 @@ it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean
   ["only a redacted field of the paid item has changed", [...secrets("x", a), b], [...secrets("y", a), b], 2, false],
   ["all items have the same JSON and new redacted values", secrets("ab"), secrets("xy"), 2, false],
   ["all items have the same JSON and only an unstarted item remains", secrets("abc"), secrets("c"), 2, true]
-])(
-  "a `forEach` retried with a new list makes the expected payments and logs the expected warnings: %s",
-  async (_, first, later, payments, warns) => {
-    const keys = new Set<string>()
-    const Work = Job.forEach(
-      "Work",
-      ({ attempt }) => (attempt === 1 ? first : later),
-      function* ({ attempt, index, item, run }) {
-        if (attempt === 1 && index === 1) yield* Effect.fail("busy")
-        if (item !== paid) keys.add(run.idempotencyKey)
-      }
-    )
-      .join(Join.all, ({ to }) => to.Done("done"))
-      .retry({ times: 1 })
-    expect(await play(Job.implement({ Work }).run(0))).toEqual({
-      result: "done",
-      warnings: warns ? [expect.stringContaining(leftList)] : []
-    })
-    expect(keys.size).toBe(payments)
-  }
-)
+])("retrying a `forEach` with a new list pays and warns as expected: %s", async (_, first, later, payments, warns) => {
+  const keys = new Set<string>()
+  const Work = Job.forEach(
+    "Work",
+    ({ attempt }) => (attempt === 1 ? first : later),
+    function* ({ attempt, index, item, run }) {
+      if (attempt === 1 && index === 1) yield* Effect.fail("busy")
+      if (item !== paid) keys.add(run.idempotencyKey)
+    }
+  )
+    .join(Join.all, ({ to }) => to.Done("done"))
+    .retry({ times: 1 })
+  expect(await play(Job.implement({ Work }).run(0))).toEqual({
+    result: "done",
+    warnings: warns ? [expect.stringContaining(leftList)] : []
+  })
+  expect(keys.size).toBe(payments)
+})
 
 it("an item keeps its idempotency key on a retry even if its handler mutated the item", async () => {
   const keys = new Set<string>()
@@ -65,7 +62,7 @@ it("an item keeps its idempotency key on a retry even if its handler mutated the
   expect((await play(Job.implement({ Work }).run(0))).result).toBe(1)
 })
 
-it("items that share a name still get idempotency keys when the retry has fewer items", async () => {
+it("items with the same name can be retried with a shorter list", async () => {
   const sent = new Map<string, string>()
   const Work = Job.forEach(
     "Work",
@@ -81,7 +78,7 @@ it("items that share a name still get idempotency keys when the retry has fewer 
   expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
 })
 
-it("a retried `forEach` accepts items that cannot be serialized, if their handler reads no idempotency key", async () => {
+it("unserializable items can be retried if the handler uses no idempotency key", async () => {
   const items = [undefined, null, 1n, Symbol("a"), Number.NaN, { toJSON: () => expect.unreachable() }]
   const Work = Job.forEach(
     "Work",

@@ -11,7 +11,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { expect, it, onTestFinished } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
-it("`forEach` reads every page from a paginator that is both an AsyncIterable and a Promise of its first page", async () => {
+it("`forEach` iterates a paginator that is both an AsyncIterable and a Promise", async () => {
   const list = () =>
     Object.assign(Promise.resolve([1]), {
       async *[Symbol.asyncIterator]() {
@@ -22,7 +22,7 @@ it("`forEach` reads every page from a paginator that is both an AsyncIterable an
   expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: [2, 4], warnings: [] })
 })
 
-it("a durable `forEach` loses no `readline` lines while it stores its join deadline", async () => {
+it("a durable `forEach` with a deadline receives every line from a `readline` source", async () => {
   const input = new PassThrough()
   const lines = () => {
     const reader = createInterface({ input })
@@ -50,7 +50,7 @@ it.each([
   ["bd", "abd"],
   ["aabc", "abac"]
 ])(
-  "items that differ only in a redacted field keep their own idempotency keys on a retry (items 'abc', then '%s')",
+  "items that differ only in a redacted field get distinct idempotency keys (first list: 'abc', retried list: '%s')",
   async (again, paid) => {
     const bank = new Map<string, string>()
     const Work = Job.forEach(

@@ -7,7 +7,7 @@ import { expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
 it.each(["in memory", "durable"])(
-  "items taken from a queue but never started are listed in `results.interrupted`, so none are lost (%s)",
+  "`results.interrupted` includes items that were taken from a queue but never started (%s)",
   async (how) => {
     const queue = Effect.runSync(Queue.unbounded<number>())
     Queue.offerAllUnsafe(queue, [1, 2, 3, 4, 5, 6])
@@ -49,7 +49,7 @@ it.each(["generator", "async generator"])(
   }
 )
 
-it("a branch that returns an array of Promises fails with a hint to use `Promise.all`, without an unhandled rejection", async () => {
+it("returning an array of Promises from a branch fails with a hint about `Promise.all`", async () => {
   const Work = Job.split("Work", { pay: (): unknown => [Promise.resolve(), Promise.reject("declined")] }).join(
     Join.all,
     done
@@ -57,7 +57,7 @@ it("a branch that returns an array of Promises fails with a hint to use `Promise
   await expect(play(Job.implement({ Work }).run(0))).rejects.toThrow("use `Promise.all`")
 })
 
-it("a `forEach` does not fail if its `name` function throws for an item that was read ahead but never started", async () => {
+it("a `forEach` ignores errors from the `name` function for items that never start", async () => {
   const Work = Job.forEach(
     "Work",
     () => Stream.make('"a"', "{"),

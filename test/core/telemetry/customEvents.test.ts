@@ -53,7 +53,7 @@ it.effect("a custom event records the time, state and attempt in which the handl
   })
 )
 
-it.effect("branches, items, joins, catches, polls and timer handlers can all emit custom events", () =>
+it.effect("every kind of handler can emit custom events", () =>
   Effect.gen(function* () {
     const tokens = <E, R>(Write: Handler<typeof Writer, "Write", "Check", E, R>) =>
       Effect.map(emitted(Writer.implement({ Write, Check }).run("x")), (all) =>
@@ -102,25 +102,23 @@ it.effect("a custom event is dropped if it is emitted after its step or its run 
   })
 )
 
-it.effect(
-  "`Observer.of` receives custom events from its own definition, but not from another definition with the same name",
-  () =>
-    Effect.gen(function* () {
-      class Namesake extends Workflow.define("Writer")
-        .event("Token", Schema.String)
-        .state("Write", Schema.String, ["Done"])
-        .exit("Done", Schema.String)
-        .start("Write") {}
-      const other = Namesake.implement({ Write: ({ emit, to }) => Effect.as(emit.Token("other"), to.Done("")) })
-      const seen: Array<string> = []
-      const watching = Observer.of(Writer, (event) =>
-        Effect.sync(() => {
-          if (event._tag === "Emitted" && event.event === "Token") seen.push(event.payload)
-        })
-      )
-      yield* settle(Effect.provide(Effect.andThen(other.run("x"), writer.run("a b")), watching))
-      expect(seen).toEqual(["a", "b"])
-    })
+it.effect("`Observer.of` ignores custom events from another definition with the same name", () =>
+  Effect.gen(function* () {
+    class Namesake extends Workflow.define("Writer")
+      .event("Token", Schema.String)
+      .state("Write", Schema.String, ["Done"])
+      .exit("Done", Schema.String)
+      .start("Write") {}
+    const other = Namesake.implement({ Write: ({ emit, to }) => Effect.as(emit.Token("other"), to.Done("")) })
+    const seen: Array<string> = []
+    const watching = Observer.of(Writer, (event) =>
+      Effect.sync(() => {
+        if (event._tag === "Emitted" && event.event === "Token") seen.push(event.payload)
+      })
+    )
+    yield* settle(Effect.provide(Effect.andThen(other.run("x"), writer.run("a b")), watching))
+    expect(seen).toEqual(["a", "b"])
+  })
 )
 
 it.effect("a run's custom events can be streamed as the body of an HTTP response", () =>
@@ -151,7 +149,7 @@ it.effect("a run's custom events can be streamed as the body of an HTTP response
   })
 )
 
-it("`Testing.assertReport` can match custom events, and the timeline shows how many each step emitted", async () => {
+it("custom events appear in test reports and are counted in the timeline", async () => {
   const report = await Effect.runPromise(Testing.run(writer, "a b c"))
   Testing.assertReport(report, {
     events: [

@@ -61,7 +61,7 @@ describe("events seen by handles and observers", () => {
     })
   )
 
-  it.effect("an observer sees a separate child run for each attempt of a retried child call", () =>
+  it.effect("an observer sees a new child run each time a call is retried", () =>
     Effect.gen(function* () {
       let calls = 0
       const layer = sub((to) => succeedAfter(10, ++calls < 3 ? to.Two(8) : to.Good(9)))
@@ -107,18 +107,16 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect(
-    "a run with a duplicate id emits `RunStarted` and a failed `RunFinished`, and the original run continues",
-    () =>
-      Effect.gen(function* () {
-        const slow = trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y"))))
-        const events = yield* eventsOf(Effect.all([slow, Effect.exit(slow)], { concurrency: "unbounded" }))
-        const second = events.slice(3, 5)
-        expect(second.map(step)).toEqual(["RunStarted", "RunFinished"])
-        const exit = second[1]?._tag === "RunFinished" ? second[1].exit : Exit.void
-        expect(Exit.isFailure(exit) && Cause.squash(exit.cause)).toBeInstanceOf(RunIdInUse)
-        expect(problemsOf([...events.slice(0, 3), ...events.slice(5)])).toEqual([])
-      })
+  it.effect("a run with a duplicate id emits only `RunStarted` and a failed `RunFinished`", () =>
+    Effect.gen(function* () {
+      const slow = trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y"))))
+      const events = yield* eventsOf(Effect.all([slow, Effect.exit(slow)], { concurrency: "unbounded" }))
+      const second = events.slice(3, 5)
+      expect(second.map(step)).toEqual(["RunStarted", "RunFinished"])
+      const exit = second[1]?._tag === "RunFinished" ? second[1].exit : Exit.void
+      expect(Exit.isFailure(exit) && Cause.squash(exit.cause)).toBeInstanceOf(RunIdInUse)
+      expect(problemsOf([...events.slice(0, 3), ...events.slice(5)])).toEqual([])
+    })
   )
 
   it.effect("each branch event carries the current attempt number when a split is retried", () =>
@@ -145,7 +143,7 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("start events are emitted before the user's function runs, and end events after its finalizers", () =>
+  it.effect("start and end events enclose both the user's function and its finalizers", () =>
     Effect.gen(function* () {
       const happened: Array<string> = []
       const does = (what: string) =>
@@ -190,7 +188,7 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("events show different attempt numbers when a guard runs two attempts concurrently", () =>
+  it.effect("the events of two concurrent, hedged attempts have different attempt numbers", () =>
     Effect.gen(function* () {
       const hedged = Trial.task("Work", ({ attempt, to }) =>
         succeedAfter(attempt === 1 ? 100 : 10, to.Next(attempt))
@@ -216,7 +214,7 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("a `Signalled` event names the exit as its state while that exit is rolling the run back", () =>
+  it.effect("during a rollback at an exit, a `Signalled` event reports that exit as the state", () =>
     Effect.gen(function* () {
       class Off extends Workflow.define("Off")
         .signal("Go", Schema.Void)
@@ -244,7 +242,7 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("a signal that races with the end of a run emits `Signalled` only if sending it succeeded", () =>
+  it.effect("a signal sent as the run ends emits `Signalled` only if it was accepted", () =>
     Effect.gen(function* () {
       const endings = new Set<boolean>()
       for (const turns of Array.from({ length: 60 }, (_, index) => index)) {

@@ -41,7 +41,7 @@ const both = Trial.split("Work", {
 }).join(Join.all, ({ results, to }) => Effect.withSpan(Effect.succeed(to.Next(results)), "work of the join"))
 
 describe("the tracing spans of a run", () => {
-  it.effect("run, state, attempt and branch spans nest under the caller's span, with user spans inside them", () =>
+  it.effect("spans nest in the order caller, run, state, attempt, branch and user code", () =>
     Effect.gen(function* () {
       const spans = yield* spansOf(Effect.withSpan(trial(both), "caller"))
       expect(spans.tree()).toEqual([
@@ -81,7 +81,7 @@ describe("the tracing spans of a run", () => {
     })
   )
 
-  it.effect("state and run spans include the time spent in the step's finalizers, but attempt spans do not", () =>
+  it.effect("time spent in finalizers counts towards state and run spans, but not attempt spans", () =>
     Effect.gen(function* () {
       const work = Trial.task("Work", function* ({ to }) {
         yield* Effect.acquireRelease(Effect.void, () => Effect.sleep(5))
@@ -102,7 +102,7 @@ describe("the tracing spans of a run", () => {
     })
   )
 
-  it.effect("each attempt has its own span, and a catch handler's spans nest directly under the state's span", () =>
+  it.effect("attempt spans and a catch handler's spans nest directly under the state's span", () =>
     Effect.gen(function* () {
       const work = Trial.task("Work", ({ attempt, to }) => failsTimes(2, attempt, to.Next("y")))
         .retry({ times: 1 })
@@ -252,7 +252,7 @@ describe("the tracing spans of a rollback", () => {
     })
   )
 
-  it.effect("a child workflow's compensation span nests under the parent's run span, but names the child", () =>
+  it.effect("the span for compensating a child workflow nests under the parent's run span", () =>
     Effect.gen(function* () {
       const caller = Trial.implement({
         Work: Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
@@ -348,7 +348,7 @@ describe("runs with and without a tracer", () => {
     }
   })
 
-  it.effect("a run creates no spans without a custom tracer, so its handler sees the caller's span", () =>
+  it.effect("without a custom tracer, a handler sees the caller's span", () =>
     Effect.gen(function* () {
       expect((yield* seeing.run()).payload).toBeUndefined()
       expect((yield* Effect.withSpan(seeing.run(), "caller")).payload).toBe("caller")

@@ -105,7 +105,7 @@ describe("a form workflow in browser storage", () => {
     }).pipe(Effect.scoped)
   )
 
-  it.effect("while the storage is full, new starts fail and an existing run waits until there is space again", () =>
+  it.effect("full storage rejects new runs and stalls existing runs until space is freed", () =>
     Effect.gen(function* () {
       const browser = new Browser()
       yield* browser.load(
@@ -271,7 +271,7 @@ const total = Effect.map(Durable.get(Counter, "c"), (run) => run.state === "Coun
 const statusOfCounter = Effect.map(Durable.get(Counter, "c"), ({ status }) => status)
 
 describe("several pages sharing storage without Web Locks", () => {
-  it.effect("each page sees the other page's changes, and signals sent from either page are processed", () =>
+  it.effect("two pages can both read and signal the same runs", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       const [first, second] = [yield* shared.load(), yield* shared.load()]
@@ -309,7 +309,7 @@ describe("several pages sharing storage without Web Locks", () => {
 })
 
 describe("running out of browser storage", () => {
-  it.effect("`keep` trims a run's history so that a long run fits in a small storage", () =>
+  it.effect("the `keep` option trims history so that a long run fits in limited storage", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       shared.room = 70_000
@@ -320,7 +320,7 @@ describe("running out of browser storage", () => {
     })
   )
 
-  it.effect("`keep` trims a run's history even if each page is open for only two seconds", () =>
+  it.effect("the `keep` option trims history even if pages stay open for only two seconds", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       for (let n = 0; n < 5; n++) {
@@ -335,7 +335,7 @@ describe("running out of browser storage", () => {
   )
 
   it.effect.each([0, 4])(
-    "cancelling a run frees space when the storage is too full for its next step (%i stored steps)",
+    "cancelling a run that has run out of space makes room for new runs (%i stored steps)",
     (steps) =>
       Effect.gen(function* () {
         const shared = new Shared()
@@ -354,7 +354,7 @@ describe("running out of browser storage", () => {
   )
 
   it.effect.each(["room", "no compensation"])(
-    "a cancelled run whose step result does not fit ends once space is freed or compensation is skipped (%s)",
+    "a cancelled run with an oversized step result can still be ended (%s)",
     (way) =>
       Effect.gen(function* () {
         class Booking extends Workflow.define("Booking")

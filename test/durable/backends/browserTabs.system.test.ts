@@ -150,7 +150,7 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
   it.effect("with `sessionStorage`, runs continue with their latest data after the user presses Back", () =>
     goBack({ query: "?session" })
   )
-  it.effect("without Web Locks, runs continue with their latest data after the user presses Back", () =>
+  it.effect("without Web Locks, runs keep their latest data after the browser navigates back", () =>
     goBack({ host: "tabs.test" })
   )
   it.effect("runs continue with their latest data when the Back button causes a full page reload", () =>

@@ -167,7 +167,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
       )
   )
 
-  it.live("a run does not end until a pending signal is committed, and then reports the signal as left over", () =>
+  it.live("a run does not end until a pending signal is committed", () =>
     withShop((shop) =>
       Effect.gen(function* () {
         yield* Durable.start(Order, "Charge", { id: "o" })
@@ -182,7 +182,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
   )
 
   it.live.each(["Await", "Pack"] as const)(
-    "a signal sent before a timer is due takes priority, even if it is committed later (state: %s)",
+    "a signal sent before a timer fires wins even if it commits afterwards (state: %s)",
     (way) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -218,7 +218,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
     { way: "Pack", by: "its deadline", state: "Expired" },
     { way: "Seal", by: "its work", state: "Shipped" }
   ] as const)(
-    "a state can still end while transactions keep overlapping (state $way, ended by $by)",
+    "a constant stream of overlapping transactions does not stall a run (state $way, ended by $by)",
     ({ by, state, way }) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -235,7 +235,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
       )
   )
 
-  it.live("a run can still be cancelled while another open transaction delays its completion", () =>
+  it.live("a run can be cancelled while an uncommitted signal keeps it from ending", () =>
     withShop((shop) =>
       Effect.gen(function* () {
         yield* Durable.start(Order, "Charge", { id: "o" })
@@ -255,7 +255,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
   ] as const
 
   it.live.each(strict)(
-    "a $message fails with `JournalUnavailable` if the run ended after the transaction's snapshot ($isolation isolation)",
+    "sending a $message fails with `JournalUnavailable` if the run ended during the transaction ($isolation isolation)",
     (given) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -281,30 +281,28 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
       )
   )
 
-  it.live(
-    "a cancellation under repeatable read isolation still works if the run changed state after the transaction's snapshot",
-    () =>
-      withShop((shop) =>
-        Effect.gen(function* () {
-          const sql = yield* SqlClient.SqlClient
-          const [begun, moved] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-          const begin = Effect.andThen(sql`set transaction isolation level repeatable read`, sql`select 1`)
-          // The worker has room for one run, so the second one begins after the snapshot.
-          yield* Durable.start(Order, "Charge", { id: "first" })
-          yield* Effect.andThen(shop.charging.await, Durable.start(Order, "Pack", { id: "o" }))
-          yield* keepBusy
-          const late = yield* Effect.forkChild(
-            sql.withTransaction(Effect.all([begin, begun.open, moved.await, Durable.cancel(Order, "o")]))
-          )
-          yield* Effect.all([begun.await, shop.charged.open])
-          yield* until(Durable.get(Order, "o"), ({ state }) => state === "Pack")
-          yield* Effect.andThen(moved.open, Fiber.join(late))
-          expect((yield* ended("o")).status).toBe("cancelled")
-        }).pipe(Effect.scoped)
-      )
+  it.live("a cancellation works even if the run changed state during a repeatable read transaction", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        const [begun, moved] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+        const begin = Effect.andThen(sql`set transaction isolation level repeatable read`, sql`select 1`)
+        // The worker has room for one run, so the second one begins after the snapshot.
+        yield* Durable.start(Order, "Charge", { id: "first" })
+        yield* Effect.andThen(shop.charging.await, Durable.start(Order, "Pack", { id: "o" }))
+        yield* keepBusy
+        const late = yield* Effect.forkChild(
+          sql.withTransaction(Effect.all([begin, begun.open, moved.await, Durable.cancel(Order, "o")]))
+        )
+        yield* Effect.all([begun.await, shop.charged.open])
+        yield* until(Durable.get(Order, "o"), ({ state }) => state === "Pack")
+        yield* Effect.andThen(moved.open, Fiber.join(late))
+        expect((yield* ended("o")).status).toBe("cancelled")
+      }).pipe(Effect.scoped)
+    )
   )
 
-  it.live("a duplicate signal does not block other writes while it waits for the original to commit", () =>
+  it.live("a duplicate of an uncommitted signal does not block other writes", () =>
     withShop((shop) =>
       Effect.gen(function* () {
         const sql = yield* SqlClient.SqlClient
@@ -321,7 +319,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
   )
 
   it.live.each(["Charge", "Seal"] as const)(
-    "a cancelled run is compensated even if the worker restarts before the cancellation commits (step: %s)",
+    "an uncommitted cancellation still rolls the run back after a worker restart (step: %s)",
     (way) =>
       withShop((shop, restart) =>
         Effect.gen(function* () {

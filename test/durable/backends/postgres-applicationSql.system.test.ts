@@ -42,39 +42,35 @@ const replicated = Effect.gen(function* () {
 })
 
 describe("Durable.once", () => {
-  it.live(
-    "`Durable.once` works behind a connection pooler, and a client that uses prepared statements triggers a warning",
-    () =>
-      Effect.gen(function* () {
-        const server = yield* started(() => startServer())
-        const pooler = yield* started(() => startPooler(server.url))
-        yield* query(server.url, "create table public.booked (id text)")
-        const { problems, run } = yield* program(Durable.layer(booking), pooler.url, { prepare: false })
-        const ids = idsOf("b", 30)
-        yield* run(Effect.forEach(ids, book, { concurrency: 10 }))
-        expect(yield* bookedIn(server.url)).toEqual(ids.toSorted())
-        expect(problems()).toEqual([])
-        const preparing = yield* program(Durable.client(Booking), pooler.url)
-        const starting = SqlClient.SqlClient.use((sql) => sql.withTransaction(Durable.start(Booking, undefined)))
-        yield* preparing.run(Effect.exit(starting))
-        expect(preparing.problems()).toEqual([expect.stringMatching(/give the client `prepare: false`/)])
-      }).pipe(Effect.scoped)
+  it.live("`Durable.once` works behind a connection pooler, but prepared statements trigger a warning", () =>
+    Effect.gen(function* () {
+      const server = yield* started(() => startServer())
+      const pooler = yield* started(() => startPooler(server.url))
+      yield* query(server.url, "create table public.booked (id text)")
+      const { problems, run } = yield* program(Durable.layer(booking), pooler.url, { prepare: false })
+      const ids = idsOf("b", 30)
+      yield* run(Effect.forEach(ids, book, { concurrency: 10 }))
+      expect(yield* bookedIn(server.url)).toEqual(ids.toSorted())
+      expect(problems()).toEqual([])
+      const preparing = yield* program(Durable.client(Booking), pooler.url)
+      const starting = SqlClient.SqlClient.use((sql) => sql.withTransaction(Durable.start(Booking, undefined)))
+      yield* preparing.run(Effect.exit(starting))
+      expect(preparing.problems()).toEqual([expect.stringMatching(/give the client `prepare: false`/)])
+    }).pipe(Effect.scoped)
   )
 
-  it.live(
-    "after a failover, `Durable.once` writes to the new primary even though the old primary still accepts writes",
-    () =>
-      Effect.gen(function* () {
-        const { address, primary, promote } = yield* replicated
-        yield* query(primary.url, "create table public.booked (id text)")
-        const { log, run } = yield* program(Durable.layer(booking), address.url, { lease: "5 seconds" })
-        yield* run(book("before"))
-        const replica = yield* promote
-        address.pointTo(replica.url)
-        yield* eventually(() => log.some((line) => /PostgreSQL server (was|has)/.test(line)))
-        yield* run(book("after"))
-        expect([yield* bookedIn(primary.url), yield* bookedIn(replica.url)]).toEqual([["before"], ["after", "before"]])
-      }).pipe(Effect.scoped)
+  it.live("after a failover, `Durable.once` writes only to the new primary", () =>
+    Effect.gen(function* () {
+      const { address, primary, promote } = yield* replicated
+      yield* query(primary.url, "create table public.booked (id text)")
+      const { log, run } = yield* program(Durable.layer(booking), address.url, { lease: "5 seconds" })
+      yield* run(book("before"))
+      const replica = yield* promote
+      address.pointTo(replica.url)
+      yield* eventually(() => log.some((line) => /PostgreSQL server (was|has)/.test(line)))
+      yield* run(book("after"))
+      expect([yield* bookedIn(primary.url), yield* bookedIn(replica.url)]).toEqual([["before"], ["after", "before"]])
+    }).pipe(Effect.scoped)
   )
 })
 

@@ -14,7 +14,7 @@ const owning = Effect.tap(Effect.flatten(inServer), (journal) => journal.own(() 
 const concurrently = { concurrency: "unbounded" } as const
 const next = { place: "Pay", payload: "1", at: 2000, version: 1 }
 
-it.live("each `find` in a batch returns its own run, even if the batch contains unknown or invalid ids", () =>
+it.live("batched `find` calls return the right runs despite unknown or invalid ids", () =>
   Effect.gen(function* () {
     const journal = yield* owning
     const ids = [...Array.makeBy(150, String), 'a "b" \\ 🙂']
@@ -111,7 +111,7 @@ it.live("a signal notifies all workers only if it wakes a waiting run", () =>
 it.live.each([
   ["only transitions", {}],
   ["a change of the store", { total: "7" }]
-] as const)("a join's summary is not stored if its transition is rejected (batch contains %s)", ([, store]) =>
+] as const)("a rejected transition does not store the summary of its join (batch contains %s)", ([, store]) =>
   Effect.gen(function* () {
     const journal = yield* owning
     const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))

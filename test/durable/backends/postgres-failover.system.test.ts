@@ -188,32 +188,30 @@ if (isLong)
       )
   })
 
-describe("a worker that has not yet noticed that the server lost its writes", () => {
-  it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])(
-    "the worker's attempt to %s a child run fails, and leaves the child unchanged",
-    (how) =>
-      Effect.gen(function* () {
-        const primary = yield* started(() => startServer())
-        // The long lease ensures that no heartbeat detects the loss first.
-        const journal = yield* openIn(primary.url, { lease: "1 hour" })
-        yield* journal.own(() => {})
-        const parent = yield* journal.create(newRun("caller"))
-        const { key } = yield* journal.create(newRun("callee"))
-        const status = how === "cancel" ? "waiting" : "done"
-        yield* journal.commit({ run: key, seq: 0, standing: standing(status) })
-        const undo: Effect.Effect<unknown, Durable.JournalUnavailable> =
-          how === "cancel"
-            ? journal.send({ workflow: "Order", id: "callee" }, { kind: "cancel", name: "", payload: "null", at: 3000 })
-            : journal.revise({ run: key, seq: 0, standing: standing("undoing") }, ["done"])
-        yield* journal.commit({ run: parent.key, seq: 0, standing: standing("undoing") })
-        // A missing receipt is the only sign that the process would get of a server that has lost writes.
-        yield* query(primary.url, "delete from sluice.sluice_receipt")
-        expect(yield* Effect.flip(undo)).toMatchObject({ reason: "The server has lost writes of this process" })
-        expect(yield* journal.find("Order", "callee")).toMatchObject({ status })
-        expect(yield* journal.inbox([key])).toEqual([])
-        // Afterwards, an operator can do the same in this process.
-        yield* undo
-      })
+describe("a worker that is unaware of data loss on the server", () => {
+  it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])("the worker cannot %s a child run", (how) =>
+    Effect.gen(function* () {
+      const primary = yield* started(() => startServer())
+      // The long lease ensures that no heartbeat detects the loss first.
+      const journal = yield* openIn(primary.url, { lease: "1 hour" })
+      yield* journal.own(() => {})
+      const parent = yield* journal.create(newRun("caller"))
+      const { key } = yield* journal.create(newRun("callee"))
+      const status = how === "cancel" ? "waiting" : "done"
+      yield* journal.commit({ run: key, seq: 0, standing: standing(status) })
+      const undo: Effect.Effect<unknown, Durable.JournalUnavailable> =
+        how === "cancel"
+          ? journal.send({ workflow: "Order", id: "callee" }, { kind: "cancel", name: "", payload: "null", at: 3000 })
+          : journal.revise({ run: key, seq: 0, standing: standing("undoing") }, ["done"])
+      yield* journal.commit({ run: parent.key, seq: 0, standing: standing("undoing") })
+      // A missing receipt is the only sign that the process would get of a server that has lost writes.
+      yield* query(primary.url, "delete from sluice.sluice_receipt")
+      expect(yield* Effect.flip(undo)).toMatchObject({ reason: "The server has lost writes of this process" })
+      expect(yield* journal.find("Order", "callee")).toMatchObject({ status })
+      expect(yield* journal.inbox([key])).toEqual([])
+      // Afterwards, an operator can do the same in this process.
+      yield* undo
+    })
   )
 })
 

@@ -126,38 +126,36 @@ describe("silently dropped PostgreSQL connections", () => {
 })
 
 describe("lost responses from PostgreSQL", () => {
-  it.live(
-    "starting a run, sending a signal and changing a run's status each take effect once if the response is lost",
-    () =>
-      Effect.gen(function* () {
-        const { url } = server()
-        const schema = newSchema()
-        const network = yield* forgetfulNetwork(url)
-        const journal = yield* openIn(network.url, { schema })
-        yield* journal.own(() => {})
-        const served = { Order: [1] }
+  it.live("starts, signals and status changes take effect once even if the response is lost", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const schema = newSchema()
+      const network = yield* forgetfulNetwork(url)
+      const journal = yield* openIn(network.url, { schema })
+      yield* journal.own(() => {})
+      const served = { Order: [1] }
 
-        yield* network.loseAnswerTo("o-1/lamp")
-        const { isHeld, isNew, key } = yield* journal.create(newRun("o-1", { origin: "o-1/lamp" }))
-        expect({ isHeld, isNew }).toEqual({ isHeld: false, isNew: true })
-        expect(yield* journal.create(newRun("o-1", { origin: "o-1/desk" }))).toEqual({
-          isHeld: false,
-          isNew: false,
-          key
-        })
-        // The caller does not hold the run, so it has to be claimed like any other due run.
-        expect(yield* journal.take(served, 9000, 9)).toMatchObject([{ key }])
-
-        yield* network.loseAnswerTo("gravel")
-        const signal = { kind: "signal", name: "Go", payload: '"gravel"', at: 3000 } as const
-        yield* journal.send({ workflow: "Order", id: "o-1" }, signal)
-        expect(yield* journal.messagesSince(0)).toMatchObject([{ payload: '"gravel"' }])
-
-        yield* journal.commit({ run: key, seq: 0, standing: standing("paused") })
-        yield* network.loseAnswerTo("let it go on")
-        const change = { run: key, seq: 0, standing: standing("running", { reason: "let it go on", wakeAt: 4000 }) }
-        expect(yield* journal.revise(change, ["paused"])).toBe(true)
+      yield* network.loseAnswerTo("o-1/lamp")
+      const { isHeld, isNew, key } = yield* journal.create(newRun("o-1", { origin: "o-1/lamp" }))
+      expect({ isHeld, isNew }).toEqual({ isHeld: false, isNew: true })
+      expect(yield* journal.create(newRun("o-1", { origin: "o-1/desk" }))).toEqual({
+        isHeld: false,
+        isNew: false,
+        key
       })
+      // The caller does not hold the run, so it has to be claimed like any other due run.
+      expect(yield* journal.take(served, 9000, 9)).toMatchObject([{ key }])
+
+      yield* network.loseAnswerTo("gravel")
+      const signal = { kind: "signal", name: "Go", payload: '"gravel"', at: 3000 } as const
+      yield* journal.send({ workflow: "Order", id: "o-1" }, signal)
+      expect(yield* journal.messagesSince(0)).toMatchObject([{ payload: '"gravel"' }])
+
+      yield* journal.commit({ run: key, seq: 0, standing: standing("paused") })
+      yield* network.loseAnswerTo("let it go on")
+      const change = { run: key, seq: 0, standing: standing("running", { reason: "let it go on", wakeAt: 4000 }) }
+      expect(yield* journal.revise(change, ["paused"])).toBe(true)
+    })
   )
 
   it.live.each([

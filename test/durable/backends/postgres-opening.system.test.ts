@@ -44,7 +44,7 @@ describe("starting a process after another was killed", () => {
     return { key, journal: yield* openIn(url, { schema }) }
   })
 
-  it.live("the new process can claim the killed process's runs as soon as `own` returns", () =>
+  it.live("a new process can claim the orphaned runs as soon as `journal.own` returns", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       yield* journal.own(() => {})
@@ -52,7 +52,7 @@ describe("starting a process after another was killed", () => {
     })
   )
 
-  it.live("a long-lived process is notified when the killed process's runs become available to claim", () =>
+  it.live("a long-lived process is notified when it can claim the orphaned runs", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       const changed = Latch.makeUnsafe(true)
@@ -104,7 +104,7 @@ describe("the journal's PostgreSQL schema", () => {
     })
   )
 
-  it.live("a schema upgraded by a newer release is rejected only if it no longer supports this release's format", () =>
+  it.live("a schema from a newer release is rejected only if its format is incompatible", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
@@ -184,7 +184,7 @@ describe("a PostgreSQL role without the `CREATE` privilege", () => {
 })
 
 describe("a PostgreSQL role with short statement and lock timeouts", () => {
-  it.live("the role's timeouts do not abort processes that are creating the tables or waiting for them", () =>
+  it.live("the timeouts do not abort the creation of the journal's tables", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({
         statement_timeout: "2ms",
@@ -197,32 +197,30 @@ describe("a PostgreSQL role with short statement and lock timeouts", () => {
     })
   )
 
-  it.live(
-    "the role's timeouts do not abort a transition that waits for a lock, but still apply to the application's queries",
-    () =>
-      Effect.gen(function* () {
-        const { client, role, url } = yield* newRole({ statement_timeout: "20ms", lock_timeout: "1ms" })
-        yield* client.unsafe(`grant create on database postgres to ${role}`)
-        const schema = newSchema()
-        const program = yield* connect(url)
-        const journal = yield* openWith(program, { schema })
-        yield* journal.own(() => {})
-        const { key } = yield* journal.create(newRun("o-1"))
-        const waiting = (yield* connect(server().url))`select from pg_stat_activity
+  it.live("the timeouts apply to the application's queries, but not to journal writes", () =>
+    Effect.gen(function* () {
+      const { client, role, url } = yield* newRole({ statement_timeout: "20ms", lock_timeout: "1ms" })
+      yield* client.unsafe(`grant create on database postgres to ${role}`)
+      const schema = newSchema()
+      const program = yield* connect(url)
+      const journal = yield* openWith(program, { schema })
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      const waiting = (yield* connect(server().url))`select from pg_stat_activity
         where wait_event_type = 'Lock' and query like '%sluice_write%' and clock_timestamp() > query_start + '100ms'`
-        const writing = yield* client.withTransaction(
-          Effect.gen(function* () {
-            yield* client.unsafe(`select from ${quoteIdentifier(schema)}.sluice_run for update`)
-            const writing = yield* Effect.forkScoped(journal.commit({ run: key, seq: 0, next: to("Charge") }))
-            yield* until(waiting, ({ length }) => length > 0 || writing.pollUnsafe() !== undefined)
-            return writing
-          })
-        )
-        expect(yield* Fiber.join(writing)).toBe("Written")
-        // This statement may itself hit the timeout, so retry it.
-        const limit = yield* until(Effect.exit(program`show statement_timeout`), Exit.isSuccess)
-        expect(limit).toEqual(Exit.succeed([{ statement_timeout: "20ms" }]))
-      })
+      const writing = yield* client.withTransaction(
+        Effect.gen(function* () {
+          yield* client.unsafe(`select from ${quoteIdentifier(schema)}.sluice_run for update`)
+          const writing = yield* Effect.forkScoped(journal.commit({ run: key, seq: 0, next: to("Charge") }))
+          yield* until(waiting, ({ length }) => length > 0 || writing.pollUnsafe() !== undefined)
+          return writing
+        })
+      )
+      expect(yield* Fiber.join(writing)).toBe("Written")
+      // This statement may itself hit the timeout, so retry it.
+      const limit = yield* until(Effect.exit(program`show statement_timeout`), Exit.isSuccess)
+      expect(limit).toEqual(Exit.succeed([{ statement_timeout: "20ms" }]))
+    })
   )
 
   it.live("the role's timeouts do not stop a process from taking over the runs of a frozen process", () =>
@@ -241,7 +239,7 @@ describe("a PostgreSQL role with short statement and lock timeouts", () => {
     })
   )
 
-  it.live("idle processes keep their sessions despite the role's timeouts, and cause no errors in the server log", () =>
+  it.live("the timeouts neither disconnect idle processes nor cause errors in the server log", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({
         statement_timeout: "500ms",

@@ -2,7 +2,7 @@ import { join } from "node:path"
 import { expect, it } from "vitest"
 import { startShop } from "./withShop.ts"
 
-it("handlers see an `AsyncLocalStorage` value set around the Durable Object's alarm, but not a value set around a request", async () => {
+it("handlers inherit `AsyncLocalStorage` values from the Durable Object's alarm, not from requests", async () => {
   await using shop = await startShop({
     entry: join(import.meta.dirname, "traced.ts"),
     objects: { PROBES: "Probes" },

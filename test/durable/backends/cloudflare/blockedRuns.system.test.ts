@@ -2,7 +2,7 @@ import { join } from "node:path"
 import { expect, it } from "vitest"
 import { startShop } from "./withShop.ts"
 
-it("in a Durable Object, a run that is blocked by a failure can be cancelled, retried, or retried without the failing signal", async () => {
+it("a blocked run in a Durable Object can be cancelled or retried", async () => {
   await using shop = await startShop({ entry: join(import.meta.dirname, "blocks.ts"), objects: { ORDERS: "Orders" } })
   const { call } = shop
   const wait = (id: string) => call("wait", id, { unlessBlocked: true })

@@ -9,7 +9,7 @@ import { startShop } from "./withShop.ts"
 
 const read = (name: string) => readFileSync(join(import.meta.dirname, name), "utf8")
 
-it("a Durable Object resumes runs stored in format 6, and answers Workers that still use protocol 1", async () => {
+it("a Durable Object still supports storage format 6 and Worker protocol 1", async () => {
   await using shop = await startShop({ variables: { PATIENCE: String(100 * 365 * 86_400_000) } })
   const { call, keys } = shop
   await call("object/query", read("format-6.sql"))
@@ -33,7 +33,7 @@ it("a Durable Object resumes runs stored in format 6, and answers Workers that s
     expect(await call("object/journal", newer)).toEqual({ unavailable: expect.stringContaining("deploy the class") })
 })
 
-it("a Durable Object resumes runs with lists and streams stored in format 7, and answers Workers that use protocol 2", async () => {
+it("a Durable Object still supports storage format 7 and Worker protocol 2", async () => {
   await using shop = await startShop({ entry: join(import.meta.dirname, "chats.ts"), objects: { CHATS: "Chats" } })
   const { call } = shop
   await call("query", read("format-7.sql"))

@@ -11,7 +11,7 @@ it("a Durable Object compensates a step even if the step's result is too large f
       .toEqual({ end: expect.stringContaining(end), refunds: [true], pieces: 0 })
 })
 
-it("after a restart, a Worker can read a run whose input, payload, store and stream are all near their size limits", async () => {
+it("a run with values near every size limit can be read after a restart", async () => {
   const workerd = await startWorkerd({
     entry: join(import.meta.dirname, "sizes.ts"),
     objects: { ARCHIVES: "Archives" }

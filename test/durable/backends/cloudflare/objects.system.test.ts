@@ -10,7 +10,7 @@ const hour = 3_600_000
 const eventually = { timeout: 120_000, interval: 200 }
 
 describe("workflows in a Durable Object", () => {
-  it("a Worker without Node compatibility can start a run, send it signals and requests, and see it roll back", async () => {
+  it("a Worker can start and signal runs without Node compatibility", async () => {
     await using shop = await startShop()
     const { call, keys, workerd } = shop
     const id = await call("Order/start", lamp)
@@ -44,7 +44,7 @@ if (isLong)
       expect(await shop.call("used")).toMatchObject({ alarmsSet: 0 })
     })
 
-    it("concurrent signals with `start` for the same id create consecutive runs, one for each signal", async () => {
+    it("concurrent signals with the `start` option each start a new run under the same id", async () => {
       await using shop = await startShop()
       const send = (payload: boolean) => shop.call("Order/signal", "o", { ...decide(payload), start: { input: lamp } })
       await Promise.all([send(true), send(true), send(true)])
@@ -54,7 +54,7 @@ if (isLong)
       expect(new Set(shop.keys("charge")).size).toBe(4)
     })
 
-    it("a run killed during a step or compensation resumes by itself with the same idempotency key", async () => {
+    it("a killed step or compensation resumes automatically with the same idempotency key", async () => {
       await using shop = await startShop({ variables: { PATIENCE: "300" } })
       const { call, hanging, heard, keys, workerd } = shop
       hanging.add("charge").add("refund")
@@ -72,7 +72,7 @@ if (isLong)
       ])
     })
 
-    it("a compensation that waits for its retry is not retried early, however often the object restarts", async () => {
+    it("restarting the object does not shorten the retry delay of a compensation", async () => {
       const began = Date.now()
       await using shop = await startShop({ variables: { PATIENCE: "300", CLOSED_UNTIL: String(began + 59_000) } })
       const { call, heard, keys, workerd } = shop
@@ -84,7 +84,7 @@ if (isLong)
       expect(keys("refund")).toEqual([...keys("charge"), ...keys("charge")])
     })
 
-    it("a long step keeps running across several alarms, and is recovered if the object is killed during a later alarm", async () => {
+    it("a step that spans several alarms is recovered after the object is killed", async () => {
       await using shop = await startShop()
       const { call, hanging, heard, keys, workerd } = shop
       hanging.add("charge")
@@ -113,7 +113,7 @@ if (isLong)
       expect(keys("poison")).toHaveLength(8)
     })
 
-    it("concurrency limits per tag and the rollback of child workflows both work inside the object", async () => {
+    it("the object supports per-tag concurrency limits and child rollbacks", async () => {
       await using shop = await startShop()
       const { call, keys } = shop
       const [first, second] = [await call("Trip/start", "ada"), await call("Trip/start", "ada")]
@@ -173,7 +173,7 @@ if (isLong)
       await expect.poll(() => call("object/nextAlarm"), eventually).toBeNull()
     })
 
-    it("a scheduled job that was stopped by failures sets no alarm until `reset` is called", async () => {
+    it("after failures stop a scheduled job, no alarm is set until `reset` is called", async () => {
       await using shop = await startShop({ variables: { FRAGILE: "true" } })
       const { call, heard, keys } = shop
       const notes = async () => (await call("object/query", "select * from sluice_note")).flatMap(Object.values)
@@ -190,7 +190,7 @@ if (isLong)
       expect(keys("broken")).toHaveLength(2)
     })
 
-    it("a scheduler starts with the first call to the object and continues after SIGKILL, firing each tick once", async () => {
+    it("a scheduler continues after SIGKILL without firing any tick twice", async () => {
       await using shop = await startShop()
       const { call, heard, keys, workerd } = shop
       await call("Ticks/list")

@@ -10,7 +10,7 @@ it("`Guard.sharedRate` applies one rate limit to the calls of all runs in a Dura
   expect(Math.max(...delays)).toBeGreaterThanOrEqual(5 * 300)
 })
 
-it("in a Worker without a journal, `Guard.sharedRate` spaces out calls from concurrent requests, and every request gets a response", async () => {
+it("`Guard.sharedRate` limits calls across concurrent requests in a Worker without a journal", async () => {
   const workerd = await startWorkerd({ entry: join(import.meta.dirname, "rate.ts"), objects: { SCANS: "Scans" } })
   onTestFinished(() => workerd.stop())
   const request = async (): Promise<Array<number>> => JSON.parse(await (await workerd.fetch("/memory")).text())

@@ -15,7 +15,7 @@ const go = { signal: "Go" }
 const held = { until: "Hold" }
 const done = { _tag: "Done" }
 
-it("one cached client serves concurrent waiting requests, and keeps working after the Durable Object's storage is deleted", async () => {
+it("a cached client can be shared by concurrent requests and survives storage deletion", async () => {
   await using shop = await start()
   const { call, keys, workerd } = shop
   const ids = ["a", "b", "c"]
@@ -91,7 +91,7 @@ if (isLong)
     })
 
     it.each(["", "/Task", "/Task/0"])(
-      "an open dashboard page reads few rows until a run changes (page 'runs%s')",
+      "an open dashboard reads few database rows while no run changes (page 'runs%s')",
       async (view) => {
         await using shop = await start()
         const { call, workerd } = shop
