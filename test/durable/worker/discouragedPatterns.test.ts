@@ -106,7 +106,7 @@ describe("item names in a durable `forEach`", () => {
       "with the same `name`",
       0
     ]
-  ] as const)("a `forEach` over %s warns once in a durable run, and never in memory", ([_, pay, what, remarks]) =>
+  ] as const)("a `forEach` over %s logs a warning only in a durable run", ([_, pay, what, remarks]) =>
     Effect.gen(function* () {
       expect(yield* warningsOf(pay, reading, [])).toEqual([])
       expect(yield* warningsOf(pay)).toEqual([
@@ -131,7 +131,7 @@ describe("item names in a durable `forEach`", () => {
     Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 
-  it("`sluice check` reports unnamed object items without calling an item function that may have side effects", () => {
+  it("`sluice check` reports unnamed object items without triggering side effects", () => {
     const Rows = Workflow.define("Rows")
       .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
       .exit("Done")
@@ -175,15 +175,17 @@ describe("an in-memory child of a durable parent", () => {
             .then(() => to.Done())
       })
     ]
-  ] as const)("only a durable parent with an in-memory child logs a warning (the child %s)", ([effect, child]) =>
-    Effect.gen(function* () {
-      const pay = Pay.implement({ Work: calling() })
-      for (const durable of [[], ["Pay", "Child"]]) expect(yield* warningsOf(pay, child, durable)).toEqual([])
-      expect(yield* warningsOf(pay, child)).toEqual([
-        expect.stringContaining(`'Pay' calls 'Child', which lives in memory and ${effect}, in state 'Work'`)
-      ])
-      expect(remarksOn(pay, child)).toEqual([])
-    })
+  ] as const)(
+    "a warning is logged only when a durable parent calls a non-durable child (the child %s)",
+    ([effect, child]) =>
+      Effect.gen(function* () {
+        const pay = Pay.implement({ Work: calling() })
+        for (const durable of [[], ["Pay", "Child"]]) expect(yield* warningsOf(pay, child, durable)).toEqual([])
+        expect(yield* warningsOf(pay, child)).toEqual([
+          expect.stringContaining(`'Pay' calls 'Child', which lives in memory and ${effect}, in state 'Work'`)
+        ])
+        expect(remarksOn(pay, child)).toEqual([])
+      })
   )
 
   it.effect("the parent does not warn if the child has no compensation and uses no idempotency key", () =>
@@ -224,7 +226,7 @@ describe("guards that repeat work which has a compensation", () => {
         Work: split.policy({ charge: (branch) => branch.guard(hedge) }).join(Join.all, ({ to }) => to.Done())
       })
     ]
-  ] as const)("a guard that %s causes one warning, and is reported by `sluice check`", ([_, pay]) =>
+  ] as const)("both the run and `sluice check` warn about a `.guard` wrapper that %s", ([_, pay]) =>
     Effect.gen(function* () {
       expect(yield* warningsOf(pay, compensated, [])).toEqual([
         expect.stringContaining("A guard of state 'Work' in workflow 'Pay' starts work again that has a compensation")
@@ -264,7 +266,7 @@ describe("guards that repeat work which has a compensation", () => {
           .guard((work) => Effect.orDie(Effect.provide(work, Guard.layer())))
       })
     ]
-  ] as const)("a guard that %s causes no warning", ([_, pay]) =>
+  ] as const)("no warning is logged for a `.guard` wrapper that %s", ([_, pay]) =>
     Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 })

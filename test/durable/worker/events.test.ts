@@ -61,21 +61,18 @@ const paid = ["StateEntered", "AttemptStarted 1", "TransitionTaken", "RunFinishe
 const undone = ["Compensating Reserve", "Compensated Reserve", "RunFinished"]
 
 describe("observer events of a durable run", () => {
-  it.effect(
-    "a run emits `RunParked` when it waits for a signal, and `RunResumed` with a reason when the signal arrives",
-    () => {
-      const { live, outside, told: takeEvents } = setUp()
-      return Effect.gen(function* () {
-        yield* Effect.provide(Effect.andThen(start, hour), live)
-        assert.deepStrictEqual(takeEvents(), [...reserved, ...waits])
-        yield* Effect.provide(Order.signal("o", "Paid"), outside)
-        yield* Effect.provide(hour, live)
-        assert.deepStrictEqual(takeEvents(), ["RunResumed message", "Signalled", ...paid])
-      })
-    }
-  )
+  it.effect("a waiting run emits `RunParked`, and then `RunResumed` when its signal arrives", () => {
+    const { live, outside, told: takeEvents } = setUp()
+    return Effect.gen(function* () {
+      yield* Effect.provide(Effect.andThen(start, hour), live)
+      assert.deepStrictEqual(takeEvents(), [...reserved, ...waits])
+      yield* Effect.provide(Order.signal("o", "Paid"), outside)
+      yield* Effect.provide(hour, live)
+      assert.deepStrictEqual(takeEvents(), ["RunResumed message", "Signalled", ...paid])
+    })
+  })
 
-  it.effect("a run that is cancelled while parked emits its compensation events and then `RunFinished`", () => {
+  it.effect("cancelling an unloaded run emits its compensation events and then `RunFinished`", () => {
     const { live, outside, told: takeEvents } = setUp()
     return Effect.gen(function* () {
       yield* Effect.provide(Effect.andThen(start, hour), live)
@@ -96,7 +93,7 @@ describe("observer events of a durable run", () => {
     }).pipe(Effect.provide(live))
   })
 
-  it.effect("a run interrupted by a shutdown emits `RunParked`, and enters its state again in the next process", () => {
+  it.effect("a run emits `RunParked` at shutdown and `RunResumed` in the next process", () => {
     const { live, logged, told: takeEvents } = setUp(Effect.sleep("1 minute"))
     return Effect.gen(function* () {
       const scope = yield* Scope.make()

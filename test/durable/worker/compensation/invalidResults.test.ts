@@ -220,7 +220,7 @@ describe("compensating a `forEach` item that came from a stream", () => {
   }
 
   it.live.each(Object.entries(rows))(
-    "after a restart, the compensation receives the item as it was before the handler changed it (item: %s)",
+    "after a restart, the compensation receives the original, unmodified item (item: %s)",
     ([, make]) =>
       Effect.map(
         undoing<object>(make, (item) => item),
@@ -240,16 +240,14 @@ describe("compensating a `forEach` item that came from a stream", () => {
       )
   )
 
-  it.live(
-    "the compensation can read the item's stored fields, but fails if it reads a getter or a nested class instance",
-    () =>
-      Effect.gen(function* () {
-        const nested = () => ({ id: "a", row: new Row() })
-        assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
-        assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
-        const row = () => new Row()
-        assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
-        assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
-      })
+  it.live("the compensation fails if it reads a getter or a nested class instance", () =>
+    Effect.gen(function* () {
+      const nested = () => ({ id: "a", row: new Row() })
+      assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
+      assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
+      const row = () => new Row()
+      assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
+      assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
+    })
   )
 })

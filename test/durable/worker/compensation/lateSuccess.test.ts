@@ -14,7 +14,7 @@ class Order extends Workflow.define("Order")
   .start("Pay") {}
 
 it.effect(
-  "a task that succeeds after being cancelled runs both `unfinished` and its compensation, under different idempotency keys",
+  "a cancelled task that still succeeds runs its normal and `unfinished` compensations under different keys",
   () =>
     Effect.gen(function* () {
       const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("70 seconds"))

@@ -86,7 +86,7 @@ it.live("`retry` without options completes an outstanding refund before the run 
   })
 )
 
-it.live("a run with an unfinished step is blocked if a migration would move it to an exit", () =>
+it.live("a run is blocked if a migration would move it from an interrupted step to an exit", () =>
   Effect.gen(function* () {
     class Order2 extends Workflow.define("Order", { version: 2 })
       .state("Pay", Schema.Int, ["Done"])
@@ -121,27 +121,25 @@ it.live("a run with an unfinished step is blocked if a migration would move it t
   })
 )
 
-it.live(
-  "a run that an older release terminated with a step left to undo needs `resolve` before it can be retried",
-  () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      shop.bank.isDown = true
-      const operating = Effect.gen(function* () {
-        yield* Effect.andThen(start, ended)
-        const journal = yield* Durable.Journal
-        const run = (yield* journal.find("Order", "o"))!
-        yield* journal.revise({ run: run.key, seq: 0, standing: { ...run, status: "cancelled", reason: undefined } }, [
-          "failed"
-        ])
-        shop.bank.isDown = false
-        const rejection = yield* Effect.flip(Durable.retry(Order, "o", { visit: 0 }))
-        assert.include(rejection.message, "Undo them by hand, and use `resolve` first")
-        yield* Durable.resolve(Order, "o", "refunded by hand")
-        yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), atApproval)
-      })
-      yield* shop.process(kinds["unfinished work"](shop), operating)
+it.live("a run terminated by an older release cannot be retried until its outstanding compensation is resolved", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    shop.bank.isDown = true
+    const operating = Effect.gen(function* () {
+      yield* Effect.andThen(start, ended)
+      const journal = yield* Durable.Journal
+      const run = (yield* journal.find("Order", "o"))!
+      yield* journal.revise({ run: run.key, seq: 0, standing: { ...run, status: "cancelled", reason: undefined } }, [
+        "failed"
+      ])
+      shop.bank.isDown = false
+      const rejection = yield* Effect.flip(Durable.retry(Order, "o", { visit: 0 }))
+      assert.include(rejection.message, "Undo them by hand, and use `resolve` first")
+      yield* Durable.resolve(Order, "o", "refunded by hand")
+      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), atApproval)
     })
+    yield* shop.process(kinds["unfinished work"](shop), operating)
+  })
 )
 
 it.live("`resolve` on a parent also resolves its failed child, so that retention can delete both", () =>

@@ -59,7 +59,7 @@ describe.each([
     [{ Settled: "by hand" }, "done", 0, ["hold"]],
     [{ Declined: "by hand" }, "undone", 0, []]
   ] as const)(
-    "a blocked run ends at the given exit, and is undone only if that is a rollback exit (%j)",
+    "moving a blocked run to an exit undoes its steps only for a rollback exit (%j)",
     ([from, status, steps, kept]) =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)

@@ -121,7 +121,7 @@ describe.each(durableHosts)("terminating a run whose compensation never finishes
   )
 
   it.effect.each(["fine", "declined"])(
-    "`undoAgain` on the parent finishes the refund of a child that was terminated during its rollback (input: %s)",
+    "calling `undoAgain` on a parent finishes a terminated child's refund (input: %s)",
     (input) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -162,7 +162,7 @@ describe("terminating a run while no process is executing it", () => {
     }).pipe(passing)
 
   it.effect.each(cases.filter(([, , child]) => child === undefined))(
-    "the next process stops the endless compensation, and `undoAgain` can finish it later (case: %s)",
+    "`undoAgain` can finish a compensation that the next process has stopped (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -171,7 +171,7 @@ describe("terminating a run while no process is executing it", () => {
   )
 
   it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
-    "`undoAgain` can later finish a compensation that `Durable.work` had parked (case: %s)",
+    "`undoAgain` can finish the compensation of a run that `Durable.work` had unloaded (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -188,7 +188,7 @@ describe("terminating a run while no process is executing it", () => {
   )
 
   it.effect.each(cases.slice(0, 2))(
-    "the run keeps its steps to undo even if an incompatible version handles the termination (case: %s)",
+    "an incompatible version can terminate the run without losing the steps left to undo (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()

@@ -64,7 +64,7 @@ describe.each([true, false])("signals that a join never sees (durable: %s)", (is
   })
 
   it.effect.each(Object.entries(orders))(
-    "a warning is logged only if a branch's signal reaches neither the join nor a compensation (case: %s)",
+    "a branch's signal causes a warning unless the join or a compensation receives it (case: %s)",
     ([end, order]) => {
       const lines: Array<string> = []
       const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])

@@ -138,7 +138,7 @@ it.effect("an interrupted attempt that restarts and then fails is undone only on
   }).pipe(passing)
 )
 
-it.effect("a failed attempt is undone before a retry an hour later, even if the `rollback` option returns false", () =>
+it.effect("a failed attempt is undone before a delayed retry, even if `rollback` returns false", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     let count = 0
@@ -160,7 +160,7 @@ class Invoice extends Workflow.define("Invoice")
   .exit("Settled", Schema.Void)
   .start("Send") {}
 
-it.effect("the `unfinished` compensation of a retried wait gets a new idempotency key for each attempt", () =>
+it.effect("each attempt of a retried wait is undone under a new idempotency key", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
@@ -235,7 +235,7 @@ describe("`unfinished` with several unsuccessful attempts", () => {
         pay.guard((work) => Effect.raceAll([work, Effect.delay(work, "1 second"), Effect.delay(work, "2 seconds")])),
       {}
     ]
-  ])("each unsuccessful attempt is undone under its own key when %s", ([, end, around, options]) =>
+  ])("each unsuccessful attempt is undone under its own idempotency key (case: %s)", ([, end, around, options]) =>
     Effect.gen(function* () {
       const journal = Layer.sync(Durable.Journal, () => make())
       const runs = [

@@ -239,7 +239,7 @@ it.effect.each([
   { action: "retry", last: "charge 1", paid: 1 },
   { action: "cancel", last: "refund 1", paid: 0 }
 ] as const)(
-  "an operator's $action of a blocked run reuses the failed item's idempotency key (last bank call: $last)",
+  "a failed item keeps its idempotency key when an operator unblocks the run (action: $action, last bank call: $last)",
   ({ action, last, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "504", "ok"])
@@ -253,7 +253,7 @@ it.effect.each([
     }).pipe(inJournal)
 )
 
-it.effect("cancelling a run that is parked in an item's retry delay refunds the failed attempt", () =>
+it.effect("cancelling an unloaded run during an item's retry delay refunds the failed attempt", () =>
   Effect.gen(function* () {
     const bank = makeBank(["504"])
     const order = makeOrder(bank, retried)

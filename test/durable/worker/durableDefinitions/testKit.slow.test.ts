@@ -50,14 +50,12 @@ const order = Order.implement({
 const refunded = [-1, -2, -40, 1, 2, 40]
 const quiet = Effect.provide(Logger.layer([]))
 
-it.effect(
-  "`Testing.run` rolls back a failed run and its `Testing.inMemory` child immediately instead of blocking",
-  () =>
-    Effect.gen(function* () {
-      world.reset()
-      const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
-      expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
-    })
+it.effect("`Testing.run` rolls back a failed run and its non-durable child instead of blocking", () =>
+  Effect.gen(function* () {
+    world.reset()
+    const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
+    expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
+  })
 )
 
 it.effect("`Testing.explore` finds no order of events in which a rolled-back run keeps its payment", () => {

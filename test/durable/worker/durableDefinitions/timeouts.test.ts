@@ -49,7 +49,7 @@ describe("the default `timeout` of `Workflow.durable`", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("a run's own timeout overrides the default, and a delayed run's timeout counts from its start time", () =>
+  it.effect("a run's deadline follows its own `timeout` and `at` options", () =>
     Effect.gen(function* () {
       const starts = [
         {},
@@ -146,7 +146,7 @@ describe("the default `timeout` of `Workflow.durable`", () => {
   })
 })
 
-it("`implement` of a durable definition throws if untyped code asks for a rollback after a failure", () => {
+it('a durable definition\'s `implement` method throws if given `rollback` or `onFailure: "fail"`', () => {
   const Wait = Hold.wait("Wait", { Release: ({ to }) => to.Released() })
   expect(() => Hold.implement({ Wait }, { onFailure: "fail" as never })).toThrow("remove `onFailure`")
   expect(() => Hold.implement({ Wait }, { rollback: (() => true) as never })).toThrow("remove `rollback`")

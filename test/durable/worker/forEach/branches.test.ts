@@ -184,53 +184,51 @@ class Search extends Workflow.define("Search")
   .exit("Found", Schema.Array(Schema.Number))
   .start("Ask") {}
 
-it.effect(
-  "after a restart, unfinished items start their retries and timeouts afresh, and stored items do not run again",
-  () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const memory = new MemoryDatabase()
-      const live = (answers: ReadonlyArray<string>) => {
-        const search = Search.implement({
-          Ask: Search.forEach(
-            "Ask",
-            ({ payload }) => payload,
-            ({ attempt, item }) => {
-              log.push(`${item} ${attempt}`)
-              if (attempt === 1) return Effect.fail("busy")
-              return answers.includes(item) ? Effect.succeed(item.length) : Effect.never
-            },
-            { name: ({ item }) => item }
-          )
-            .journal(Schema.Number)
-            .policy((item) =>
-              item
-                .retry({ times: 1 })
-                .timeout("1 hour")
-                .catch(() => 0)
-            )
-            .join(Join.all, ({ results, to }) => to.Found(results))
-        })
-        return Layer.fresh(
-          Layer.provide(
-            Durable.layer(search, { shutdownTimeout: 0 }),
-            Layer.sync(Durable.Journal, () => make(memory))
-          )
+it.effect("a restart resets the retries and timeouts of items that are still running", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const memory = new MemoryDatabase()
+    const live = (answers: ReadonlyArray<string>) => {
+      const search = Search.implement({
+        Ask: Search.forEach(
+          "Ask",
+          ({ payload }) => payload,
+          ({ attempt, item }) => {
+            log.push(`${item} ${attempt}`)
+            if (attempt === 1) return Effect.fail("busy")
+            return answers.includes(item) ? Effect.succeed(item.length) : Effect.never
+          },
+          { name: ({ item }) => item }
         )
-      }
-      yield* Effect.gen(function* () {
-        yield* Durable.start(Search, ["a", "bb", "ccc"], { id: "s" })
-        yield* TestClock.adjust("59 minutes")
-      }).pipe(Effect.provide(live(["a"])))
-      assert.deepStrictEqual(log.splice(0).toSorted(), ["a 1", "a 2", "bb 1", "bb 2", "ccc 1", "ccc 2"])
-      const outcome = yield* Effect.gen(function* () {
-        const run = yield* Effect.forkChild(Durable.wait(Search, "s"))
-        yield* TestClock.adjust("2 hours")
-        return yield* Fiber.join(run)
-      }).pipe(Effect.provide(live(["bb"])))
-      assert.deepStrictEqual(log.toSorted(), ["bb 1", "bb 2", "ccc 1", "ccc 2"])
-      assert.deepStrictEqual(outcome.payload, [1, 2, 0])
-    })
+          .journal(Schema.Number)
+          .policy((item) =>
+            item
+              .retry({ times: 1 })
+              .timeout("1 hour")
+              .catch(() => 0)
+          )
+          .join(Join.all, ({ results, to }) => to.Found(results))
+      })
+      return Layer.fresh(
+        Layer.provide(
+          Durable.layer(search, { shutdownTimeout: 0 }),
+          Layer.sync(Durable.Journal, () => make(memory))
+        )
+      )
+    }
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Search, ["a", "bb", "ccc"], { id: "s" })
+      yield* TestClock.adjust("59 minutes")
+    }).pipe(Effect.provide(live(["a"])))
+    assert.deepStrictEqual(log.splice(0).toSorted(), ["a 1", "a 2", "bb 1", "bb 2", "ccc 1", "ccc 2"])
+    const outcome = yield* Effect.gen(function* () {
+      const run = yield* Effect.forkChild(Durable.wait(Search, "s"))
+      yield* TestClock.adjust("2 hours")
+      return yield* Fiber.join(run)
+    }).pipe(Effect.provide(live(["bb"])))
+    assert.deepStrictEqual(log.toSorted(), ["bb 1", "bb 2", "ccc 1", "ccc 2"])
+    assert.deepStrictEqual(outcome.payload, [1, 2, 0])
+  })
 )
 
 it.effect("a retry of the state runs all items again, including those that an earlier process had completed", () =>

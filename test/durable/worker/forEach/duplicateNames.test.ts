@@ -53,7 +53,7 @@ it.effect.each([
   ["were undone before the run parked", [50, 50, 7], "parked", "done"],
   ["were paid and not undone", [50, 50, 7], "kept", "blocked"]
 ] as const)(
-  "a retry with fewer identical items is blocked only if earlier items are still paid (the earlier items %s)",
+  "a retry with fewer identical items is blocked only by unrefunded payments (the earlier items %s)",
   ([, before, kind, status]) => {
     const bank = new Bank()
     const each = Payout.forEach(

@@ -264,7 +264,7 @@ describe("`history` with `joins`", () => {
   })
 })
 
-it.live('a user\'s store key named "last join" keeps its value instead of being overwritten by the summary', () => {
+it.live('a join summary does not overwrite a user-defined store key named "last join"', () => {
   class Old extends Workflow.define("Old")
     .store({ "last join": Schema.String }, { "last join": "" })
     .state("Ask", Schema.Void, ["Done"])

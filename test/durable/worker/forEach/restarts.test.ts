@@ -112,7 +112,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)("restarting a
         })
       )
 
-      it.effect("`Join.atLeast` counts the recorded items that have left the list", () =>
+      it.effect("`Join.atLeast` still counts completed items that have left the list", () =>
         Effect.gen(function* () {
           const office = new Office()
           const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
@@ -327,7 +327,7 @@ it.effect("a `forEach` whose items are named by their ids continues after a migr
 )
 
 it.effect.each(["stored", "unfinished"] as const)(
-  "a started item (kind: %s) blocks the run if it has left the list and cannot be restored from the journal",
+  "a run is blocked if the journal cannot restore a started item that has left the list (kind: %s)",
   (work) =>
     Effect.gen(function* () {
       class Invoice {
@@ -344,7 +344,7 @@ it.effect.each(["stored", "unfinished"] as const)(
     })
 )
 
-it.effect("retrying a failed run blocks the run if its unnamed rows have changed in the meantime", () =>
+it.effect("a retried run is blocked if its unnamed rows have changed since it failed", () =>
   Effect.gen(function* () {
     const office = new Office()
     let readAt = 0

@@ -55,7 +55,7 @@ describe.each(["a catch", "allSettled"] as const)(
   }
 )
 
-it.effect("a retried run is blocked by a possibly paid item, even if that item had left the list", () => {
+it.effect("an item that may have been paid blocks a retried run, even after leaving the list", () => {
   const bank = new Bank()
   let reservations = 0
   let readings = 0

@@ -86,23 +86,21 @@ describe("concurrent store changes by branches, the join and a signal handler", 
 const endings = ["death", "stop"].flatMap((how) => [1.5, 3.5, 5.5, 7.5].map((at) => ({ how, at })))
 
 describe("store changes by items with stored results", () => {
-  it.effect.each(endings)(
-    "each sequential item's change to a shared store key is applied once across a restart: %j",
-    (ends) =>
-      Effect.gen(function* () {
-        const bill = Bill.implement({
-          Serve: Bill.forEach(
-            "Serve",
-            () => [1, 10, 100, 1000],
-            ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
-            { concurrency: 1 }
-          )
-            .journal(Schema.Void)
-            .join(Join.all, ({ to }) => to.Sum()),
-          Sum
-        })
-        expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
+  it.effect.each(endings)("sequential items each change a shared store key exactly once across a restart: %j", (ends) =>
+    Effect.gen(function* () {
+      const bill = Bill.implement({
+        Serve: Bill.forEach(
+          "Serve",
+          () => [1, 10, 100, 1000],
+          ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
+          { concurrency: 1 }
+        )
+          .journal(Schema.Void)
+          .join(Join.all, ({ to }) => to.Sum()),
+        Sum
       })
+      expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
+    })
   )
 })
 
@@ -172,7 +170,7 @@ describe("store changes by a branch with a stored result", () => {
       return { total: paid?.payload.total, warnings }
     })
 
-  it.effect("a warning is logged if the branch reads and sets a key that an unfinished branch has changed", () =>
+  it.effect("overwriting a value read from a branch that is still running logs a warning", () =>
     Effect.gen(function* () {
       const bill = Bill.implement({
         Serve: Bill.split("Serve", {
@@ -209,44 +207,42 @@ describe("store changes by a branch with a stored result", () => {
 })
 
 describe("a timer handler in a state without signals", () => {
-  it.effect(
-    "the handler keeps its idempotency key if the process crashes during it and a deploy changes the timer's duration",
-    () =>
-      Effect.gen(function* () {
-        const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
-        const withLimit = (limit: number) =>
-          Durable.layer(
-            Bill.implement({
-              Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).after(limit, ({ run, stay }) => {
-                keys.add(run.idempotencyKey)
-                return Effect.as(seconds(10), stay())
-              }),
-              Sum
+  it.effect("an interrupted handler keeps its idempotency key when a deploy changes the timer's duration", () =>
+    Effect.gen(function* () {
+      const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
+      const withLimit = (limit: number) =>
+        Durable.layer(
+          Bill.implement({
+            Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).after(limit, ({ run, stay }) => {
+              keys.add(run.idempotencyKey)
+              return Effect.as(seconds(10), stay())
             }),
-            options
-          )
-        const [before, after] = [withLimit(5000), withLimit(6000)]
-        let deployed = before
-        const paid = yield* passing(
-          Effect.gen(function* () {
-            const kill = yield* keepUp(
-              memory,
-              Layer.suspend(() => deployed)
-            )
-            const id = yield* Durable.start(Bill, undefined)
-            yield* seconds(8)
-            deployed = after
-            kill()
-            return yield* Durable.wait(Bill, id)
-          }).pipe(
-            Effect.provide([
-              Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory))),
-              Logger.layer([])
-            ])
-          )
+            Sum
+          }),
+          options
         )
-        expect(paid?._tag).toBe("Paid")
-        expect([...keys]).toEqual([expect.stringMatching(/after\/5000$/)])
-      })
+      const [before, after] = [withLimit(5000), withLimit(6000)]
+      let deployed = before
+      const paid = yield* passing(
+        Effect.gen(function* () {
+          const kill = yield* keepUp(
+            memory,
+            Layer.suspend(() => deployed)
+          )
+          const id = yield* Durable.start(Bill, undefined)
+          yield* seconds(8)
+          deployed = after
+          kill()
+          return yield* Durable.wait(Bill, id)
+        }).pipe(
+          Effect.provide([
+            Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory))),
+            Logger.layer([])
+          ])
+        )
+      )
+      expect(paid?._tag).toBe("Paid")
+      expect([...keys]).toEqual([expect.stringMatching(/after\/5000$/)])
+    })
   )
 })

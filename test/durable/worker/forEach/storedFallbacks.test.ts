@@ -105,7 +105,7 @@ it.effect.each([
   ["is async", async () => null, 1],
   ["reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "a retry runs a failed branch again only if its `catch` cannot have had side effects (the catch %s)",
+  "a retry repeats a failed branch only if its `catch` is free of side effects (the catch %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
@@ -131,7 +131,7 @@ class Declined {
 }
 
 it.effect.each([new Skipped({ id: "a" }), new Declined()])(
-  "a class instance returned by a `catch` is not decoded with the branch's schema on retry: %o",
+  "a class instance returned by a `catch` reaches the join unchanged after a retry: %o",
   (value) => {
     const seen: Array<unknown> = []
     const card = (): Effect.Effect<{ readonly id: string }, string> => Effect.fail("down")
@@ -160,7 +160,7 @@ it.effect.each([
   ["a constant Effect", () => Effect.succeed("none"), 2],
   ["its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "using `.bind` on a `catch` function does not change whether a retry repeats its branch (it returns %s)",
+  "a retry treats a bound `catch` function like an unbound one (the function returns %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })

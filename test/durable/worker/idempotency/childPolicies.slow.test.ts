@@ -140,19 +140,19 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
           ([policy, way, isNested, charges, end]) => check({ place, policy, way, isNested }, charges, end)
         )
 
-        it.effect("a hedge that races two attempts calls a child without final states only once", () =>
+        it.effect("a hedged call runs a child only once if the child has no final states", () =>
           check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
         )
       }
     )
 
-    it.effect("a guard attempt that is interrupted while waiting for its turn does not call the child", () =>
+    it.effect("a `.guard` wrapper's attempt does not call the child if it is interrupted while queued", () =>
       kind === "deaths"
         ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
         : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
     )
 
-    it.effect("a hedge that races two attempts calls a grandchild without final states only once", () =>
+    it.effect("a hedged call runs a grandchild only once if the grandchild has no final states", () =>
       check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
     )
 
@@ -163,7 +163,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
       ["item", "hedge", true],
       ["join", "retry", true]
     ] as const)(
-      "`Join.allSettled` completes when a child fails in a final state and is not called again (position: %s, policy: %s)",
+      "`Join.allSettled` tolerates a child's failure in a final state (position: %s, policy: %s)",
       ([place, policy, isNested]) =>
         check(
           { place, policy, way: "fails", isNested, isTolerant: true },

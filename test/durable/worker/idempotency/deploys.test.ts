@@ -62,20 +62,18 @@ const start = Durable.start(V1, undefined, { id: "o" })
 const later = Effect.andThen(minute, Durable.get(V2, "o"))
 
 describe("a migration that moves a run to another state", () => {
-  it.effect.each(ends)(
-    "a run whose step was interrupted by a %s is blocked until an operator retries it with `from`",
-    (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.hanging.add("fee")
-        yield* office.process(first(office), start, end)
-        assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
-        const again = Effect.andThen(Durable.retry(V2, "o"), later)
-        assertBlocked(yield* office.process(second(office), again), /moved it/)
-        const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
-        assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
-        office.bank.check("fee", "seller")
-      })
+  it.effect.each(ends)("a run interrupted by a %s stays blocked until an operator chooses where it resumes", (end) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      office.hanging.add("fee")
+      yield* office.process(first(office), start, end)
+      assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
+      const again = Effect.andThen(Durable.retry(V2, "o"), later)
+      assertBlocked(yield* office.process(second(office), again), /moved it/)
+      const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
+      assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
+      office.bank.check("fee", "seller")
+    })
   )
 
   it.effect("a retried run is blocked if its new state might repeat a payment made by the removed state", () =>
@@ -90,7 +88,7 @@ describe("a migration that moves a run to another state", () => {
   )
 
   it.effect.each(["wait", "delay"] as const)(
-    "a run that is migrated during a %s pays only once in its new state, despite a retry and a crash",
+    "a run migrated during a %s pays only once, despite a later crash",
     (fee) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -108,7 +106,7 @@ describe("a migration that moves a run to another state", () => {
       })
   )
 
-  it.effect("a retried run reuses the idempotency key of a state that it had reached before the deploy", () =>
+  it.effect("a retried run reuses its idempotency keys from before the deploy", () =>
     Effect.gen(function* () {
       const office = new Office()
       office.failing.add("ship")

@@ -28,7 +28,7 @@ const failingOnce = () => {
 const chargeOf = (bank: Bank) =>
   Charge.task("First", (context) => Effect.as(bank.pay(context.payload, context), context.to.Second(context.payload)))
 
-it.effect("branches with a guard keep their idempotency keys when their state is retried", () => {
+it.effect("branches with a `.guard` wrapper keep their idempotency keys when their state is retried", () => {
   const [bank, once] = [new Bank(), failingOnce()]
   const order = Order.implement({
     First: Order.split("First", {
@@ -46,7 +46,7 @@ it.effect("branches with a guard keep their idempotency keys when their state is
   return Effect.map(Effect.provide(order.run(""), charge), () => bank.check("hold", "payout", "callee"))
 })
 
-it.effect("a guarded call to a grandchild keeps its idempotency keys when the parent retries the child", () => {
+it.effect("a grandchild inside a `.guard` wrapper keeps its idempotency keys when the child is retried", () => {
   const [bank, once] = [new Bank(), failingOnce()]
   const charge = Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() })
   const middle = Middle.implement({

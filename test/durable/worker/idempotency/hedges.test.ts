@@ -146,12 +146,12 @@ const places = {
 
 type Place = keyof typeof places
 
-describe.each(["memory", "a journal"] as const)("hedging guards, with runs kept in %s", (kind) => {
+describe.each(["memory", "a journal"] as const)("hedged requests (run storage: %s)", (kind) => {
   describe.each(Object.entries(guards))("racing with %s", (name, guard: Guard) => {
     // When a state is compensated, its branches get new keys, so the mail would be sent twice.
     const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
     const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
-    it.effect.each(around)("a guard around %s charges only once, and a rollback refunds the charge", (place) =>
+    it.effect.each(around)("a hedge around %s charges only once, and a rollback refunds the charge", (place) =>
       Effect.gen(function* () {
         assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
         assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
@@ -159,7 +159,7 @@ describe.each(["memory", "a journal"] as const)("hedging guards, with runs kept 
     )
   })
 
-  it.effect("no other branch is compensated when the second hedged attempt of one branch wins", () =>
+  it.effect("other branches are not compensated when a hedged branch wins on its second attempt", () =>
     Effect.map(
       setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
       ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])

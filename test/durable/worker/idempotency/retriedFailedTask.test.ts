@@ -115,20 +115,18 @@ it.effect("`Durable.retry` logs no warning if the failed task gets the same payl
   })
 )
 
-it.effect(
-  "the failed task keeps its idempotency key across several retries that fail in that task or in an earlier one",
-  () =>
-    Effect.gen(function* () {
-      const shop = new Shop()
-      const retry = Effect.map(shop.process(shop.layer(), retried), ({ state, status }) => `${status} in ${state}`)
-      yield* shop.process(shop.layer(), started)
-      assert.strictEqual(yield* retry, "failed in Ship")
-      shop.failing.add("charge")
-      assert.strictEqual(yield* retry, "failed in Charge")
-      shop.failing.clear()
-      assert.strictEqual(yield* retry, "done in Done")
-      shop.check(2)
-    })
+it.effect("a failed task keeps its idempotency key across several unsuccessful retries of the run", () =>
+  Effect.gen(function* () {
+    const shop = new Shop()
+    const retry = Effect.map(shop.process(shop.layer(), retried), ({ state, status }) => `${status} in ${state}`)
+    yield* shop.process(shop.layer(), started)
+    assert.strictEqual(yield* retry, "failed in Ship")
+    shop.failing.add("charge")
+    assert.strictEqual(yield* retry, "failed in Charge")
+    shop.failing.clear()
+    assert.strictEqual(yield* retry, "done in Done")
+    shop.check(2)
+  })
 )
 
 it.effect.each(ends)("a retried task keeps its idempotency key if a %s happens before the task starts", (end) =>
@@ -156,7 +154,7 @@ it.effect("the failed task keeps its idempotency key when the run is retried aft
   })
 )
 
-it.effect("`.retry` around a durable child reuses the key of the child's failed task, so no operator is needed", () =>
+it.effect("a durable child's failed task keeps its idempotency key when the parent retries the call", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     const Cart = Workflow.define("Cart").failure(Failure).state("Buy", Schema.Void, ["Done"]).exit("Done").start("Buy")

@@ -126,21 +126,18 @@ it.effect.each([false, true])(
   }
 )
 
-it.effect(
-  "a run that is blocked because it may repeat a payment is blocked again after being cancelled and retried",
-  () => {
-    const office = new Office()
-    const steps = Effect.gen(function* () {
-      yield* retried
-      yield* Durable.cancel(Order, "o")
-      assert.strictEqual((yield* settled).status, "cancelled")
-      yield* Durable.retry(Order, "o")
-      assertBlocked(yield* settled, /its work in step 1/)
-      office.bank.check("seller")
-    })
-    return office.process(layerOf(office, task(office)), steps)
-  }
-)
+it.effect("cancelling and retrying does not unblock a run that might pay twice", () => {
+  const office = new Office()
+  const steps = Effect.gen(function* () {
+    yield* retried
+    yield* Durable.cancel(Order, "o")
+    assert.strictEqual((yield* settled).status, "cancelled")
+    yield* Durable.retry(Order, "o")
+    assertBlocked(yield* settled, /its work in step 1/)
+    office.bank.check("seller")
+  })
+  return office.process(layerOf(office, task(office)), steps)
+})
 
 it.effect("a durable child that is called again with a new input is blocked at its first uncompensated step", () => {
   const office = new Office()
@@ -163,7 +160,7 @@ it.effect("an in-memory child that is called again with a new input blocks its p
   })
 })
 
-it.effect("a retried run is blocked at each step that might pay twice, even after an operator skips the first", () => {
+it.effect("a run is blocked again at the next risky payment after an operator skips one", () => {
   const office = new Office()
   let holds = 0
   const order = Order.implement({
@@ -193,7 +190,7 @@ describe("`forEach` items whose names change when the run is retried", () => {
     return Effect.map(office.process(layerOf(office, Pay), retried), () => office.bank.check("seat 2"))
   })
 
-  it.effect("a child that an item calls is blocked instead of repeating an uncompensated payment", () => {
+  it.effect("an item's child workflow is blocked instead of repeating an uncompensated payment", () => {
     const office = new Office()
     const each = Workflow.call(Transfer, () => ({ to: "seller" }))
     const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
@@ -204,7 +201,7 @@ describe("`forEach` items whose names change when the run is retried", () => {
   })
 })
 
-it.effect("a blocked run stays blocked if a deploy adds `unfinished` after the rollback has already happened", () =>
+it.effect("adding an `unfinished` compensation after the rollback does not unblock a retried run", () =>
   Effect.gen(function* () {
     const office = new Office()
     const { refund } = office.bank

@@ -61,7 +61,7 @@ it.effect.each([
   [false, "task", "task with .on"],
   [false, "task", "wait with a reminder"]
 ] as const)(
-  "a newly added compensation skips the steps before a final state (final before the deploy: %s, payment: %s, final state: %s)",
+  "a newly added compensation skips the steps before a final state (already marked final: %s, payment kind: %s, final state kind: %s)",
   ([final, charge, active]) =>
     Effect.gen(function* () {
       const office = new Office()

@@ -38,7 +38,7 @@ describe("rolling back after a migration has moved the run to another state", ()
     [["Approve", "Review"], { cents: 5 }],
     [["Review"], "paid"]
   ] as const)(
-    "a step prefers the compensation for its original target to the one for its migrated target (compensated: %s)",
+    "a rollback prefers the compensation for a step's original target state (targets with compensations: %s)",
     ([targets, payload]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()

@@ -62,7 +62,7 @@ describe.each([
   describe.each(kinds)("compensation for %s", (kind) => {
     const first = kind === "unfinished work" ? "after Pay" : "Ship"
 
-    it.live("the run needs an operator if the retry fails before repeating a payment from before the deploy", () =>
+    it.live("an operator must undo an old payment if the retry fails before repeating it", () =>
       Effect.gen(function* () {
         for (const failing of kind === "unfinished work"
           ? ["Reserve" as const]

@@ -70,19 +70,17 @@ describe.each(kinds)("%s that started before a deploy added `unfinished`", (kind
     return office.process(sale(office, kind, unfinished), start)
   }
 
-  it.effect.each(ends)(
-    "an interrupted payment needs an operator if the run is cancelled before it resumes (after a %s)",
-    (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        yield* Effect.andThen(cutOff(office, end), cancel(office))
-        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed", "Pay"])
-        office.bank.check("B")
-      })
+  it.effect.each(ends)("cancelling the run leaves an interrupted payment for an operator to undo (after a %s)", (end) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      yield* Effect.andThen(cutOff(office, end), cancel(office))
+      assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed", "Pay"])
+      office.bank.check("B")
+    })
   )
 
   it.effect.each(["B", "Ship"])(
-    "an interrupted payment that is repeated after the deploy is undone by a later failure (in '%s')",
+    "a rollback undoes an interrupted payment that the new code has repeated (failing state: '%s')",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -93,7 +91,7 @@ describe.each(kinds)("%s that started before a deploy added `unfinished`", (kind
       })
   )
 
-  it.effect("a failed payment needs an operator if the retried run fails before reaching that payment", () =>
+  it.effect("an operator must undo a failed payment if the retry stops at an earlier state", () =>
     Effect.gen(function* () {
       const office = new Office()
       yield* failed(office)
@@ -104,7 +102,7 @@ describe.each(kinds)("%s that started before a deploy added `unfinished`", (kind
   )
 
   it.effect.each(["B", "Ship"])(
-    "a failed payment that a retry repeats is undone by a later failure (in '%s')",
+    "a rollback undoes a failed payment that the new code has retried (failing state: '%s')",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
