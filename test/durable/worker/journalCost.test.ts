@@ -283,7 +283,7 @@ describe("cost when a run is ten times as large", () => {
 })
 
 it.effect.each(["its join", "a later state"])(
-  "a retried run accepts the 40 signal ids that its branches had already consumed (failure in %s)",
+  "after `Durable.retry`, 40 signals can be sent again with the same ids (failure in %s)",
   (where) => {
     class Collect extends Workflow.define("Collect")
       .failure(Schema.Unknown)

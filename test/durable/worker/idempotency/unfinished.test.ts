@@ -72,7 +72,7 @@ describe.each(Object.entries(chains))("policies in the order: %s", (_, chain) =>
     ["paid", "memory"],
     ["paid", "a journal"]
   ] as const)(
-    "the charge that follows a timed-out attempt is refunded only if its response is lost (charge: %s)",
+    "after a timeout, the second charge is refunded only if its response is lost (response: %s)",
     ([ending, where]) =>
       Effect.gen(function* () {
         const given = partner("late", ending)
@@ -85,7 +85,7 @@ describe.each(Object.entries(chains))("policies in the order: %s", (_, chain) =>
   )
 })
 
-it.effect("an `unfinished` compensation refunds a failed charge that a `catch` handler made", () =>
+it.effect("a charge that fails inside a `catch` handler is still refunded", () =>
   Effect.gen(function* () {
     const { charge, log, refund } = partner("paid", "lost")
     const Pay = Order.task("Pay", charge)

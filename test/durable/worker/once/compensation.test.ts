@@ -181,35 +181,33 @@ describe("compensating a debit made with `Durable.once`", () => {
 })
 
 describe.each(durableHosts)("`Durable.once` in a compensation, running in %s", (host) => {
-  it.effect(
-    "each item's compensation writes its SQL and updates the store only once, even if it times out and is retried",
-    () =>
-      Effect.gen(function* () {
-        const Debit = Transfer.forEach(
-          "Debit",
-          () => [1, 2, 3],
-          ({ item }) => item
+  it.effect("a `forEach` item's compensation takes effect only once when retried after a timeout", () =>
+    Effect.gen(function* () {
+      const Debit = Transfer.forEach(
+        "Debit",
+        () => [1, 2, 3],
+        ({ item }) => item
+      )
+        .journal(Schema.Int)
+        .compensate(
+          Durable.once(function* ({ store }) {
+            yield* store.update("credits", (count) => count + 1)
+            yield* book(yield* store.get("credits"))
+          }),
+          { timeout: "10 seconds", retry: { times: 1 } }
         )
-          .journal(Schema.Int)
-          .compensate(
-            Durable.once(function* ({ store }) {
-              yield* store.update("credits", (count) => count + 1)
-              yield* book(yield* store.get("credits"))
-            }),
-            { timeout: "10 seconds", retry: { times: 1 } }
-          )
-          .join(Join.all, ({ results, to }) => (results.length > 0 ? to.Send() : to.Stopped()))
-        const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
-          const journal = yield* serve(host, Layer.provide(Durable.layer(transferOf(Debit)), database))
-          const outcome = yield* Effect.provide(Transfer.run(), Layer.provide(Durable.client(Transfer), journal))
-          assert.strictEqual(outcome._tag, "Refused")
-        })
-        assert.deepStrictEqual(yield* ledgerAfter(scenario), [1, 2, 3])
+        .join(Join.all, ({ results, to }) => (results.length > 0 ? to.Send() : to.Stopped()))
+      const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
+        const journal = yield* serve(host, Layer.provide(Durable.layer(transferOf(Debit)), database))
+        const outcome = yield* Effect.provide(Transfer.run(), Layer.provide(Durable.client(Transfer), journal))
+        assert.strictEqual(outcome._tag, "Refused")
       })
+      assert.deepStrictEqual(yield* ledgerAfter(scenario), [1, 2, 3])
+    })
   )
 })
 
-it.effect("an in-memory child that is rolled back and called again makes a new debit, and refunds each debit", () =>
+it.effect("a non-durable child makes and refunds a new debit each time it is called", () =>
   Effect.gen(function* () {
     class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
     const again = () => Effect.fail("again")

@@ -70,7 +70,7 @@ const stopped = (id: string) =>
 const retried = (id: string) => Effect.andThen(Durable.retry(Order, id), stopped(id))
 const failedOrder = Effect.tap(Durable.start(Order, undefined), stopped)
 
-it.live("a step that skipped its `once` function the first time executes the function when the run is retried", () =>
+it.live("retrying a run executes a `once` function that was skipped the first time", () =>
   Effect.gen(function* () {
     let visits = 0
     const Pay = Order.task("Pay", (context) => (++visits < 3 ? Effect.succeed(context.to.Mail()) : pay(context)))
@@ -199,7 +199,7 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
 })
 
 it.live.each(["written", "not written"])(
-  "a retried run is blocked if an older release kept no record of its `once` step (the SQL was %s)",
+  "a retried run is blocked if an older release left a `once` step unrecorded (SQL: %s)",
   (sql) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

@@ -51,7 +51,7 @@ const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work"
     stay
   )
 
-it.live("signal handlers that run during a task share one `sluice_once` row, named as in release 0.2.0", () =>
+it.live("signal handlers during a task share one `sluice_once` row, whose key matches release 0.2.0", () =>
   Effect.gen(function* () {
     let key = ""
     const Work = endless.on({
@@ -83,7 +83,7 @@ const inner = Inner.implement({
   B: (context) => Effect.orDie(Durable.once(() => Effect.as(book("b"), context.to.Done()))(context))
 })
 
-it.effect("an in-memory grandchild does not repeat its SQL when its durable parent is called again", () =>
+it.effect("calling a durable child again does not repeat the SQL of a non-durable grandchild", () =>
   Effect.gen(function* () {
     const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
     const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
@@ -189,7 +189,7 @@ class Desk extends Workflow.define("Desk")
   .start("Open") {}
 
 it.live.each(["in memory", "durable"])(
-  "a signal that is redelivered in a later state does not repeat its SQL, even after another `once` step (%s)",
+  "redelivering a signal after a later `once` step does not repeat the handler's SQL (%s)",
   (how) =>
     Effect.gen(function* () {
       const pay = Durable.once(({ signal, to }: Workflow.SignalContext<typeof Desk, "Again", "Pay">) =>
@@ -223,7 +223,7 @@ it.live.each(["in memory", "durable"])(
 )
 
 it.live.each(["during the commit", "before the repetition", "during a transaction that is repeated"])(
-  "a `once` task does not overwrite a store change that a signal handler makes %s",
+  "a `once` task does not overwrite a signal handler's store change (signal sent %s)",
   (when) => {
     const memory = new MemoryDatabase()
     type Hooks = Partial<Record<"before" | "check" | "after", Effect.Effect<unknown, Durable.JournalUnavailable>>>
@@ -265,7 +265,7 @@ it.live.each(["during the commit", "before the repetition", "during a transactio
   }
 )
 
-it.live("a retried `once` task in memory does not overwrite a store change that a signal handler made in between", () =>
+it.live("without a journal, retrying a `once` task does not overwrite a signal handler's store change", () =>
   Effect.gen(function* () {
     const { halt, reached, resume } = newHalt()
     const Work = Till.task("Work", (context) =>
@@ -281,7 +281,7 @@ it.live("a retried `once` task in memory does not overwrite a store change that 
 )
 
 it.effect.each([1, undefined])(
-  "a branch that uses `Durable.once` and returns %s writes no SQL, and gets an error that suggests a child workflow",
+  "`Durable.once` in a branch writes no SQL and fails, suggesting a child workflow (result: %s)",
   (result) =>
     Effect.gen(function* () {
       const Call = Outer.split("Call", { a: Durable.once(() => Effect.as(book("a"), result)) }).join(

@@ -35,41 +35,38 @@ const pay = Durable.once(function* ({ store, to }: Workflow.Context<typeof Order
   return to.Ship(yield* store.update("sum", (sum) => sum + 1))
 })
 
-it.live(
-  "a task and its concurrent signal handlers each apply their SQL and store changes only once across a restart",
-  () => {
-    const memory = new MemoryDatabase()
-    const journal = () => Layer.succeed(Durable.Journal, make(memory))
-    const add = Durable.once(function* ({ signal, stay, store }: Workflow.SignalContext<typeof Order, "Pay", "Add">) {
-      yield* book(`add ${signal}`)
-      return stay(yield* store.update("sum", (sum) => sum + signal))
+it.live("a restart does not repeat the writes of a task or its signal handlers", () => {
+  const memory = new MemoryDatabase()
+  const journal = () => Layer.succeed(Durable.Journal, make(memory))
+  const add = Durable.once(function* ({ signal, stay, store }: Workflow.SignalContext<typeof Order, "Pay", "Add">) {
+    yield* book(`add ${signal}`)
+    return stay(yield* store.update("sum", (sum) => sum + signal))
+  })
+  const process = (after: Effect.Effect<unknown>) => {
+    const order = Order.implement({
+      Reserve: ({ to }) => to.Pay(),
+      Pay: Order.task("Pay", (context) => Effect.tap(Effect.orDie(pay(context)), after)).on({
+        Add: (context) => Effect.orDie(add(context))
+      }),
+      Ship: ({ store, to }) => Effect.map(store.get("sum"), (sum) => to.Done(sum))
     })
-    const process = (after: Effect.Effect<unknown>) => {
-      const order = Order.implement({
-        Reserve: ({ to }) => to.Pay(),
-        Pay: Order.task("Pay", (context) => Effect.tap(Effect.orDie(pay(context)), after)).on({
-          Add: (context) => Effect.orDie(add(context))
-        }),
-        Ship: ({ store, to }) => Effect.map(store.get("sum"), (sum) => to.Done(sum))
-      })
-      return Layer.build(Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journal()))
-    }
-    return Effect.gen(function* () {
-      const paid = Latch.makeUnsafe()
-      const id = yield* Durable.start(Order, undefined)
-      yield* Effect.scoped(
-        Effect.gen(function* () {
-          yield* process(Effect.andThen(paid.open, Effect.never))
-          yield* paid.await
-          for (const sum of [10, 100]) yield* Order.signal(id, "Add", sum)
-        })
-      )
-      yield* process(Effect.void)
-      assert.deepStrictEqual(yield* Durable.wait(Order, id), { _tag: "Done", payload: 111 })
-      assert.deepStrictEqual(yield* booked, ["add 10", "add 100", "pay"])
-    }).pipe(Effect.provide(Layer.provide(Durable.client(Order), journal())), withLedger)
+    return Layer.build(Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journal()))
   }
-)
+  return Effect.gen(function* () {
+    const paid = Latch.makeUnsafe()
+    const id = yield* Durable.start(Order, undefined)
+    yield* Effect.scoped(
+      Effect.gen(function* () {
+        yield* process(Effect.andThen(paid.open, Effect.never))
+        yield* paid.await
+        for (const sum of [10, 100]) yield* Order.signal(id, "Add", sum)
+      })
+    )
+    yield* process(Effect.void)
+    assert.deepStrictEqual(yield* Durable.wait(Order, id), { _tag: "Done", payload: 111 })
+    assert.deepStrictEqual(yield* booked, ["add 10", "add 100", "pay"])
+  }).pipe(Effect.provide(Layer.provide(Durable.client(Order), journal())), withLedger)
+})
 
 /**
  * Runs an order that fails twice after the SQL of its last step, and retries it each time. Returns the warnings about

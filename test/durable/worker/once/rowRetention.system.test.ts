@@ -130,25 +130,23 @@ describe.each([
   )
 })
 
-it.effect(
-  "a `once` transaction that cannot read the journal is retried, and its first store changes are discarded",
-  () =>
-    Effect.gen(function* () {
-      const journal = make(new MemoryDatabase())
-      let calls = 0
-      let isAway = false
-      const find: Journal["find"] = (workflow, id) => {
-        if (!isAway) return journal.find(workflow, id)
-        isAway = false
-        return Effect.fail(new Durable.JournalUnavailable({ reason: "away" }))
-      }
-      const before = Effect.sync(() => {
-        isAway = ++calls === 1
-      })
-      const book = yield* begin({ before, journal: { ...journal, find } })
-      assert.strictEqual((yield* book(1)).payload, 1)
-      assert.deepStrictEqual([calls, yield* booked], [2, [1]])
-    }).pipe(withAccount(inFile))
+it.effect("a `once` transaction is rolled back and retried if reading the journal fails", () =>
+  Effect.gen(function* () {
+    const journal = make(new MemoryDatabase())
+    let calls = 0
+    let isAway = false
+    const find: Journal["find"] = (workflow, id) => {
+      if (!isAway) return journal.find(workflow, id)
+      isAway = false
+      return Effect.fail(new Durable.JournalUnavailable({ reason: "away" }))
+    }
+    const before = Effect.sync(() => {
+      isAway = ++calls === 1
+    })
+    const book = yield* begin({ before, journal: { ...journal, find } })
+    assert.strictEqual((yield* book(1)).payload, 1)
+    assert.deepStrictEqual([calls, yield* booked], [2, [1]])
+  }).pipe(withAccount(inFile))
 )
 
 it.effect.each(["exists", "is deleted"])(

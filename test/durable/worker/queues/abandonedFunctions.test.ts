@@ -136,7 +136,7 @@ describe.each([
     })
   )
 
-  it.effect("a task that a signal handler interrupts delays neither the next run nor the signal's reply", () =>
+  it.effect("when a signal interrupts a task, neither the reply nor the next run is delayed", () =>
     Effect.gen(function* () {
       const { ended, id, provided } = yield* twoRuns(kind, "handler")
       expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")

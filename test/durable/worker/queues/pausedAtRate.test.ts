@@ -100,7 +100,7 @@ describe("pausing a run that waits for `Guard.sharedRate`", () => {
       })
     })
 
-  it.live("the run is parked, and its attempt count continues after it is resumed", () => {
+  it.live("the run pauses between attempts, and keeps its attempt count when resumed", () => {
     const attempts: Array<number> = []
     const Read = Document.task("Read", ({ attempt }) => Effect.fail(attempts.push(attempt)))
       .guard(everySecond)
@@ -114,7 +114,7 @@ describe("pausing a run that waits for `Guard.sharedRate`", () => {
   })
 })
 
-describe("pausing a rate-limited run that cannot safely be parked", () => {
+describe("pausing a rate-limited run that cannot safely be unloaded", () => {
   type Reading = ReturnType<typeof reading>
   const stored = ({ pages }: Reading) => pages.policy((page) => page.guard(everySecond)).journal(Schema.Int)
   const cases = {
@@ -138,7 +138,7 @@ describe("pausing a rate-limited run that cannot safely be parked", () => {
         .guard((work) => work)
   }
   for (const [what, handlerOf] of Object.entries(cases))
-    it.live(`the run finishes its current state before pausing if the state ${what}`, () => {
+    it.live(`the pause waits for the end of a state that ${what}`, () => {
       const parts = reading()
       return play(Document.implement({ Read: handlerOf(parts), File }), function* () {
         expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in File", Array.range(1, 8)])
@@ -147,7 +147,7 @@ describe("pausing a rate-limited run that cannot safely be parked", () => {
 
   const everyTenSeconds = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "10 seconds" } } }))
 
-  it.live("the run finishes its current state before pausing if one branch is running a child workflow", () => {
+  it.live("the pause waits for the split to end if a branch runs a child workflow", () => {
     const { call, calls } = reading()
     const Read = Document.split("Read", {
       cover: Workflow.call(Cover, () => undefined),
@@ -162,22 +162,19 @@ describe("pausing a rate-limited run that cannot safely be parked", () => {
     })
   })
 
-  it.live(
-    "the run finishes its current state before pausing if one branch is waiting for a rate-limited branch",
-    () => {
-      const { call } = reading()
-      const isRead = Deferred.makeUnsafe<void>()
-      const Read = Document.split("Read", {
-        a: () => call(1),
-        b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
-        index: () => Deferred.await(isRead)
-      })
-        .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
-        .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
-        .join(Join.all, toFile)
-      return play(Document.implement({ Read, File }), function* () {
-        expect(yield* pauseSoon(1)).toBe("paused in File")
-      })
-    }
-  )
+  it.live("the pause waits for the split to end if one branch depends on another", () => {
+    const { call } = reading()
+    const isRead = Deferred.makeUnsafe<void>()
+    const Read = Document.split("Read", {
+      a: () => call(1),
+      b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
+      index: () => Deferred.await(isRead)
+    })
+      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+      .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
+      .join(Join.all, toFile)
+    return play(Document.implement({ Read, File }), function* () {
+      expect(yield* pauseSoon(1)).toBe("paused in File")
+    })
+  })
 })

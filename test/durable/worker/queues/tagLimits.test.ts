@@ -126,32 +126,30 @@ const shopTags = { tags: ({ input }: { readonly input: typeof Change.Type }) => 
 
 const minutes = (n: number) => TestClock.adjust(Duration.minutes(n))
 
-it.effect(
-  "a tag's `concurrency` limits the runs in progress, and a run frees its slot whether it succeeds, fails or is cancelled",
-  () =>
-    Effect.gen(function* () {
-      log.length = 0
-      const { Copy, copy } = changes("Copy", { concurrency: 2 })
-      const memory = new MemoryDatabase()
-      const kill = yield* keepUp(memory, Durable.layer(copy, shopTags))
-      const outside = Layer.provide(Durable.client(Copy, shopTags), Layer.succeed(Durable.Journal, make(memory)))
-      yield* Effect.gen(function* () {
-        for (const [n, id] of ["fails", "cancelled", "c", "d", "e"].entries())
-          yield* Durable.start(Copy, { shop: "s-1", n }, { id })
-        yield* minutes(0)
-        const [last] = yield* Durable.list(Copy)
-        expect(last).toMatchObject({ status: "queued", queuedFor: 'other runs with shop "s-1": at most 2 at a time' })
-        yield* Durable.cancel(Copy, "cancelled")
-        yield* minutes(0.5)
-        expect(log.splice(0)).toEqual(["0: s-1 0", "0: s-1 1", "0: s-1 2"])
-        // Runs that are recovered after a crash keep their slots.
-        kill()
-        yield* minutes(0.25)
-        expect(log.splice(0).sort()).toEqual(["0.5: s-1 0", "0.5: s-1 2"])
-        yield* minutes(9)
-        expect(log).toEqual(["1.5: s-1 3", "1.5: s-1 4"])
-      }).pipe(Effect.provide(outside))
-    })
+it.effect("a run frees its `concurrency` slot whether it succeeds, fails or is cancelled", () =>
+  Effect.gen(function* () {
+    log.length = 0
+    const { Copy, copy } = changes("Copy", { concurrency: 2 })
+    const memory = new MemoryDatabase()
+    const kill = yield* keepUp(memory, Durable.layer(copy, shopTags))
+    const outside = Layer.provide(Durable.client(Copy, shopTags), Layer.succeed(Durable.Journal, make(memory)))
+    yield* Effect.gen(function* () {
+      for (const [n, id] of ["fails", "cancelled", "c", "d", "e"].entries())
+        yield* Durable.start(Copy, { shop: "s-1", n }, { id })
+      yield* minutes(0)
+      const [last] = yield* Durable.list(Copy)
+      expect(last).toMatchObject({ status: "queued", queuedFor: 'other runs with shop "s-1": at most 2 at a time' })
+      yield* Durable.cancel(Copy, "cancelled")
+      yield* minutes(0.5)
+      expect(log.splice(0)).toEqual(["0: s-1 0", "0: s-1 1", "0: s-1 2"])
+      // Runs that are recovered after a crash keep their slots.
+      kill()
+      yield* minutes(0.25)
+      expect(log.splice(0).sort()).toEqual(["0.5: s-1 0", "0.5: s-1 2"])
+      yield* minutes(9)
+      expect(log).toEqual(["1.5: s-1 3", "1.5: s-1 4"])
+    }).pipe(Effect.provide(outside))
+  })
 )
 
 it.effect("a new version's higher `concurrency` also applies to runs that were queued under the old version", () =>
@@ -176,31 +174,29 @@ it.effect("a new version's higher `concurrency` also applies to runs that were q
   })
 )
 
-it.effect(
-  "a new run still queues behind an older run with the same tags after a deploy reorders the tag declarations",
-  () =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      const deploy = (first: "shop" | "customer", id: string) => {
-        // The casts are sound because both orders declare the same tags, and so have the same type.
-        class Refund extends Workflow.define("Refund")
-          .tag(first as "shop", Schema.String, { concurrency: 1 })
-          .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
-          .signal("Approval", Schema.Void)
-          .state("Approve", Schema.Void, ["Refunded"])
-          .exit("Refunded", Schema.Void)
-          .start("Approve") {}
-        const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
-        const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
-        return Durable.start(Refund, undefined, { id }).pipe(
-          Effect.andThen(minutes(1)),
-          Effect.andThen(Durable.counts(Refund)),
-          Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
-        )
-      }
-      expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
-      expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
-    })
+it.effect("runs still share a queue after a deploy reorders the tag declarations", () =>
+  Effect.gen(function* () {
+    const memory = new MemoryDatabase()
+    const deploy = (first: "shop" | "customer", id: string) => {
+      // The casts are sound because both orders declare the same tags, and so have the same type.
+      class Refund extends Workflow.define("Refund")
+        .tag(first as "shop", Schema.String, { concurrency: 1 })
+        .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
+        .signal("Approval", Schema.Void)
+        .state("Approve", Schema.Void, ["Refunded"])
+        .exit("Refunded", Schema.Void)
+        .start("Approve") {}
+      const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
+      const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
+      return Durable.start(Refund, undefined, { id }).pipe(
+        Effect.andThen(minutes(1)),
+        Effect.andThen(Durable.counts(Refund)),
+        Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
+      )
+    }
+    expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
+    expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
+  })
 )
 
 it.effect("a tag's `rate` limits how many runs with the same value start within any window", () =>
@@ -258,7 +254,7 @@ describe("the `latest` option", () => {
     }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
   )
 
-  it.effect("a run delayed with `at` takes newer inputs until its original start time, which does not move", () =>
+  it.effect("a run delayed with `at` keeps its start time when its input is replaced", () =>
     Effect.gen(function* () {
       log.length = 0
       for (const n of [0, 1, 2, 3, 4]) {

@@ -90,7 +90,7 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
   const limited = (limits: TagOptions) => Effect.flatMap(open, (journal) => setUp(journal, limits))
 
   it.live.each<TagOptions>([{ concurrency: 1 }, { rate: { limit: 1, window: "1 day" } }])(
-    "sending a request to a queued run neither lets the run bypass the limit %j nor wakes it repeatedly",
+    "a request does not let a queued run bypass its limit: %j",
     (limits) =>
       Effect.gen(function* () {
         const { Copy, begun, journal, outside, reaches, start, taken, working } = yield* limited(limits)
@@ -180,7 +180,7 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
     })
   )
 
-  it.live("a run is queued until the latest possible `Date` if the rate window ends even later", () =>
+  it.live("a queued run's wake-up time is capped at the latest possible `Date`", () =>
     Effect.gen(function* () {
       const { Copy, hasBegun, start, working } = yield* limited({ rate: { limit: 1, window: Number.MAX_SAFE_INTEGER } })
       yield* working(
@@ -196,7 +196,7 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
   describe("the `latest` option", () => {
     const latest = limited({ concurrency: 1, latest: true })
 
-    it.live("a new start does not replace the input of a run that has already executed and is being retried", () =>
+    it.live("`Durable.start` does not replace the input of a run queued by `Durable.retry`", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, outside, reaches, start, working } = yield* latest
         yield* gate.open
@@ -245,7 +245,7 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
       })
     )
 
-    it.live("a run delayed with `at` uses the input of a newer run that executed first", () =>
+    it.live("a run delayed with `at` takes the input of a newer run that overtakes it", () =>
       Effect.gen(function* () {
         const { inHour, skipHour, withClock } = yield* skipping
         const { Copy, begun, gate, start, working } = yield* latest
@@ -300,7 +300,7 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
       })
 
     it.live.each([1, 2])(
-      "parents whose children need the same slots are reported and logged as stalled (slots: %i)",
+      "the parents are reported as stalled if their children need the same slots (slots: %i)",
       (places) =>
         Effect.gen(function* () {
           const { logged, stalled } = yield* calling(places, places, "s-1")
@@ -312,7 +312,7 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
         })
     )
 
-    it.live("no run is reported as stalled if the children have another tag value, or a slot is still free", () =>
+    it.live("no parent is reported as stalled if its child can get a slot", () =>
       Effect.gen(function* () {
         expect((yield* calling(2, 2, "s-2")).stalled.join("")).toBe("")
         expect((yield* calling(3, 2, "s-1")).stalled.join("")).toBe("")
@@ -321,7 +321,7 @@ describe.each(Object.entries(kinds))("tag limits (journal: %s)", (_, kind) => {
   })
 })
 
-it.live("with `latest`, a queued run keeps its input once a transaction has queued another run behind it", () =>
+it.live("`latest` does not replace a run's input after a transaction queues a newer run", () =>
   Effect.gen(function* () {
     const sql = yield* connect(server().url)
     const journal = yield* openWith(sql, { schema: newSchema() })

@@ -101,7 +101,7 @@ describe.each([1, 2, 5])("a worker with `concurrency: %i`", (concurrency) => {
   })
 })
 
-describe("a run that waits in memory for a retry inside a guard", () => {
+describe("a run that stays loaded while it waits to retry inside a `.guard` wrapper", () => {
   /** Run 0 fails once and retries after 10 seconds. Run 1 takes the only slot meanwhile, and works for a minute. */
   const play = (guard: <A, E, R>(work: Effect.Effect<A, E, R>, run: number) => Effect.Effect<A, E, R>) => {
     const meter = makeMeter()

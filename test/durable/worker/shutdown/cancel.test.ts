@@ -49,7 +49,7 @@ class Tab extends Workflow.define("Tab")
   .exit("Closed")
   .start("Charge") {}
 
-it.effect("a run that is cancelled while a large backlog of its signals is being read is rolled back", () =>
+it.effect("cancelling rolls a run back even while it reads a large backlog of signals", () =>
   Effect.gen(function* () {
     const bank = new Bank()
     const journal = make()

@@ -214,9 +214,9 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
   }
 )
 
-describe.each(kinds)("a hung Promise in the state '%s' that a shutdown has abandoned", (kind) => {
+describe.each(kinds)("a shutdown that abandons a hung Promise (state: '%s')", (kind) => {
   it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
-    "`toUndo` lists the failed run's abandoned call until `resolve` is called (scenario: %s)",
+    "the run fails, and `toUndo` lists the abandoned step until it is resolved (scenario: %s)",
     (how) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
@@ -237,7 +237,7 @@ describe.each(kinds)("a hung Promise in the state '%s' that a shutdown has aband
       })
   )
 
-  it.effect("a cancelled run compensates the step if the next process repeats the call successfully", () =>
+  it.effect("a cancelled run compensates the step once the next process has repeated it successfully", () =>
     Effect.gen(function* () {
       const { answer, boot, get, seen } = yield* started(kind)
       yield* Effect.andThen((yield* boot).close, pass(2))
@@ -249,7 +249,7 @@ describe.each(kinds)("a hung Promise in the state '%s' that a shutdown has aband
   )
 })
 
-it.effect("a run fails if a signal would end a state whose Promise was abandoned during a shutdown", () =>
+it.effect("a signal that ends a state fails the run if a shutdown abandoned that state's Promise", () =>
   Effect.gen(function* () {
     const { answer, asClient, boot, get, seen } = yield* started("Left")
     yield* Effect.andThen((yield* boot).close, pass(2))
@@ -312,13 +312,13 @@ it.effect("an in-memory run warns about a Promise that outlives its timeout, and
   })
 )
 
-describe("shutting down during a hung Promise whose step has `unfinished`", () => {
+describe("shutting down during a hung step that has a compensation for interruptions", () => {
   const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
 
   it.effect.each(covered)(
-    "`toUndo` lists a cancelled run's abandoned call until `resolve` is called (state: '%s')",
+    "after a cancellation, `toUndo` lists the abandoned step until it is resolved (state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -333,23 +333,25 @@ describe("shutting down during a hung Promise whose step has `unfinished`", () =
       })
   )
 
-  it.effect.each(covered)("nothing is left in `toUndo` if the repeated call in the state '%s' succeeds", (kind) =>
-    Effect.gen(function* () {
-      const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
-      yield* Effect.andThen((yield* boot).close, pass(2))
-      yield* Effect.andThen((yield* boot).cancel(true), pass(1))
-      answer()
-      yield* pass(1)
-      expect([(yield* get).status, yield* asClient(Durable.toUndo(Order, "o-1")), checks(seen)]).toEqual([
-        "cancelled",
-        [],
-        []
-      ])
-    })
+  it.effect.each(covered)(
+    "`toUndo` is empty if the next process repeats the step successfully while cancelling (state: '%s')",
+    (kind) =>
+      Effect.gen(function* () {
+        const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
+        yield* Effect.andThen((yield* boot).close, pass(2))
+        yield* Effect.andThen((yield* boot).cancel(true), pass(1))
+        answer()
+        yield* pass(1)
+        expect([(yield* get).status, yield* asClient(Durable.toUndo(Order, "o-1")), checks(seen)]).toEqual([
+          "cancelled",
+          [],
+          []
+        ])
+      })
   )
 
   it.effect.each(["Race", "Busy"] as const)(
-    "`toUndo` still lists the abandoned call after the run completes (state: '%s')",
+    "`toUndo` still lists the abandoned step after the run completes (state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)

@@ -104,7 +104,7 @@ describe.each([
       )
     )
 
-  describe("parking during a rollback", () => {
+  describe("unloading a run that waits during a rollback", () => {
     test("a compensation that has used up its retries is not tried again when the run wakes up", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
@@ -121,7 +121,7 @@ describe.each([
         expect(reason).toContain("the compensations of 'Ship' failed")
       }))
 
-    test("a cancelled run is parked between compensation retries, and still ends as cancelled", () =>
+    test("a cancelled run is unloaded between compensation retries, and still ends as cancelled", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const order = Order.implement({
@@ -136,7 +136,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 1", "refund 2"], [0, 1, 1.5, 2], "cancelled"])
       }))
 
-    test("a parked rollback wakes up and fails when its `compensationTimeout` expires", () =>
+    test("the run wakes up and fails when `compensationTimeout` expires", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -150,7 +150,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 0", "refund 1"], [0, 1, 1.5], "failed"])
       }))
 
-    test("a parent is parked while its child waits to retry a compensation", () =>
+    test("a parent is unloaded while its child waits to retry a compensation", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const order = Order.implement({
@@ -162,7 +162,7 @@ describe.each([
       }))
   })
 
-  describe("parking while a compensation inside a state waits to retry", () => {
+  describe("unloading a run that waits to retry a compensation in its current state", () => {
     test("the failed attempt is not executed again when the run wakes up", () =>
       Effect.gen(function* () {
         const { lines, note, refund } = diary()
@@ -180,7 +180,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2], "code 2"])
       }))
 
-    test("a journaled branch is compensated once each time its parked split times out", () =>
+    test("a journaled branch is compensated once each time the split times out", () =>
       Effect.gen(function* () {
         const { lines, note, parcels, refund } = diary()
         const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
@@ -194,7 +194,7 @@ describe.each([
         expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
       }))
 
-    test("an attempt that lost a race inside a guard is not repeated when the run wakes up", () =>
+    test("an attempt that lost an `Effect.race` is not repeated when the run wakes up", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const keys = new Set<string>()
@@ -213,7 +213,7 @@ describe.each([
         expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
       }))
 
-    test("a buffered signal does not restart a split that a timer has already ended", () =>
+    test("a buffered signal does not restart a split after a timer has ended it", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
@@ -225,7 +225,7 @@ describe.each([
         expect([lines, end]).toEqual([["send 24: 0", "refund 3", "refund 4"], "late"])
       }))
 
-    test("`Join.any` keeps its winner if another branch's compensation is still retrying when the join is decided", () =>
+    test("`Join.any` keeps its winner while another branch's compensation is being retried", () =>
       Effect.gen(function* () {
         const { flaky, refund } = diary()
         const Pay = Order.split("Pay", { card: () => Effect.as(flaky("card", 9), "card"), bank: () => "bank" })
@@ -237,7 +237,7 @@ describe.each([
         expect((yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
       }))
 
-    test("the losing branch of `Join.any` does not call its child again when the run wakes up", () =>
+    test("the child of a losing `Join.any` branch is not started again on wake-up", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { slow: parcelOf(9), quick: parcelOf(1) })
@@ -251,8 +251,8 @@ describe.each([
       }))
   })
 
-  describe("parking during a split", () => {
-    test("the run is parked between branch retries, and each store change and attempt is counted only once", () =>
+  describe("unloading a run that waits during a split", () => {
+    test("unloading between branch retries does not count any store change or attempt twice", () =>
       Effect.gen(function* () {
         const { flaky, lines, note } = diary()
         const Pay = Order.split("Pay", {
@@ -296,7 +296,7 @@ describe.each([
         expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
-    test("a parked `forEach` calls a failed child again only when the item's retry is due", () =>
+    test("a `forEach` item restarts its failed child only when the retry is due", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.forEach(
@@ -319,7 +319,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3, 4, 5, 7, 8], "2 arrived"])
       }))
 
-    test("a parked split still handles signals, and wakes up when its state times out", () =>
+    test("the unloaded run still handles signals, and wakes up when the split times out", () =>
       Effect.gen(function* () {
         const { lines, note, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24) })
@@ -332,7 +332,7 @@ describe.each([
         expect(reason).toContain("JoinTimeout")
       }))
 
-    test("a parked split wakes up at its join's deadline, and the join counts the branches that ended in time", () =>
+    test("the run wakes up at the join's deadline and counts the finished branches", () =>
       Effect.gen(function* () {
         const { parcels } = diary()
         const later = Effect.promise(() => new Promise((resolve) => setImmediate(resolve)))
@@ -349,7 +349,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3], "2 in time"])
       }))
 
-    test("a split with an unjournaled branch result is still parked while it waits for a signal", () =>
+    test("a run waiting for a signal is unloaded even if a branch result is not journaled", () =>
       Effect.gen(function* () {
         const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(
           Join.all,
@@ -361,7 +361,7 @@ describe.each([
       }))
   })
 
-  test("a run is parked while it waits for a child inside a guard", () =>
+  test("a run is unloaded while it waits for a child inside a `.guard` wrapper", () =>
     Effect.gen(function* () {
       const { lines, parcels } = diary()
       const Pay = Order.task(
@@ -374,7 +374,7 @@ describe.each([
       expect([lines, calls, end]).toEqual([["send 1: 0"], [0, 1], "lamp"])
     }))
 
-  test("a run is not parked until its busy branch has finished, even if the other branch is idle", () =>
+  test("a run is not unloaded while one of its branches is still busy", () =>
     Effect.gen(function* () {
       const { lines, note, parcels } = diary()
       const Pay = Order.split("Pay", { parcel: parcelOf(1), pack: () => Effect.delay(note("packed"), "9 seconds") })
@@ -394,7 +394,7 @@ it.effect.each([
   ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
   ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
 ] as const)(
-  "a guarded run still ends if compensation retries span several `Durable.work` calls (the guard %s)",
+  "a run still ends if compensation retries span several `Durable.work` calls (its `.guard` wrapper %s)",
   ([, charges, guard, answer]) =>
     Effect.gen(function* () {
       const { lines, note, refund } = diary()
@@ -416,7 +416,7 @@ it.effect.each([
     })
 )
 
-describe.each(["deaths", "deploys"])("a long-lived worker that goes through many %s", (disturbance) => {
+describe.each(["deaths", "deploys"])("a worker that is restarted many times (cause: %s)", (disturbance) => {
   const through = (layer: Orders, other: Layer.Layer<never> = Layer.empty) =>
     beside(clients(), layer, (up, memory) =>
       Effect.gen(function* () {
@@ -442,7 +442,7 @@ describe.each(["deaths", "deploys"])("a long-lived worker that goes through many
   )
 
   it.effect.each(["the same", "another"])(
-    "a parent that waits for a child still times out on schedule (child in %s journal)",
+    "a parent times out on schedule while waiting for a child in %s journal",
     (where) =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
@@ -460,7 +460,7 @@ describe.each(["deaths", "deploys"])("a long-lived worker that goes through many
       })
   )
 
-  it.effect("a split with an unjournaled branch result does not become blocked while it waits for a signal", () =>
+  it.effect("a run waiting for a signal does not become blocked by an unjournaled branch result", () =>
     Effect.gen(function* () {
       const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
         to.Ship("")
@@ -471,27 +471,24 @@ describe.each(["deaths", "deploys"])("a long-lived worker that goes through many
   )
 })
 
-it.effect(
-  "a parent that is recovered after repeated crashes does not delay the restart of the child it is waiting for",
-  () => {
-    const { lines, note } = diary()
-    const parcel = Parcel.implement({
-      Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
-      Arrive: ({ to }) => to.Arrived()
+it.effect("recovering a parent after repeated crashes does not delay the restart of its child", () => {
+  const { lines, note } = diary()
+  const parcel = Parcel.implement({
+    Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
+    Arrive: ({ to }) => to.Arrived()
+  })
+  const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
+  const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
+  return beside(clients(), layer, (up) =>
+    Effect.gen(function* () {
+      yield* Durable.start(Order, undefined)
+      for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
+      return lines.length
     })
-    const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
-    const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
-    return beside(clients(), layer, (up) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Order, undefined)
-        for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
-        return lines.length
-      })
-    ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
-  }
-)
+  ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
+})
 
-it.effect("branch errors in a parked run's checkpoint are encoded with the journal's codec", () =>
+it.effect("branch errors in a waiting run's checkpoint are encoded with the journal's codec", () =>
   Effect.gen(function* () {
     const stored = yield* yield* memoryJournal
     const reversed = (text: string) => [...text].reverse().join("")

@@ -94,7 +94,7 @@ describe("healthy runs that are suspected of having crashed their process", () =
     }).pipe(Effect.scoped, Effect.replicateEffect(2))
 
   // The clock is frozen, so no suspect can become due just because time has passed.
-  it.effect("the remaining runs execute without delay if another process claims one of the suspected runs", () =>
+  it.effect("when another process claims one of these runs, the rest are not delayed", () =>
     Effect.gen(function* () {
       const open = yield* postgresJournal(() => server().url)
       const [real, other] = [yield* open, yield* open]

@@ -89,7 +89,7 @@ describe.each([
       expect(yield* Effect.provideService(call(layer), Journal, watched)).toBe(30 * 24 * hour + hour)
     }))
 
-  test("expired runs are deleted together with their children, after which no wake-up time is returned", () =>
+  test("a call deletes expired runs together with their children", () =>
     Effect.gen(function* () {
       const child = Durable.layer(recordingTask([]), { keep: { done: "1 hour" } })
       const layer = Layer.provide(Durable.layer(parent, { keep: { done: "5 hours" } }), child)
@@ -153,7 +153,7 @@ describe.each([
       yield* Fiber.interrupt(calling)
     }))
 
-  test("a call writes nothing for a blocked run whose payload still cannot be decoded", () =>
+  test("a call writes nothing for a run that remains blocked by an undecodable payload", () =>
     Effect.gen(function* () {
       const journal = yield* Journal
       const taking = (payload: Schema.Codec<number>) =>
@@ -230,7 +230,7 @@ describe.each([
       expect(yield* Effect.flip(tasks(Durable.wait(Task, id)))).toBe("attempt 3")
     }))
 
-  test("a retry delay inside a guard parks the run, and the call returns the time of the retry", () =>
+  test("a call returns the next retry time instead of waiting inside a circuit breaker", () =>
     Effect.gen(function* () {
       let attempts = 0
       const guarded = Task.implement({
@@ -366,7 +366,7 @@ describe.each([
       expect(seen).toEqual([10, 60, 95, 130])
     }))
 
-  test("a job that is resumed while a long step keeps the call busy starts running its ticks again", () =>
+  test("a resumed job runs its ticks even while a long step keeps the call busy", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const { Jobs, layer, operator } = steered((payload) =>
@@ -407,7 +407,7 @@ describe("calling `work`", () => {
     })
   )
 
-  it("the Promise version of `work` executes a run that an open client started, and returns the next wake-up as a `Date`", async () => {
+  it("the Promise version of `work` executes due runs and returns the next wake-up `Date`", async () => {
     const journal = MemoryJournal.layer
     const seen: Array<number> = []
     const task = Task.implement({

@@ -15,7 +15,7 @@ const server = serverOfTests()
 
 class Job extends Workflow.define("Job").signal("Go").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
 
-it.live("a deploy wakes parked runs even if the previous process was slow to store the workflow's fingerprint", () =>
+it.live("a deploy wakes waiting runs even if the previous process stored the workflow's fingerprint late", () =>
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(memoryJournal)
     const note: typeof journal.note = (name, text) =>
@@ -71,7 +71,7 @@ const park = (id: string) =>
 const ends = (id: string) =>
   Effect.map(Effect.timeout(Durable.wait(Job, id), "20 seconds"), ({ _tag }) => expect(_tag).toBe("Done"))
 
-it.live("reverting a short-lived deploy wakes the runs that were parked during that deploy", () =>
+it.live("reverting a short-lived deploy wakes the runs that began waiting under it", () =>
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(memoryJournal)
     yield* Effect.provide(Job.run(undefined), processOf(timed, journal))
@@ -80,7 +80,7 @@ it.live("reverting a short-lived deploy wakes the runs that were parked during t
   })
 )
 
-it.live("a run that an old process parks while a new process is already running gets the new version's timer", () =>
+it.live("a run gets a newly deployed timer even if an old process unloads it after the deploy", () =>
   Effect.gen(function* () {
     const open = yield* postgresJournal(() => server().url)
     const scope = yield* Scope.fork(yield* Effect.scope)
@@ -96,7 +96,7 @@ it.live("a run that an old process parks while a new process is already running 
 )
 
 it.live.each([true, false])(
-  "processes that live for less than a lease still take over the runs of a frozen process, with `sessions: %s`",
+  "short-lived processes still take over the runs of a frozen process (`sessions: %s`)",
   (sessions) =>
     Effect.gen(function* () {
       const [{ url }, schema] = [server(), newSchema()]

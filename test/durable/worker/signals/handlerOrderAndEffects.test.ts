@@ -107,7 +107,7 @@ describe("`Durable.retry` from an earlier state", () => {
     Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
   )
 
-  it.effect("the retry is rejected if a step to be repeated and a later signal changed the same store key", () =>
+  it.effect("the retry is rejected if a signal handler changed the same store key as a step to repeat", () =>
     Effect.map(retried(1000), (result) =>
       expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
     )
@@ -305,7 +305,7 @@ describe("a `forEach` whose items each wait for a signal", () => {
     })
 
   it.effect.each([false, true])(
-    "signals sent before the join's deadline count, even if no process was running (items load slowly: %s)",
+    "the join counts signals sent before its deadline while no process was running (slow items: %s)",
     (isLazy) =>
       Effect.gen(function* () {
         const counted = yield* beside(
@@ -347,7 +347,7 @@ describe("a `forEach` whose items each wait for a signal", () => {
     })
   )
 
-  it.effect("1,000 signals for 1,000 items need only one matcher call each, and wake the run only a few times", () =>
+  it.effect("matching 1,000 signals to 1,000 items takes only one matcher call per signal", () =>
     Effect.gen(function* () {
       let [asked, starts] = [0, 0]
       const poll = pollWith(() => asked++)
@@ -512,7 +512,7 @@ describe("side effects of signal and timer handlers", () => {
     })
   )
 
-  it.effect("`Durable.retry` keeps the store changes of signal handlers that made a transition", () =>
+  it.effect("`Durable.retry` keeps a signal handler's store changes even if the handler made a transition", () =>
     Effect.gen(function* () {
       let isDown = true
       const Open = Till.wait("Open", {

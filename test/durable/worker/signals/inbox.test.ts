@@ -96,7 +96,7 @@ it.effect('a wait with `early: "drop"` drops all of its early signals, even if t
   })
 })
 
-it.effect("an undecodable signal behind 200 others is set aside as soon as the run waits for it", () => {
+it.effect("a waiting run sets an undecodable signal aside, even behind 200 other signals", () => {
   class Changed extends Workflow.define("Tally")
     .signal("Go", Schema.Struct({ by: Schema.String }))
     .signal("Add", Schema.Int)

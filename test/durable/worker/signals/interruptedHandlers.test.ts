@@ -55,12 +55,12 @@ const tell = (payload: string) => send(Durable.signal(Till, "t", { signal: "Tell
 const notes = (till = Till) => Effect.replicateEffect(Durable.signal(till, "t", { signal: "Note" }), firstSignals)
 const retry = Durable.retry(Till, "t")
 
-describe.each(["cancel", "terminate"] as const)("a crash in a signal handler, followed by a %s and a retry", (name) => {
-  const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.cancel(Till, "t", { compensate: false }))
+describe.each(["cancel", "terminate"] as const)(
+  "retrying a run that was stopped (by %s) after a crash in a signal handler",
+  (name) => {
+    const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.cancel(Till, "t", { compensate: false }))
 
-  it.effect(
-    "a new request does not reuse the crashed handler's idempotency key if the run ended while reading signals",
-    () =>
+    it.effect("a new request gets a fresh idempotency key if the run was stopped while reading signals", () =>
       Effect.gen(function* () {
         const office = new Office()
         office.hanging.add("Ann")
@@ -71,11 +71,9 @@ describe.each(["cancel", "terminate"] as const)("a crash in a signal handler, fo
         assert.deepStrictEqual([...office.paid], ["Bob"])
         office.bank.check("Ann", "Bob")
       })
-  )
+    )
 
-  it.effect(
-    "a new request does not reuse the crashed handler's idempotency key after a shutdown during a migration",
-    () =>
+    it.effect("a new request gets a fresh idempotency key if a shutdown interrupted a migration", () =>
       Effect.gen(function* () {
         const office = new Office()
         office.hanging.add("Ann")
@@ -86,33 +84,32 @@ describe.each(["cancel", "terminate"] as const)("a crash in a signal handler, fo
         assert.deepStrictEqual([...office.paid], ["Ann", "Bob"])
         office.bank.check("Ann", "Bob")
       })
-  )
+    )
 
-  it.effect(
-    "the signal being handled keeps its idempotency key, even if many other signals are buffered ahead of it",
-    () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.hanging.add("Ann")
-        yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-        yield* office.process(Durable.client(Till), end)
-        yield* office.process(tillOf(office), Effect.andThen(minute, retry))
-        assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
-        office.bank.check("Ann")
-      })
-  )
-})
+    it.effect(
+      "the signal being handled keeps its idempotency key, even if many other signals are buffered ahead of it",
+      () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          office.hanging.add("Ann")
+          yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+          yield* office.process(Durable.client(Till), end)
+          yield* office.process(tillOf(office), Effect.andThen(minute, retry))
+          assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
+          office.bank.check("Ann")
+        })
+    )
+  }
+)
 
-it.effect(
-  "a shutdown does not wait for a slow read of signals, and the interrupted signal keeps its idempotency key",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.hanging.add("Ann")
-      yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-      yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
-      const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
-      assert.strictEqual(run.status, "done")
-      office.bank.check("Ann")
-    })
+it.effect("a signal handler keeps its idempotency key when a shutdown interrupts a slow inbox read", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    office.hanging.add("Ann")
+    yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+    yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
+    const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
+    assert.strictEqual(run.status, "done")
+    office.bank.check("Ann")
+  })
 )

@@ -147,7 +147,7 @@ it.effect("a run still executes if `Durable.start` is interrupted while the run 
   })
 )
 
-it.effect("a run is left to the next process if its own process shuts down while the run is being written", () =>
+it.effect("a shutdown during `Durable.start` leaves the new run for the next process to execute", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const { next, process } = processes((journal) => ({ create: (run) => late(journal.create(run)) }), log)
@@ -200,7 +200,7 @@ it.effect.each(["create", "take"] as const)(
 )
 
 it.effect.each([true, false])(
-  "a run that is cancelled just as its delayed exit becomes due ends as cancelled (`compensate`: %s)",
+  "a cancellation wins if it arrives just as a delayed exit becomes due (`compensate`: %s)",
   (compensate) =>
     Effect.gen(function* () {
       class Sale extends Workflow.define("Sale")
