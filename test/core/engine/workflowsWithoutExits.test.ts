@@ -104,7 +104,7 @@ describe("tooling for a workflow without exits", () => {
     expect(Page.layer({ workflows: [Lamp] })).toBeDefined()
   })
 
-  it("`Testing.paths` ends each path when a state would exceed its allowed number of visits", () => {
+  it("`Testing.paths` cuts off each path at the `visits` limit", () => {
     const paths: Iterable<ReadonlyArray<"Off" | "On">> = Testing.paths(Lamp)
     expect([...paths]).toEqual([["Off", "On"]])
     expect([...Testing.paths(Lamp, { visits: 2 })]).toEqual([["Off", "On", "Off", "On"]])
@@ -120,7 +120,7 @@ describe("tooling for a workflow without exits", () => {
     })
   )
 
-  it("a run either ends or is left waiting in every randomly generated test scenario", () =>
+  it("every random test scenario either ends the run or leaves it waiting", () =>
     fc.assert(
       fc.asyncProperty(scenarios(lamp), async ({ input, options }) => {
         const report = await Effect.runPromise(Testing.run(lamp, input, options))

@@ -218,7 +218,7 @@ describe("declaring a store with several `.store` calls", () => {
     .state("Begin", Schema.Void, ["Done"])
     .exit("Done", Schema.Tuple([Schema.Number, Schema.String]))
 
-  it.effect("the store has the keys from every call, and a later declaration of a key overrides an earlier one", () =>
+  it.effect("the declarations are merged, and the last declaration of a key wins", () =>
     Effect.gen(function* () {
       class Parts extends common.store({ note: Schema.String }, { note: "new" }).start("Begin") {}
       const parts = Parts.implement({

@@ -43,7 +43,7 @@ const twice = (log: Array<string>) =>
     .compensate({ quick: ({ value }) => Effect.sync(() => void log.push(`undo ${value}`)) })
     .join(Join.all, ({ to }) => to.Next("joined"))
 
-describe("compensations inside a guard", () => {
+describe("compensations inside a `.guard` wrapper", () => {
   it.effect("an interrupted split undoes its completed branches before it is retried", () =>
     Effect.gen(function* () {
       const again = { times: 1 }
@@ -86,7 +86,7 @@ describe("compensations inside a guard", () => {
     return { log, task: task.guard(guard) }
   }
 
-  it.effect("a guard that executes a task twice has the unused execution undone", () =>
+  it.effect("the unused result is undone when a wrapper runs a task twice", () =>
     Effect.gen(function* () {
       const kept = [
         { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
@@ -108,7 +108,7 @@ describe("compensations inside a guard", () => {
     })
   )
 
-  it.effect("when a guard executes a task twice and the run fails later, both executions are undone", () =>
+  it.effect("a rollback undoes both executions of a task that a wrapper ran twice", () =>
     Effect.gen(function* () {
       const { log, task } = starts((effect) => Effect.andThen(effect, effect))
       const run = job(task, Effect.fail(later)).run()
@@ -131,7 +131,7 @@ describe("compensations inside a guard", () => {
     })
   )
 
-  it.effect("a timed-out child's failed rollback fails the parent, bypassing `retry` and `catch`", () =>
+  it.effect("a parent bypasses `retry` and `catch` if a timed-out child fails to roll back", () =>
     Effect.gen(function* () {
       const call = Job.task(
         "Work",
@@ -156,7 +156,7 @@ describe("compensations inside a guard", () => {
 })
 
 describe("a poll that returns a transition", () => {
-  it.effect("a completed poll is undone if the run is interrupted while the poll's finalizers are still running", () =>
+  it.effect("a completed poll is undone if the run is interrupted during the poll's finalizers", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const Work = Job.poll(
@@ -178,17 +178,15 @@ describe("a poll that returns a transition", () => {
     })
   )
 
-  it.effect(
-    "a poll that succeeds on its first call never consults its schedule, so a broken schedule is harmless",
-    () =>
-      Effect.gen(function* () {
-        const steps = [Effect.die("stepped"), Effect.fail("stepped"), Effect.never]
-        for (const step of steps) {
-          const schedule = Schedule.tap(Schedule.spaced("1 second"), () => step)
-          const Work = Job.poll("Work", ({ to }) => to.Next("answer"), { schedule })
-          expect(yield* valueOf(job(Work).run())).toEqual({ _tag: "Done", payload: "answer" })
-        }
-      })
+  it.effect("a poll never consults its schedule if the first call succeeds", () =>
+    Effect.gen(function* () {
+      const steps = [Effect.die("stepped"), Effect.fail("stepped"), Effect.never]
+      for (const step of steps) {
+        const schedule = Schedule.tap(Schedule.spaced("1 second"), () => step)
+        const Work = Job.poll("Work", ({ to }) => to.Next("answer"), { schedule })
+        expect(yield* valueOf(job(Work).run())).toEqual({ _tag: "Done", payload: "answer" })
+      }
+    })
   )
 })
 
@@ -201,7 +199,7 @@ describe("the order of `.catch` and `.compensate`", () => {
     return { undoing, task }
   }
 
-  it.effect("a transition returned by a catch handler is compensated only if `.compensate` comes after the catch", () =>
+  it.effect("a catch handler's transition is compensated only if `.compensate` comes after `.catch`", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const { task, undoing } = refusing(log)
@@ -228,7 +226,7 @@ describe("the order of `.catch` and `.compensate`", () => {
 })
 
 describe("signals received by a failed attempt", () => {
-  it.effect("a signal consumed by a failed attempt is delivered to the retry again, ahead of later signals", () =>
+  it.effect("a retry receives the failed attempt's signal again, before any later signals", () =>
     Effect.gen(function* () {
       const wait = (log: Array<number>) =>
         Job.wait("Work", {

@@ -40,7 +40,7 @@ describe("a timeout on a join", () => {
     })
   )
 
-  it.effect("a join timeout counts as a failure, so `rollback: Cause.hasFails` undoes the successful branches", () =>
+  it.effect("a join timeout counts as a failure for `rollback: Cause.hasFails`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Round.implement(
@@ -151,7 +151,7 @@ describe("uninterruptible branches that finish late", () => {
       .compensate({ quick: ({ value }) => ledger.undo(value) })
       .compensate({ slow: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
 
-  it.effect("a branch that succeeds after losing `Join.any` is undone only once, even if the run fails later", () =>
+  it.effect("a branch that succeeds too late for `Join.any` is not undone twice by a later rollback", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = tooLate(ledger).join(Join.any, ({ results, to }) => to.After(results.branch))
@@ -200,7 +200,7 @@ describe("uninterruptible branches that finish late", () => {
     })
   )
 
-  it.effect("a losing `forEach` item that succeeds late is undone before the item that won the `Join.any`", () =>
+  it.effect("a late `forEach` item is undone before the winner of `Join.any`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(

@@ -133,7 +133,7 @@ describe("a failed child whose own rollback fails", () => {
     })
   )
 
-  it.effect("a parent that catches the child's `CompensationFailed` and fails later reports only its own error", () =>
+  it.effect("a caught `CompensationFailed` is not reported again when the parent fails later", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const call = sleep.catchTag("CompensationFailed", ({ to }) => to.Home("caught"))
@@ -143,20 +143,18 @@ describe("a failed child whose own rollback fails", () => {
     })
   )
 
-  it.effect(
-    "a parent that does not catch the child's `CompensationFailed` rolls back and fails with the same error",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const run = journey(ledger, sleep, refused).run("Rome")
-        const exit = yield* settle(Effect.provide(run, closed(noTable)))
-        expect(errorOf(exit)).toMatchObject({ workflow: "Stay", failures: [{ workflow: "Stay", state: "Room" }] })
-        expect(causeOf(exit).reasons).toHaveLength(1)
-        expect(ledger.undone).toEqual(["flight"])
-      })
+  it.effect("an uncaught `CompensationFailed` from the child rolls back and fails the parent", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const run = journey(ledger, sleep, refused).run("Rome")
+      const exit = yield* settle(Effect.provide(run, closed(noTable)))
+      expect(errorOf(exit)).toMatchObject({ workflow: "Stay", failures: [{ workflow: "Stay", state: "Room" }] })
+      expect(causeOf(exit).reasons).toHaveLength(1)
+      expect(ledger.undone).toEqual(["flight"])
+    })
   )
 
-  it.effect("the child's error becomes the cause of the parent's `CompensationFailed` if both rollbacks fail", () =>
+  it.effect("the parent's `CompensationFailed` wraps the child's error if both rollbacks fail", () =>
     Effect.gen(function* () {
       const workflow = Round.implement({
         Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
@@ -190,7 +188,7 @@ describe("an interrupted child whose own rollback fails", () => {
     })
   )
 
-  it.effect("a parent whose run times out includes the child's `CompensationFailed` in its cause", () =>
+  it.effect("a timed-out parent reports the child's `CompensationFailed` in its failure cause", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = journey(ledger, sleep, refused).run("Rome", { timeout: "1 second" })
@@ -211,7 +209,7 @@ describe("an interrupted child whose own rollback fails", () => {
     })
   )
 
-  it.effect("a parent reports both its own failed compensation and that of its interrupted child", () =>
+  it.effect("a parent reports failed compensations from both itself and the child", () =>
     Effect.gen(function* () {
       const work = Round.split("Work", {
         good: () => "good",

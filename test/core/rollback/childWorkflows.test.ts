@@ -61,34 +61,28 @@ describe("rolling back a child workflow that has completed", () => {
     })
   )
 
-  it.effect(
-    "the child's steps are undone if the parent reaches a rollback exit, and kept if it reaches a normal exit",
-    () =>
-      Effect.gen(function* () {
-        const off = new Ledger()
-        yield* valueOf(
-          withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome"))
-        )
-        expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
-        const done = new Ledger()
-        const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
-        expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
-        expect(done.undone).toEqual([])
-      })
+  it.effect("the child's steps are undone at a parent's rollback exit, but not at a normal exit", () =>
+    Effect.gen(function* () {
+      const off = new Ledger()
+      yield* valueOf(withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome")))
+      expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
+      const done = new Ledger()
+      const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
+      expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
+      expect(done.undone).toEqual([])
+    })
   )
 
-  it.effect(
-    "the child's compensations use the services of the child's Layer, even if the parent provides different ones",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const run = withStay(ledger, bookedTable, journey(ledger, sleep, refused).run("Rome"))
-        yield* settle(Effect.provide(run, Desk.writing(ledger, "not this desk: ")))
-        expect(ledger.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
-      })
+  it.effect("the child's compensations use the child's services rather than the parent's", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const run = withStay(ledger, bookedTable, journey(ledger, sleep, refused).run("Rome"))
+      yield* settle(Effect.provide(run, Desk.writing(ledger, "not this desk: ")))
+      expect(ledger.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
+    })
   )
 
-  it.effect("a child's compensation receives the child's own context and the cause of the parent's failure", () =>
+  it.effect("a child's compensation receives the child's context and the parent's error", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       class Inner extends Workflow.define("Inner")
@@ -158,15 +152,13 @@ describe("rolling back a child workflow that fails", () => {
     })
   )
 
-  it.effect(
-    "when the parent's state times out, the child is rolled back before the parent catches `StateTimeout`",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const call = sleep.timeout("1 second").catchTag("StateTimeout", ({ to }) => to.Home([...ledger.undone]))
-        const run = withStay(ledger, silentTable, journey(ledger, call, refused).run("Rome"))
-        expect((yield* valueOf(run)).payload).toEqual(["room in Rome"])
-      })
+  it.effect("a timed-out child is rolled back before the parent catches `StateTimeout`", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const call = sleep.timeout("1 second").catchTag("StateTimeout", ({ to }) => to.Home([...ledger.undone]))
+      const run = withStay(ledger, silentTable, journey(ledger, call, refused).run("Rome"))
+      expect((yield* valueOf(run)).payload).toEqual(["room in Rome"])
+    })
   )
 })
 

@@ -345,7 +345,7 @@ describe("a join whose branches cannot be undone", () => {
     })
   )
 
-  it.effect("a branch compensation that fails after a join timeout ends the run, bypassing `retry` and `catch`", () =>
+  it.effect("a failed compensation after a join timeout bypasses `retry` and `catch`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })

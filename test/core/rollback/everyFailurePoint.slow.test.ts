@@ -50,7 +50,7 @@ const runInto = (length: number, form: Form, trouble: Trouble & { readonly endin
 
 describe("rolling back a chain of steps", () => {
   it.effect.each(chains)(
-    "a run undoes exactly its completed steps, wherever and however it is stopped ($length steps, $name)",
+    "a run that stops at any point undoes exactly its completed steps ($length steps, $name)",
     ({ form, length }) =>
       Effect.gen(function* () {
         const all = Array.from({ length }, (_, index) => `Step ${index + 1}`)
@@ -94,7 +94,7 @@ class Pair extends Workflow.define("Pair")
   .start("First") {}
 
 describe("rolling back synchronous handlers", () => {
-  it.effect("a handler that interrupts its own run and then returns is undone, along with the previous step", () =>
+  it.effect("a step is undone even if its handler interrupts the run just before returning", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const fibers: Array<Fiber.Fiber<unknown, unknown>> = []

@@ -61,17 +61,14 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect(
-    "a rollback exit runs the compensations with an empty cause, even if the `rollback` predicate returns false",
-    () =>
-      Effect.gen(function* () {
-        const causes: Array<Cause.Cause<unknown>> = []
-        const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) =>
-          Effect.sync(() => void causes.push(cause))
-        const workflow = trip({ hotel: seeing, flight: seeing }, cancelled, { rollback: () => false })
-        yield* valueOf(workflow.run("4A"))
-        expect(causes.map((cause) => cause.reasons)).toEqual([[], []])
-      })
+  it.effect("a rollback exit runs the compensations even if the `rollback` predicate returns false", () =>
+    Effect.gen(function* () {
+      const causes: Array<Cause.Cause<unknown>> = []
+      const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) => Effect.sync(() => void causes.push(cause))
+      const workflow = trip({ hotel: seeing, flight: seeing }, cancelled, { rollback: () => false })
+      yield* valueOf(workflow.run("4A"))
+      expect(causes.map((cause) => cause.reasons)).toEqual([[], []])
+    })
   )
 
   it.effect("a fully synchronous run undoes its steps when it reaches a rollback exit", () =>
@@ -203,7 +200,7 @@ describe("normal exits", () => {
     })
   )
 
-  it.effect("a finished run is not undone when the code that ran it later fails or is interrupted", () =>
+  it.effect("a finished run is not undone if its caller later fails or is interrupted", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = trip(written(ledger), booked)
