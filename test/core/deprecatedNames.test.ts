@@ -118,7 +118,7 @@ describe("deprecated store and context APIs", () => {
     })
   )
 
-  it.effect("`mirrored` applies an update to both stores and reads from the first", () =>
+  it.effect("a `mirrored` store writes to two stores and reads from the first", () =>
     Effect.gen(function* () {
       class ExposeStore extends Workflow.define("Lend")
         .store({ total: Schema.Int }, { total: 0 })
@@ -198,18 +198,15 @@ describe("deprecated APIs for durable runs", () => {
     }).pipe(Effect.provide(orders(log, Effect.fail("down"))))
   })
 
-  it.effect(
-    "`Durable.retry` with `state` and `payload` resumes a failed run in that state with the new payload",
-    () => {
-      const log: Array<string> = []
-      return Effect.gen(function* () {
-        yield* startOrder
-        yield* Durable.retry(Order, "o", { state: "Ship", payload: 2 })
-        yield* passTime
-        expect(log).toEqual(["pay 1", "ship 1", "ship 2"])
-      }).pipe(Effect.provide(orders(log, Effect.fail("down"))))
-    }
-  )
+  it.effect("`Durable.retry` can resume a failed run with a given `state` and `payload`", () => {
+    const log: Array<string> = []
+    return Effect.gen(function* () {
+      yield* startOrder
+      yield* Durable.retry(Order, "o", { state: "Ship", payload: 2 })
+      yield* passTime
+      expect(log).toEqual(["pay 1", "ship 1", "ship 2"])
+    }).pipe(Effect.provide(orders(log, Effect.fail("down"))))
+  })
 
   it.effect("the `stopWithin` option limits how long a shutdown waits for a running handler", () =>
     Effect.gen(function* () {

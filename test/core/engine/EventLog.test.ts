@@ -27,19 +27,17 @@ const numbers = (events: ReadonlyArray<RunEvent>) =>
 const range = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, index) => from + index)
 
 describe("the event buffer of a run handle", () => {
-  it.effect(
-    "a subscriber that arrives after the run has ended receives the last 1,024 events, or all if there are fewer",
-    () =>
-      Effect.gen(function* () {
-        for (const count of [0, 1, 1022, 1023, 1024, 1025, 5000]) {
-          const log = new EventLog()
-          add(log, 1, count)
-          log.add(finished)
-          const expected = [...range(Math.max(1, count - 1022), count), "RunFinished"]
-          expect(numbers(yield* Stream.runCollect(log.stream))).toEqual(expected)
-          expect(numbers(yield* Stream.runCollect(log.stream))).toEqual(expected)
-        }
-      })
+  it.effect("subscribing after a run has ended replays up to 1,024 of the latest events", () =>
+    Effect.gen(function* () {
+      for (const count of [0, 1, 1022, 1023, 1024, 1025, 5000]) {
+        const log = new EventLog()
+        add(log, 1, count)
+        log.add(finished)
+        const expected = [...range(Math.max(1, count - 1022), count), "RunFinished"]
+        expect(numbers(yield* Stream.runCollect(log.stream))).toEqual(expected)
+        expect(numbers(yield* Stream.runCollect(log.stream))).toEqual(expected)
+      }
+    })
   )
 
   it.effect("a subscriber that falls more than 1,024 events behind misses the oldest events", () =>

@@ -48,7 +48,7 @@ describe("`Workflow.call` as a state's handler", () => {
     Pack
   })
 
-  it.effect("the parent takes the transition that is mapped to the exit its child reached", () =>
+  it.effect("each exit of the child leads to its own transition in the parent", () =>
     Effect.gen(function* () {
       expect(yield* valueOf(Effect.provide(order.run(20), payment))).toEqual({ _tag: "Shipped", payload: "20 paid" })
       expect(yield* valueOf(Effect.provide(order.run(200), payment))).toEqual({
@@ -62,7 +62,7 @@ describe("`Workflow.call` as a state's handler", () => {
     expect(Diagram.mermaid(order)).toContain("call: Payment")
   })
 
-  it.effect("a child call accepts `retry` and `catchTag` policies, and its exit handlers may be generators", () =>
+  it.effect("`retry` and `catchTag` policies can be applied to a child call", () =>
     Effect.gen(function* () {
       attempts = 0
       const patient = Order.implement({
@@ -109,7 +109,7 @@ describe("misplaced exit handlers in `Workflow.call`", () => {
     return []
   }
 
-  it("`implement` rejects a state whose `Workflow.call` has no handlers for the child's exits", () => {
+  it("`implement` rejects a `Workflow.call` state that has no exit handlers", () => {
     const Pay = Workflow.call(Payment, () => 1)
     expect(problems(() => Order.implement({ Pay: Pay as never, Pack }))).toEqual([
       "state 'Pay': no function for exit 'Paid' of 'Payment': add one",

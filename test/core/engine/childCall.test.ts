@@ -61,15 +61,13 @@ const dear = { price: 100, pieces: 2 }
 const wrong = { price: -1, pieces: 2 }
 
 describe("calling a child workflow", () => {
-  it.effect(
-    "the child runs with the computed input, and the exit it reaches decides the parent's next transition",
-    () =>
-      Effect.gen(function* () {
-        const paid = yield* valueOf(Effect.provide(order.run(cheap, { id: "a" }), payment))
-        expect(paid).toEqual({ _tag: "Shipped", payload: "20 by a/Pay" })
-        const declined = yield* valueOf(Effect.provide(order.run(dear), payment))
-        expect(declined).toEqual({ _tag: "Kept", payload: "2 pieces for 200" })
-      })
+  it.effect("the child's exit determines the parent's next transition", () =>
+    Effect.gen(function* () {
+      const paid = yield* valueOf(Effect.provide(order.run(cheap, { id: "a" }), payment))
+      expect(paid).toEqual({ _tag: "Shipped", payload: "20 by a/Pay" })
+      const declined = yield* valueOf(Effect.provide(order.run(dear), payment))
+      expect(declined).toEqual({ _tag: "Kept", payload: "2 pieces for 200" })
+    })
   )
 
   it.effect("a child's declared error fails the parent unless the parent catches it", () =>
@@ -129,30 +127,28 @@ describe("calling a child workflow", () => {
     })
   )
 
-  it.effect(
-    "the child uses the services of its own Layer, while the parent uses the services provided to its run",
-    () =>
-      Effect.gen(function* () {
-        class Currency extends Context.Service<Currency, { readonly name: string }>()("test/Currency") {}
-        const named = Workflow.layer(
-          Payment.implement({
-            Check,
-            *Charge({ payload, to }) {
-              return to.Paid(`${payload} ${(yield* Currency).name}`)
-            }
-          })
-        ).pipe(Layer.provide(Layer.succeed(Currency, Currency.of({ name: "euro" }))))
-        const workflow = Order.implement({
-          Pay: Workflow.call(Payment, ({ payload }) => payload.price, {
-            *Paid({ result, to }) {
-              return to.Shipped(`${result}, not ${(yield* Currency).name}`)
-            },
-            Declined: ({ to }) => to.Kept("")
-          })
+  it.effect("a child uses the services of its own Layer rather than the parent's services", () =>
+    Effect.gen(function* () {
+      class Currency extends Context.Service<Currency, { readonly name: string }>()("test/Currency") {}
+      const named = Workflow.layer(
+        Payment.implement({
+          Check,
+          *Charge({ payload, to }) {
+            return to.Paid(`${payload} ${(yield* Currency).name}`)
+          }
         })
-        const run = Effect.provideService(workflow.run(cheap), Currency, Currency.of({ name: "dollar" }))
-        expect((yield* valueOf(Effect.provide(run, named))).payload).toBe("10 euro, not dollar")
+      ).pipe(Layer.provide(Layer.succeed(Currency, Currency.of({ name: "euro" }))))
+      const workflow = Order.implement({
+        Pay: Workflow.call(Payment, ({ payload }) => payload.price, {
+          *Paid({ result, to }) {
+            return to.Shipped(`${result}, not ${(yield* Currency).name}`)
+          },
+          Declined: ({ to }) => to.Kept("")
+        })
       })
+      const run = Effect.provideService(workflow.run(cheap), Currency, Currency.of({ name: "dollar" }))
+      expect((yield* valueOf(Effect.provide(run, named))).payload).toBe("10 euro, not dollar")
+    })
   )
 
   it.effect("each child run has its own store and its own attempt counter", () =>
@@ -188,33 +184,31 @@ describe("calling a child workflow", () => {
     })
   )
 
-  it.effect(
-    "a defect in the child, in the input function or in an exit handler makes the parent die with that defect",
-    () =>
-      Effect.gen(function* () {
-        const bug = new Error("bug")
-        const broken = Workflow.layer(
-          Payment.implement({
-            Check,
-            Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
-          })
-        )
-        expect(defectsOf(yield* settle(Effect.provide(order.run(cheap), broken)))).toEqual([bug])
-        const cases = {
-          Paid: ({ result, to }: CallContext<typeof Order, "Pay", string>) => {
-            if (result !== "") throw bug
-            return to.Shipped("")
-          },
-          Declined: ({ to }: CallContext<typeof Order, "Pay", number>) => to.Kept("")
-        }
-        const badCase = Order.implement({ Pay: Workflow.call(Payment, () => 20, cases) })
-        expect(defectsOf(yield* settle(Effect.provide(badCase.run(cheap), payment)))).toEqual([bug])
-        const input = (): number => {
-          throw bug
-        }
-        const badInput = Order.implement({ Pay: Workflow.call(Payment, input, cases) })
-        expect(defectsOf(yield* settle(Effect.provide(badInput.run(cheap), payment)))).toEqual([bug])
-      })
+  it.effect("a defect anywhere in a child call makes the parent die", () =>
+    Effect.gen(function* () {
+      const bug = new Error("bug")
+      const broken = Workflow.layer(
+        Payment.implement({
+          Check,
+          Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
+        })
+      )
+      expect(defectsOf(yield* settle(Effect.provide(order.run(cheap), broken)))).toEqual([bug])
+      const cases = {
+        Paid: ({ result, to }: CallContext<typeof Order, "Pay", string>) => {
+          if (result !== "") throw bug
+          return to.Shipped("")
+        },
+        Declined: ({ to }: CallContext<typeof Order, "Pay", number>) => to.Kept("")
+      }
+      const badCase = Order.implement({ Pay: Workflow.call(Payment, () => 20, cases) })
+      expect(defectsOf(yield* settle(Effect.provide(badCase.run(cheap), payment)))).toEqual([bug])
+      const input = (): number => {
+        throw bug
+      }
+      const badInput = Order.implement({ Pay: Workflow.call(Payment, input, cases) })
+      expect(defectsOf(yield* settle(Effect.provide(badInput.run(cheap), payment)))).toEqual([bug])
+    })
   )
 
   it.effect("`workflow.step` can execute a state that calls a child, given the child's Layer", () =>
@@ -227,7 +221,7 @@ describe("calling a child workflow", () => {
     })
   )
 
-  it.effect("the parent's handle reports the whole call as a single state, without the child's events", () =>
+  it.effect("the parent's handle does not report the child's states or events", () =>
     Effect.gen(function* () {
       const events = Effect.gen(function* () {
         const handle = yield* order.fork(cheap)
@@ -342,22 +336,20 @@ describe("policies around a child call", () => {
 })
 
 describe("a child workflow that fails", () => {
-  it.effect(
-    "`failureContext` points to the child's failed state, and the printed cause also shows the parent's state",
-    () =>
-      Effect.gen(function* () {
-        const exit = yield* settle(Effect.provide(order.run(wrong, { id: "a" }), payment))
-        expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toEqual({
-          workflow: "Payment",
-          runId: "a/Pay",
-          state: "Check",
-          attempt: 1,
-          path: ["Check"]
-        })
-        const printed = Cause.pretty(causeOf(exit))
-        expect(printed).toContain("Payment.Check (run a/Pay, attempt 1, path Check)")
-        expect(printed).toContain("Order.Pay (run a, attempt 1, path Pay)")
+  it.effect("`failureContext` points to the state in which the child failed", () =>
+    Effect.gen(function* () {
+      const exit = yield* settle(Effect.provide(order.run(wrong, { id: "a" }), payment))
+      expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toEqual({
+        workflow: "Payment",
+        runId: "a/Pay",
+        state: "Check",
+        attempt: 1,
+        path: ["Check"]
       })
+      const printed = Cause.pretty(causeOf(exit))
+      expect(printed).toContain("Payment.Check (run a/Pay, attempt 1, path Check)")
+      expect(printed).toContain("Order.Pay (run a, attempt 1, path Pay)")
+    })
   )
 
   it.effect("`failureContext` points to the child workflow when the child dies with a defect", () =>
@@ -431,7 +423,7 @@ describe("a workflow that calls itself", () => {
     })
   )
 
-  it.effect("each nested run's id is its parent's id followed by the calling state's name", () =>
+  it.effect("a nested run's id consists of the parent id and the calling state's name", () =>
     Effect.gen(function* () {
       const ids: Array<string> = []
       const named = Workflow.layer(
@@ -487,7 +479,7 @@ describe("parent runs that share a child workflow", () => {
     })
   )
 
-  it.effect("starting a second parent with the same id does not disturb the first parent's child", () =>
+  it.effect("starting a duplicate parent run does not disturb the running child", () =>
     Effect.gen(function* () {
       class Consent extends Workflow.define("Consent")
         .signal("Yes", Schema.Void)
@@ -513,7 +505,7 @@ describe("parent runs that share a child workflow", () => {
     })
   )
 
-  it.effect("if an exit handler of the parent fails, `failureContext` points to the parent rather than the child", () =>
+  it.effect("`failureContext` points to the parent if handling the child's exit fails", () =>
     Effect.gen(function* () {
       const failing = Order.implement({
         Pay: Workflow.call(Payment, () => 20, {

@@ -19,7 +19,7 @@ const offer = Workflow.layer(
   })
 )
 
-it.effect("a wait's deadline is not postponed by the time spent handling a signal that arrived before the wait", () =>
+it.effect("handling a buffered signal does not postpone the deadline of a `wait` state", () =>
   Effect.gen(function* () {
     const run = yield* Effect.forkChild(Offer.run(undefined, { id: "o" }))
     yield* TestClock.adjust(50)

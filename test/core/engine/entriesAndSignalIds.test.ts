@@ -39,7 +39,7 @@ describe.each(["memory", "journal"] as const)("entry states and signal ids (stor
   const running = <A, E>(test: Effect.Effect<A, E, Import | Scope.Scope>) => Effect.provide(test, layers[place])
   const time = TestClock.adjust("1 second")
 
-  it.effect("`from` starts a run at the named entry state, with the given payload and the run's input", () =>
+  it.effect("the `from` option starts a run at the given entry state and payload", () =>
     running(
       Effect.gen(function* () {
         const run = yield* Effect.forkChild(Import.run("a.csv", { id: "1", from: { Step: 40 } }))

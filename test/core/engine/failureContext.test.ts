@@ -27,36 +27,34 @@ const contextOf = <A, E>(effect: Effect.Effect<A, E>) =>
 const expected = { workflow: "Order", runId: "run-1", state: "Pay", attempt: 1, path: ["Check", "Pay"] }
 
 describe("`Workflow.failureContext`", () => {
-  it.effect(
-    "the context gives the workflow, run, state, attempt and path, whether the handler fails, dies or throws",
-    () =>
-      Effect.gen(function* () {
-        const error = new Boom({ id: "bad" })
-        const ways: ReadonlyArray<Workflow.Workflow<typeof Order, Boom, never>> = [
-          paying(() => Effect.fail(error)),
-          paying(() => Effect.die(error)),
-          paying(() => {
-            throw error
-          }),
-          paying(() => Effect.andThen(Effect.sleep(10), Effect.fail(error))),
-          paying(() => Effect.andThen(Effect.sleep(10), Effect.die(error))),
-          paying(() =>
-            Effect.fn("named")(function* () {
-              yield* Effect.sleep(10)
-              return yield* error
-            })()
-          )
-        ]
-        for (const workflow of ways) {
-          const exit = yield* settle(workflow.run("book", { id: "run-1" }))
-          expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toEqual(expected)
-          expect(errorOf(exit) ?? defectsOf(exit)[0]).toBe(error)
-          expect(Object.keys(error)).toEqual(Object.keys(new Boom({ id: "bad" })))
-        }
-      })
+  it.effect("a failure context is the same whether a handler fails, dies or throws", () =>
+    Effect.gen(function* () {
+      const error = new Boom({ id: "bad" })
+      const ways: ReadonlyArray<Workflow.Workflow<typeof Order, Boom, never>> = [
+        paying(() => Effect.fail(error)),
+        paying(() => Effect.die(error)),
+        paying(() => {
+          throw error
+        }),
+        paying(() => Effect.andThen(Effect.sleep(10), Effect.fail(error))),
+        paying(() => Effect.andThen(Effect.sleep(10), Effect.die(error))),
+        paying(() =>
+          Effect.fn("named")(function* () {
+            yield* Effect.sleep(10)
+            return yield* error
+          })()
+        )
+      ]
+      for (const workflow of ways) {
+        const exit = yield* settle(workflow.run("book", { id: "run-1" }))
+        expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toEqual(expected)
+        expect(errorOf(exit) ?? defectsOf(exit)[0]).toBe(error)
+        expect(Object.keys(error)).toEqual(Object.keys(new Boom({ id: "bad" })))
+      }
+    })
   )
 
-  it.effect("a failure context is complete even if the run passed through an asynchronous state before failing", () =>
+  it.effect("a failure context is still complete after an asynchronous step", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ payload, to }) => succeedAfter(10, to.Pay(payload)),
@@ -93,28 +91,26 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect(
-    "a failure context is also available when a join, branch, timeout or catch handler causes the failure",
-    () =>
-      Effect.gen(function* () {
-        const Check = ({ payload, to }: Workflow.Context<typeof Order, "Check">) => to.Pay(payload)
-        const split = Order.split("Pay", { a: () => failAfter(10, "a"), b: () => succeedAfter(20, "b") })
-        const dying = Order.split("Pay", { a: () => Effect.die("dead"), b: () => succeedAfter(20, "b") })
-        const slow = Order.task("Pay", ({ to }) => succeedAfter(200, to.Done())).timeout(100)
-        const failures = [
-          Order.implement({ Check, Pay: split.join(Join.all, ({ to }) => to.Done()) }),
-          Order.implement({ Check, Pay: split.join(Join.atLeast(2), ({ to }) => to.Done()) }),
-          Order.implement({ Check, Pay: dying.join(Join.allSettled, ({ to }) => to.Done()) }),
-          Order.implement({ Check, Pay: slow }),
-          Order.implement({ Check, Pay: slow.catch(() => Effect.fail("caught")) })
-        ]
-        for (const workflow of failures) {
-          expect(yield* contextOf<unknown, unknown>(workflow.run("book", { id: "run-1" }))).toEqual(expected)
-        }
-      })
+  it.effect("failures in joins, branches, timeouts and catch handlers also have a context", () =>
+    Effect.gen(function* () {
+      const Check = ({ payload, to }: Workflow.Context<typeof Order, "Check">) => to.Pay(payload)
+      const split = Order.split("Pay", { a: () => failAfter(10, "a"), b: () => succeedAfter(20, "b") })
+      const dying = Order.split("Pay", { a: () => Effect.die("dead"), b: () => succeedAfter(20, "b") })
+      const slow = Order.task("Pay", ({ to }) => succeedAfter(200, to.Done())).timeout(100)
+      const failures = [
+        Order.implement({ Check, Pay: split.join(Join.all, ({ to }) => to.Done()) }),
+        Order.implement({ Check, Pay: split.join(Join.atLeast(2), ({ to }) => to.Done()) }),
+        Order.implement({ Check, Pay: dying.join(Join.allSettled, ({ to }) => to.Done()) }),
+        Order.implement({ Check, Pay: slow }),
+        Order.implement({ Check, Pay: slow.catch(() => Effect.fail("caught")) })
+      ]
+      for (const workflow of failures) {
+        expect(yield* contextOf<unknown, unknown>(workflow.run("book", { id: "run-1" }))).toEqual(expected)
+      }
+    })
   )
 
-  it.effect("the context is available when a handler returns no transition or a step's finalizer dies", () =>
+  it.effect("an invalid handler result or a dying finalizer also produces a failure context", () =>
     Effect.gen(function* () {
       const nothing = paying(() => Effect.succeed(undefined as never))
       expect(yield* contextOf(nothing.run("book", { id: "run-1" }))).toEqual(expected)
@@ -129,7 +125,7 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect("the path of a long run is limited to its last 32 states", () =>
+  it.effect("a failure context lists only the last 32 states of a long run", () =>
     Effect.gen(function* () {
       const workflow = (last: number) =>
         Loop.implement({
@@ -196,7 +192,7 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect("for nested runs the context describes the inner run, while `Cause.pretty` shows both", () =>
+  it.effect("a failure context describes the inner run when runs are nested", () =>
     Effect.gen(function* () {
       const inner = paying(() => failAfter(10, "bad"))
       const outer = Loop.implement({

@@ -115,7 +115,7 @@ describe("the fiber that executes a run", () => {
   )
 
   it.effect.each([1, 2, 256, 257, 258, 1_000])(
-    "no further step starts after a step interrupts the run's caller (at step %i)",
+    "no further step starts once the calling fiber is interrupted (at step %i)",
     (last) =>
       Effect.gen(function* () {
         let begun = 0
@@ -135,7 +135,7 @@ describe("the fiber that executes a run", () => {
       })
   )
 
-  it.effect("a run is rolled back if its last step interrupts the run's caller", () =>
+  it.effect("a run is rolled back if the calling fiber is interrupted during the last step", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const run = Effect.withFiber((caller) =>

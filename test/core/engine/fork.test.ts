@@ -41,7 +41,7 @@ describe("the handle returned by `fork`", () => {
     })
   )
 
-  it.effect("when a run fails, the handle's fiber fails with the error and `state` names the failed state", () =>
+  it.effect("the handle of a failed run exposes the error and the failed state", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.task("Work", ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done("never")) : failAfter(10, run.id)))

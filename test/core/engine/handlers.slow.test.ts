@@ -89,7 +89,7 @@ describe("the forms of a handler", () => {
     })
   )
 
-  it.effect("a run dies with the error that its handler throws, whether the handler is a function or a generator", () =>
+  it.effect("an error thrown by a function or generator handler becomes a defect", () =>
     Effect.gen(function* () {
       const boom = new Error("boom")
       const dying = (payload: number): number => {

@@ -181,7 +181,7 @@ describe("results of compensations", () => {
     ]
   ]
 
-  it.effect("a rollback fails if a compensation returns unexecuted work, such as a function", () =>
+  it.effect("a rollback fails if a compensation returns an invalid value, such as a function", () =>
     Effect.gen(function* () {
       for (const [of, work] of nothingDone.flatMap(ways)) {
         const error = errorOf(yield* settle(run(work, Effect.fail("later"))))

@@ -341,7 +341,7 @@ describe("the `catch` policy", () => {
     })
   )
 
-  it.effect("an error from a catch handler goes to the next catch, or fails the run if there is none", () =>
+  it.effect("an error from one catch handler can be caught by the next", () =>
     Effect.gen(function* () {
       const caught = failing("bad").catch(({ error, to }) =>
         error.id === "" ? Effect.succeed(to.Done("never")) : Effect.fail(new Bust({ by: 2 }))

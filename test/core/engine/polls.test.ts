@@ -255,7 +255,7 @@ describe("a poll whose schedule ends without a result", () => {
     })
   )
 
-  it.effect("the poll succeeds if the last call that its schedule allows returns a transition", () =>
+  it.effect("a poll can still succeed on its last scheduled call", () =>
     Effect.gen(function* () {
       const workflow = answeringAt(4, new Timeline(), { schedule: Schedule.recurs(3) })
       expect((yield* valueOf(workflow.run(7))).payload).toBe(7)

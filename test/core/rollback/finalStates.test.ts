@@ -74,7 +74,7 @@ it.effect.each(["Kept", "Done"] as const)(
 )
 
 it.effect.each(basketCases)(
-  "a parent's rollback skips the steps that a child completed before reaching a `final` state or exit: %s",
+  "a parent's rollback stops at a `final` state or exit inside a child: %s",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []

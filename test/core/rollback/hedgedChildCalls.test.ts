@@ -87,26 +87,26 @@ const play = (around: keyof typeof searches, parent: "memory" | "journal", { ask
 describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
   "a hedge (a second, concurrent attempt) around %s",
   (around) => {
-    describe.each(["memory", "journal"] as const)("with the parent run in %s", (parent) => {
-      it.effect("the faster of two child runs wins if neither uses an idempotency key", () =>
+    describe.each(["memory", "journal"] as const)("parent's storage: %s", (parent) => {
+      it.effect("the faster child run wins when no idempotency key is used", () =>
         Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
           expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
         )
       )
 
-      it.effect("a payment is charged only once if the second child run reads its idempotency key first", () =>
+      it.effect("only one charge is made if the second child run reaches the payment first", () =>
         Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
           expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
         )
       )
 
-      it.effect("a payment is charged only once if the first child run reads its idempotency key first", () =>
+      it.effect("only one charge is made if the first child run reaches the payment first", () =>
         Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
           expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
         )
       )
 
-      it.effect("a payment is charged only once if both child runs read their idempotency keys simultaneously", () =>
+      it.effect("only one charge is made if both child runs reach the payment simultaneously", () =>
         Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
       )
 
@@ -121,7 +121,7 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
   }
 )
 
-describe("a guard around a child workflow call", () => {
+describe("a `.guard` wrapper around a child workflow call", () => {
   const found = Search.task(
     "Find",
     Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
@@ -131,7 +131,7 @@ describe("a guard around a child workflow call", () => {
   const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
     passing(Effect.provide(search.run(), Workflow.layer(lookup)))
 
-  it.effect("a guard that repeats a successful call gives each child different idempotency keys", () =>
+  it.effect("repeating a successful call gives each child run different idempotency keys", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       yield* running(Search.implement({ Find: found.guard((work) => Effect.repeat(work, { times: 2 })) }), paying(keys))
@@ -139,7 +139,7 @@ describe("a guard around a child workflow call", () => {
     })
   )
 
-  it.effect("only one exit handler obtains an idempotency key when a guard races two child calls", () =>
+  it.effect("only one of two racing calls gets an idempotency key in its exit handler", () =>
     Effect.gen(function* () {
       const charged: Array<readonly [string, number]> = []
       let asked = 0
@@ -162,7 +162,7 @@ describe("a guard around a child workflow call", () => {
   )
 
   it.effect.each(["a hedge", "a timeout and a retry"] as const)(
-    "an abandoned handler cannot obtain a new idempotency key later (abandoned by %s)",
+    "a handler that was abandoned by %s cannot obtain a new idempotency key",
     (policy) =>
       Effect.gen(function* () {
         const late: Array<() => string> = []
@@ -192,7 +192,7 @@ describe("a guard around a child workflow call", () => {
       })
   )
 
-  it.effect("a hedged split completes when one branch calls a child and another waits for a signal", () =>
+  it.effect("a hedged split can combine a child call with a wait for a signal", () =>
     Effect.gen(function* () {
       class Vote extends Workflow.define("Vote")
         .signal("Yes", Schema.Void)

@@ -31,15 +31,15 @@ const play = (undo: "nothing" | "completed work" | "unfinished work") =>
     return { charges: charges.size, warnings }
   })
 
-describe("a guard that races two attempts of a charge", () => {
+describe("a hedge that races two attempts of a charge", () => {
   it.effect.each([
     ["nothing", 0],
     ["unfinished work", 1]
-  ] as const)("each run is charged exactly once (the state compensates: %s)", ([undo, warnings]) =>
+  ] as const)("each run is charged exactly once (compensation covers: %s)", ([undo, warnings]) =>
     Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
   )
 
-  it.effect("a warning recommends `.retry` once if the state compensates only completed work", () =>
+  it.effect("one warning recommends `.retry` if interrupted attempts have no compensation", () =>
     Effect.map(play("completed work"), ({ warnings }) =>
       expect(warnings).toEqual([expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)])
     )

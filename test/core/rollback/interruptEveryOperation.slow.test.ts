@@ -508,9 +508,9 @@ const stride = 181
 const variationsOf = (pair: number) =>
   Array.from({ length: turns }, (_, turn) => variations[((pair * turns + turn) * stride) % variations.length]!)
 
-describe("stopping a run after each single fiber operation", () => {
+describe("stopping a run at every possible point", () => {
   it.effect.each(kinds.map((kind, nth) => ({ kind, nth, name: kind.name })))(
-    "every completed step is undone exactly once, after the run stops using its result: $name",
+    "every completed step is undone exactly once, and never too early: $name",
     ({ kind, nth }) =>
       Effect.gen(function* () {
         const contexts = yield* Effect.all(onlookers.map(({ context }) => context))

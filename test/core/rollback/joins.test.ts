@@ -75,7 +75,7 @@ const threeItems = (ledger: Ledger) =>
 describe.each(everyStrategy)("rolling back after the join rule $name is met", ({ name, strategy }) => {
   const expected = [...successes[name]!.toReversed(), "before"]
 
-  it.effect("a run that fails later undoes the branches that had succeeded, the last one first", () =>
+  it.effect("a later failure undoes the successful branches in reverse order", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = threeBranches(ledger).join(strategy, ({ to }) => to.After("joined"))
@@ -84,7 +84,7 @@ describe.each(everyStrategy)("rolling back after the join rule $name is met", ({
     })
   )
 
-  it.effect("a run that fails later undoes the items that had succeeded, the last one first", () =>
+  it.effect("a later failure undoes the successful items in reverse order", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = threeItems(ledger).join(strategy, ({ to }) => to.After("joined"))
@@ -162,7 +162,7 @@ describe.each(failing)("when the join rule $name fails", ({ failsAt, strategy })
     })
   )
 
-  it.effect("an uncaught join failure undoes the successful items before the earlier states", () =>
+  it.effect("successful items are undone before earlier steps if the failure is not caught", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(

@@ -4,7 +4,7 @@ import { Join, Workflow } from "sluice"
 import { expect, it } from "vitest"
 import { Job, play } from "../../support/job.ts"
 
-it("each failed attempt of a 600-item `forEach` undoes its failed items before its successful ones", async () => {
+it("a retried 600-item `forEach` undoes failed items before successful ones on every attempt", async () => {
   const items = Array.from({ length: 600 }, (_, item) => item)
   const fails = (item: number) => item % 5 < 2
   const undone: Array<number> = []

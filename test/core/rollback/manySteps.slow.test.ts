@@ -33,26 +33,24 @@ describe("rolling back 100,000 steps", () => {
     })
   )
 
-  it.effect(
-    "when `compensationTimeout` expires, `untried` lists every remaining step, but the error message stays short",
-    () =>
-      Effect.gen(function* () {
-        const reached = yield* Deferred.make<void>()
-        const stuck = Effect.andThen(Deferred.succeed(reached, undefined), Effect.never)
-        const workflow = rounds((payload) => (payload > steps - 10 ? Effect.void : stuck))
-        const fiber = yield* Effect.forkChild(workflow.run(0, { compensationTimeout: "1 second" }))
-        yield* Deferred.await(reached)
-        yield* TestClock.adjust("1 second")
-        const error = errorOf(yield* Fiber.await(fiber))
-        expect(error).toBeInstanceOf(CompensationFailed)
-        const { failures, message, untried } = error as CompensationFailed
-        expect(failures).toHaveLength(1)
-        expect(failures[0]).toMatchObject({ payload: steps - 10 })
-        expect(untried).toHaveLength(steps - 11)
-        expect(untried[0]).toMatchObject({ payload: steps - 11 })
-        expect(untried.at(-1)).toMatchObject({ payload: 1 })
-        expect(message.length).toBeLessThan(1_000)
-      })
+  it.effect("a timed-out rollback lists every skipped step but keeps its error message short", () =>
+    Effect.gen(function* () {
+      const reached = yield* Deferred.make<void>()
+      const stuck = Effect.andThen(Deferred.succeed(reached, undefined), Effect.never)
+      const workflow = rounds((payload) => (payload > steps - 10 ? Effect.void : stuck))
+      const fiber = yield* Effect.forkChild(workflow.run(0, { compensationTimeout: "1 second" }))
+      yield* Deferred.await(reached)
+      yield* TestClock.adjust("1 second")
+      const error = errorOf(yield* Fiber.await(fiber))
+      expect(error).toBeInstanceOf(CompensationFailed)
+      const { failures, message, untried } = error as CompensationFailed
+      expect(failures).toHaveLength(1)
+      expect(failures[0]).toMatchObject({ payload: steps - 10 })
+      expect(untried).toHaveLength(steps - 11)
+      expect(untried[0]).toMatchObject({ payload: steps - 11 })
+      expect(untried.at(-1)).toMatchObject({ payload: 1 })
+      expect(message.length).toBeLessThan(1_000)
+    })
   )
 })
 

@@ -20,27 +20,24 @@ describe("mutating a payload that a compensation needs", () => {
     ["hold", (paid) => Object.assign(paid.card, { hold: "h-2" })],
     ["length", (paid) => paid.parts.push("p-2")],
     [undefined, (paid) => Object.assign(paid, { tracking: "t-1", note: "new" })]
-  ])(
-    "a rollback warns only if a later state overwrote an existing payload value (overwritten field: %s)",
-    async (field, change) => {
-      const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
-      const received: Array<Paid> = []
-      const order = Order.implement({
-        Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
-          Ship: ({ payload }) => void received.push(payload)
-        }),
-        Ship: ({ payload, to }) => {
-          change(payload)
-          return to.Cancelled()
-        }
-      })
-      const { warnings } = await play(order.run())
-      expect(warnings).toEqual(
-        field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
-      )
-      expect(received[0]).toBe(paid)
-    }
-  )
+  ])("a rollback warns only about payload values that were overwritten (field: %s)", async (field, change) => {
+    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
+    const received: Array<Paid> = []
+    const order = Order.implement({
+      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
+        Ship: ({ payload }) => void received.push(payload)
+      }),
+      Ship: ({ payload, to }) => {
+        change(payload)
+        return to.Cancelled()
+      }
+    })
+    const { warnings } = await play(order.run())
+    expect(warnings).toEqual(
+      field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
+    )
+    expect(received[0]).toBe(paid)
+  })
 
   it.each<[number, (context: { readonly payload: Paid }) => string]>([
     [0, ({ payload }) => payload.receipt],
@@ -51,17 +48,20 @@ describe("mutating a payload that a compensation needs", () => {
     [1, ({ payload: { card } }) => card.hold],
     [1, ({ payload: paid }) => paid.card.hold],
     [1, (context) => ({ ...context }).payload.card.hold]
-  ])("a mutated field causes a warning only if the compensation reads it (%i warnings for %s)", async (count, undo) => {
-    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
-    const order = Order.implement({
-      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({ Ship: undo }),
-      Ship: ({ to }) => {
-        paid.card.hold = "h-2"
-        return to.Cancelled()
-      }
-    })
-    expect((await play(order.run())).warnings).toHaveLength(count)
-  })
+  ])(
+    "only fields that the compensation reads are checked for mutation (warnings: %i, compensation: %s)",
+    async (count, undo) => {
+      const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({ Ship: undo }),
+        Ship: ({ to }) => {
+          paid.card.hold = "h-2"
+          return to.Cancelled()
+        }
+      })
+      expect((await play(order.run())).warnings).toHaveLength(count)
+    }
+  )
 
   it("a single warning lists the mutated fields of both a branch's payload and its result", async () => {
     const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
@@ -101,7 +101,7 @@ describe("store updates that are not awaited", () => {
   })
 })
 
-it("compensations run before the catch handler when a step is both failed and interrupted", async () => {
+it("a step that both fails and is interrupted is still compensated when the error is caught", async () => {
   const lost: Effect.Effect<number, string> = Effect.race(Effect.fail("no"), Effect.interrupt)
   const undone: Array<string> = []
   const undo = (what: string) => () => void undone.push(what)
@@ -122,7 +122,7 @@ it("compensations run before the catch handler when a step is both failed and in
 })
 
 it.each([true, false])(
-  "a retried child workflow warns if an uncompensated branch reuses its idempotency key with a different payload (key used: %s)",
+  "a retried child warns if an uncompensated branch reuses an idempotency key (branch uses a key: %s)",
   async (paysOut) => {
     class Sale extends Workflow.define("Sale")
       .failure(Schema.Unknown)

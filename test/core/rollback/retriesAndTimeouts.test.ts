@@ -117,23 +117,21 @@ describe("the timeout of a compensation", () => {
 })
 
 describe("the `compensationTimeout` option", () => {
-  it.effect(
-    "when the timeout expires, the running compensation is interrupted and the remaining ones are listed in `untried`",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const undos = { hotel: () => time.track("hotel", Effect.never), flight: () => time.mark("flight") }
-        const run = trip(undos, failing).run("4A", { id: "run-1", compensationTimeout: "10 seconds" })
-        const failure = errorOf(yield* settle(run)) as CompensationFailed
-        const step = { workflow: "Trip", state: "Hotel", target: "Car", payload: "room 7" }
-        expect(failure.failures).toMatchObject([step])
-        expect(whyOf(failure)).toEqual([new CompensationTimeout({ state: "Hotel", duration: Duration.seconds(10) })])
-        expect(failure.untried).toEqual([{ workflow: "Trip", state: "Flight", target: "Hotel", payload: "seat 4A" }])
-        expect(Cause.squash(failure.cause)).toBe(boom)
-        expect(failure.message).toContain("the compensations of 'Hotel' failed")
-        expect(failure.message).toContain("those of 'Flight' were not tried")
-        expect(time.entries).toEqual(["20 hotel starts", "10020 hotel interrupted"])
-      })
+  it.effect("the timeout interrupts the rollback and reports the remaining compensations as `untried`", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const undos = { hotel: () => time.track("hotel", Effect.never), flight: () => time.mark("flight") }
+      const run = trip(undos, failing).run("4A", { id: "run-1", compensationTimeout: "10 seconds" })
+      const failure = errorOf(yield* settle(run)) as CompensationFailed
+      const step = { workflow: "Trip", state: "Hotel", target: "Car", payload: "room 7" }
+      expect(failure.failures).toMatchObject([step])
+      expect(whyOf(failure)).toEqual([new CompensationTimeout({ state: "Hotel", duration: Duration.seconds(10) })])
+      expect(failure.untried).toEqual([{ workflow: "Trip", state: "Flight", target: "Hotel", payload: "seat 4A" }])
+      expect(Cause.squash(failure.cause)).toBe(boom)
+      expect(failure.message).toContain("the compensations of 'Hotel' failed")
+      expect(failure.message).toContain("those of 'Flight' were not tried")
+      expect(time.entries).toEqual(["20 hotel starts", "10020 hotel interrupted"])
+    })
   )
 
   it.effect("the timeout applies to the whole rollback, not to each compensation separately", () =>

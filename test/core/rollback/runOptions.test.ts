@@ -68,7 +68,7 @@ describe("the `rollback` predicate", () => {
     })
   )
 
-  it.effect("a later rollback undoes branches that the predicate declined to undo when their join failed", () =>
+  it.effect("branches that were not undone after a failed join are undone by a later rollback", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const asked: Array<unknown> = []
@@ -177,21 +177,19 @@ describe("a run's `timeout` option", () => {
     })
   )
 
-  it.effect(
-    "`RunTimeout` records the run's id and the states it visited, and can be caught with `Effect.catchTag`",
-    () =>
-      Effect.gen(function* () {
-        const run = trip(written(new Ledger()), endsAs).run("4A", { id: "run-1", timeout: "1 second" })
-        expect(Option.getOrThrow(Workflow.failureContext(causeOf(yield* settle(run))))).toEqual({
-          workflow: "Trip",
-          runId: "run-1",
-          state: "Car",
-          attempt: 1,
-          path: ["Flight", "Hotel", "Car"]
-        })
-        const caught = Effect.catchTag(run, "RunTimeout", ({ workflow }) => Effect.succeed(`${workflow} was late`))
-        expect(yield* valueOf(caught)).toBe("Trip was late")
+  it.effect("`RunTimeout` has a failure context and can be caught with `Effect.catchTag`", () =>
+    Effect.gen(function* () {
+      const run = trip(written(new Ledger()), endsAs).run("4A", { id: "run-1", timeout: "1 second" })
+      expect(Option.getOrThrow(Workflow.failureContext(causeOf(yield* settle(run))))).toEqual({
+        workflow: "Trip",
+        runId: "run-1",
+        state: "Car",
+        attempt: 1,
+        path: ["Flight", "Hotel", "Car"]
       })
+      const caught = Effect.catchTag(run, "RunTimeout", ({ workflow }) => Effect.succeed(`${workflow} was late`))
+      expect(yield* valueOf(caught)).toBe("Trip was late")
+    })
   )
 
   it.effect("a run that succeeds, fails or dies before the timeout is unaffected by it", () =>
@@ -306,7 +304,7 @@ describe("a run's `timeout` option", () => {
     })
   )
 
-  it.effect("a run that is interrupted before its timeout ends as interrupted, and is rolled back only once", () =>
+  it.effect("the timeout has no effect on a run that was already interrupted", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const fiber = yield* Effect.forkChild(

@@ -188,7 +188,7 @@ describe("compensations with `uninterruptible: true`", () => {
 })
 
 describe("a state timeout around a step with a compensation", () => {
-  it.effect("a step is undone immediately if its state times out after the handler has returned a transition", () =>
+  it.effect("a step is undone immediately if the timeout expires after the handler has returned", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) => succeedAfter(10, to.Review("r")))
@@ -215,35 +215,33 @@ describe("a state timeout around a step with a compensation", () => {
 })
 
 describe("the position of `.compensate` among other policies", () => {
-  it.effect(
-    "`.compensate` behaves the same before or after `.retry` and `.timeout`, and may be called several times",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const task = Pay.task("Charge", ({ attempt, payload, to }) =>
-          attempt === 1
-            ? failAfter(1, "first")
-            : Effect.succeed(payload === "r" ? to.Refused(attempt) : to.Review(attempt))
-        )
-        const review = { Review: ({ payload }: { readonly payload: unknown }) => ledger.undo(`review ${payload}`) }
-        const refused = { Refused: ({ payload }: { readonly payload: unknown }) => ledger.undo(`refusal ${payload}`) }
-        const placed = [
-          task
-            .compensate({ ...review, ...refused })
-            .retry({ times: 1 })
-            .timeout("1 minute"),
-          task.retry({ times: 1 }).compensate(review).timeout("1 minute").compensate(refused),
-          task.compensate(refused).retry({ times: 1 }).timeout("1 minute").compensate(review)
-        ]
-        for (const charge of placed) {
-          yield* settle(pay(charge, later).run("x"))
-          yield* settle(pay(charge, later).run("r"))
-        }
-        expect(ledger.undone).toEqual(placed.flatMap(() => ["review 2", "refusal 2"]))
-      })
+  it.effect("`.compensate` behaves the same before or after `.retry` and `.timeout`", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const task = Pay.task("Charge", ({ attempt, payload, to }) =>
+        attempt === 1
+          ? failAfter(1, "first")
+          : Effect.succeed(payload === "r" ? to.Refused(attempt) : to.Review(attempt))
+      )
+      const review = { Review: ({ payload }: { readonly payload: unknown }) => ledger.undo(`review ${payload}`) }
+      const refused = { Refused: ({ payload }: { readonly payload: unknown }) => ledger.undo(`refusal ${payload}`) }
+      const placed = [
+        task
+          .compensate({ ...review, ...refused })
+          .retry({ times: 1 })
+          .timeout("1 minute"),
+        task.retry({ times: 1 }).compensate(review).timeout("1 minute").compensate(refused),
+        task.compensate(refused).retry({ times: 1 }).timeout("1 minute").compensate(review)
+      ]
+      for (const charge of placed) {
+        yield* settle(pay(charge, later).run("x"))
+        yield* settle(pay(charge, later).run("r"))
+      }
+      expect(ledger.undone).toEqual(placed.flatMap(() => ["review 2", "refusal 2"]))
+    })
   )
 
-  it.effect("a transition returned by a catch handler is undone if `.compensate` comes after `.catch`", () =>
+  it.effect("`.compensate` after `.catch` undoes the catch handler's transition", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ payload, to }) =>
@@ -257,7 +255,7 @@ describe("the position of `.compensate` among other policies", () => {
     })
   )
 
-  it.effect("a transition returned by a catch handler is not undone if `.compensate` comes before `.catch`", () =>
+  it.effect("`.compensate` before `.catch` does not undo the catch handler's transition", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ payload, to }) =>
@@ -299,7 +297,7 @@ describe("compensating a retried step", () => {
     })
   )
 
-  it.effect("an attempt is undone even if a guard rejected its successful result", () =>
+  it.effect("a successful attempt is undone if a `.guard` wrapper then fails it", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       let asked = 0

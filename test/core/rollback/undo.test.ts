@@ -62,7 +62,7 @@ describe("the `.undo` policy", () => {
     })
   )
 
-  it.effect("`.undo` refunds a failed step once, after its retries and before its catch handler", () =>
+  it.effect("a failed step is undone once, between the last retry and the catch handler", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", ({ run, to }) =>
@@ -131,21 +131,19 @@ describe("the `.undo` policy", () => {
     })
   )
 
-  it.effect(
-    "mutating the next state's payload logs no warning, because the undo function never receives that payload",
-    () =>
-      Effect.gen(function* () {
-        const bank = makeBank()
-        const Charge = Order.task("Charge", ({ payload, to }) =>
-          payload.cents ? to.Ship({ receipt: "r-1" }) : to.Declined()
-        )
-        const order = Order.implement({
-          Charge: Charge.undo((context) => bank.refund(context)),
-          Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
-        })
-        yield* bank.play(order.run(cart))
-        expect([bank.calls.length, bank.warnings]).toEqual([1, []])
+  it.effect("mutating the next state's payload does not log a warning", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const Charge = Order.task("Charge", ({ payload, to }) =>
+        payload.cents ? to.Ship({ receipt: "r-1" }) : to.Declined()
+      )
+      const order = Order.implement({
+        Charge: Charge.undo((context) => bank.refund(context)),
+        Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
       })
+      yield* bank.play(order.run(cart))
+      expect([bank.calls.length, bank.warnings]).toEqual([1, []])
+    })
   )
 
   it("`.undo` throws if it is in the wrong position, is used twice, or has an invalid `grace`", () => {
@@ -334,7 +332,7 @@ describe("the grace period before an interrupted async function is undone", () =
       warning: "waits for the Promise"
     }
   ])(
-    "an interrupted charge is refunded at the expected time: $calls (charge takes $seconds seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
+    "an interrupted charge is refunded on time (calls: $calls, charge duration: $seconds seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
     (row) =>
       Effect.gen(function* () {
         const bank = makeBank()

@@ -46,7 +46,7 @@ const reasonOf = (cause: Cause.Cause<unknown>): string => {
   return reason?._tag ?? "none"
 }
 
-describe("the `unfinished` compensation of a state", () => {
+describe("compensating a failed or interrupted step with the `unfinished` option", () => {
   const options = { id: "r" }
   const failing = failAfter(10, "no")
 
@@ -54,7 +54,7 @@ describe("the `unfinished` compensation of a state", () => {
     ["Boom", failing],
     ["Die", Effect.delay(Effect.die("no"), 10)],
     ["StateTimeout", Effect.never]
-  ] as const)("a step that ends with %s instead of a result is undone before the earlier steps", ([reason, end]) =>
+  ] as const)("a step that ends with %s is undone before the earlier steps", ([reason, end]) =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => end)
@@ -84,7 +84,7 @@ describe("the `unfinished` compensation of a state", () => {
     })
   )
 
-  it.effect("the `unfinished` compensation is not called for a step that completes", () =>
+  it.effect("the compensation is not called for a step that completes", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => Effect.sleep(10)).compensate(
@@ -96,7 +96,7 @@ describe("the `unfinished` compensation of a state", () => {
     })
   )
 
-  it.effect("an `unfinished` compensation runs after every failed attempt only if it is placed before `.retry`", () =>
+  it.effect("each failed attempt is undone only if `.compensate` comes before `.retry`", () =>
     Effect.gen(function* () {
       const ends = (attempt: number) => (attempt < 3 ? failing : Effect.void)
       const each: Array<string> = []
@@ -135,24 +135,22 @@ describe("the `unfinished` compensation of a state", () => {
     })
   )
 
-  it.effect(
-    "a failing `unfinished` compensation ends the run with a `CompensationFailed` that marks the step as unfinished",
-    () =>
-      Effect.gen(function* () {
-        const log: Array<string> = []
-        const task = acting(log, () => failing)
-          .compensate({}, { unfinished: () => Effect.fail("closed") })
-          .catch(({ to }) => to.GivenUp(""))
-        const error = errorOf(yield* settle(agent(log, task).run("mail", options)))
-        expect(error).toBeInstanceOf(CompensationFailed)
-        expect((error as CompensationFailed).failures).toMatchObject([
-          { state: "Act", unfinished: true, payload: "mail" }
-        ])
-        expect(log).toEqual(["act 1 as r/1", "undo Begin"])
-      })
+  it.effect("the run fails with `CompensationFailed` if the compensation itself fails", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const task = acting(log, () => failing)
+        .compensate({}, { unfinished: () => Effect.fail("closed") })
+        .catch(({ to }) => to.GivenUp(""))
+      const error = errorOf(yield* settle(agent(log, task).run("mail", options)))
+      expect(error).toBeInstanceOf(CompensationFailed)
+      expect((error as CompensationFailed).failures).toMatchObject([
+        { state: "Act", unfinished: true, payload: "mail" }
+      ])
+      expect(log).toEqual(["act 1 as r/1", "undo Begin"])
+    })
   )
 
-  it.effect("an `unfinished` compensation appears in test reports, timelines and diagrams", () =>
+  it.effect("the compensation appears in test reports, timelines and diagrams", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => failing)
@@ -167,7 +165,7 @@ describe("the `unfinished` compensation of a state", () => {
   )
 })
 
-describe("the `unfinished` compensation of a branch", () => {
+describe("compensating a failed or interrupted branch with the `unfinished` option", () => {
   const racing = (log: Array<string>) =>
     Agent.split("Act", {
       quick: () => succeedAfter(10, "quick"),
@@ -183,7 +181,7 @@ describe("the `unfinished` compensation of a branch", () => {
       { unfinished: ({ cause, payload }) => void log.push(`undo ${payload}: ${reasonOf(cause)}`) }
     )
 
-  it.effect("only the losing branches of `Join.any` are undone before the join handler runs", () =>
+  it.effect("`Join.any` undoes only the losing branches before the join handler runs", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = racing(log).join(Join.any, ({ results, to }) => {
@@ -195,7 +193,7 @@ describe("the `unfinished` compensation of a branch", () => {
     })
   )
 
-  it.effect("branches without a result are undone when the join fails or times out", () =>
+  it.effect("failed and interrupted branches are undone when the join fails or times out", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = racing(log)
@@ -217,7 +215,7 @@ describe("the `unfinished` compensation of a branch", () => {
     })
   )
 
-  it.effect("the compensation of an unfinished `forEach` item receives the item and its index", () =>
+  it.effect("the compensation for an interrupted `forEach` item receives the item and its index", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = Agent.forEach(

@@ -94,21 +94,19 @@ describe("`Join.allSettled`", () => {
     })
   )
 
-  it.effect(
-    "with `within`, the join continues at the deadline with the branches that have settled, even if there are none",
-    () =>
-      Effect.gen(function* () {
-        const given = { successes: [fast], failures: [], interrupted: [{ branch: "slow" }, { branch: "bad" }] }
-        expect(yield* ending(Join.allSettled({ within: 15 }))).toEqual([15, given])
-        expect(yield* ending(Join.allSettled({ within: ({ payload }: Context) => payload }), 15)).toEqual([15, given])
-        const nothing = {
-          successes: [],
-          failures: [],
-          interrupted: ["slow", "bad", "fast"].map((branch) => ({ branch }))
-        }
-        expect(yield* ending(Join.allSettled({ within: "5 millis" }))).toEqual([5, nothing])
-        expect(yield* ending(Join.allSettled({ within: "1 minute" }))).toEqual([30, all])
-      })
+  it.effect("at the `within` deadline, the join continues with whatever results it has", () =>
+    Effect.gen(function* () {
+      const given = { successes: [fast], failures: [], interrupted: [{ branch: "slow" }, { branch: "bad" }] }
+      expect(yield* ending(Join.allSettled({ within: 15 }))).toEqual([15, given])
+      expect(yield* ending(Join.allSettled({ within: ({ payload }: Context) => payload }), 15)).toEqual([15, given])
+      const nothing = {
+        successes: [],
+        failures: [],
+        interrupted: ["slow", "bad", "fast"].map((branch) => ({ branch }))
+      }
+      expect(yield* ending(Join.allSettled({ within: "5 millis" }))).toEqual([5, nothing])
+      expect(yield* ending(Join.allSettled({ within: "1 minute" }))).toEqual([30, all])
+    })
   )
 
   it.effect(

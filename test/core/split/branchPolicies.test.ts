@@ -45,7 +45,7 @@ describe("policies on a single branch", () => {
     })
   )
 
-  it.effect("a branch that times out fails with a `BranchTimeout` that names the branch and reaches the join", () =>
+  it.effect("a slow branch fails with a `BranchTimeout` that names the branch", () =>
     Effect.gen(function* () {
       const split = Fan.split("Work", { slow: () => Effect.never }).policy({ slow: (branch) => branch.timeout(10) })
       const all = split.join(Join.all, ({ results, to }) => to.Done(results))
@@ -95,7 +95,7 @@ describe("policies on a single branch", () => {
     })
   )
 
-  it.effect("a guard runs once per attempt if placed before `.retry`, and once in total if placed after", () =>
+  it.effect("a `.guard` wrapper runs once per attempt only if placed before `.retry`", () =>
     Effect.gen(function* () {
       let admitted = 0
       const admit = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
@@ -114,7 +114,7 @@ describe("policies on a single branch", () => {
     })
   )
 
-  it.effect("a timed-out branch is compensated for its late result, not for its `catch` fallback value", () =>
+  it.effect("a timed-out branch's compensation receives the late result rather than the `catch` fallback", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { late: () => succeedAfter(20, "late"), good: () => succeedAfter(5, "good") })

@@ -173,46 +173,44 @@ describe("exceptions thrown in a split", () => {
       })
   )
 
-  it.effect(
-    "an exception in a generator branch, the `items` function, an item handler or a join handler is a defect",
-    () =>
-      Effect.gen(function* () {
-        const generator = implement(
-          Fan.split("Work", {
-            // biome-ignore lint/correctness/useYield: it throws before it would
-            *throwing() {
-              throw boom
-            }
-          }).join(Join.allSettled, ({ to }) => to.Done("joined"))
-        )
-        const items = implement(
-          Fan.forEach(
-            "Work",
-            (): ReadonlyArray<number> => {
-              throw boom
-            },
-            ({ item }) => item
-          ).join(Join.allSettled, ({ to }) => to.Done("joined"))
-        )
-        const each = implement(
-          Fan.forEach(
-            "Work",
-            () => [1],
-            (): number => {
-              throw boom
-            }
-          ).join(Join.allSettled, ({ to }) => to.Done("joined"))
-        )
-        const join = implement(
-          Fan.split("Work", { a: () => 1 }).join(Join.allSettled, ({ to }) => {
-            if (boom) throw boom
-            return to.Done("joined")
-          })
-        )
-        for (const workflow of [generator, items, each, join]) {
-          expect(defectsOf(yield* settle(workflow.run()))).toEqual([boom])
-        }
-      })
+  it.effect("an exception thrown by any function in a split becomes a defect", () =>
+    Effect.gen(function* () {
+      const generator = implement(
+        Fan.split("Work", {
+          // biome-ignore lint/correctness/useYield: it throws before it would
+          *throwing() {
+            throw boom
+          }
+        }).join(Join.allSettled, ({ to }) => to.Done("joined"))
+      )
+      const items = implement(
+        Fan.forEach(
+          "Work",
+          (): ReadonlyArray<number> => {
+            throw boom
+          },
+          ({ item }) => item
+        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
+      )
+      const each = implement(
+        Fan.forEach(
+          "Work",
+          () => [1],
+          (): number => {
+            throw boom
+          }
+        ).join(Join.allSettled, ({ to }) => to.Done("joined"))
+      )
+      const join = implement(
+        Fan.split("Work", { a: () => 1 }).join(Join.allSettled, ({ to }) => {
+          if (boom) throw boom
+          return to.Done("joined")
+        })
+      )
+      for (const workflow of [generator, items, each, join]) {
+        expect(defectsOf(yield* settle(workflow.run()))).toEqual([boom])
+      }
+    })
   )
 })
 
@@ -224,41 +222,39 @@ describe("the context of a branch", () => {
     .exit("Done", Workflow.type<unknown>())
     .start("Start") {}
 
-  it.effect(
-    "a branch receives `input`, `payload`, `store`, `attempt` and `run`, and a `forEach` item additionally receives `item` and `index`",
-    () =>
-      Effect.gen(function* () {
-        const start = Orders.task("Start", ({ payload, to }) => to.Fan(payload.length))
-        const split = Orders.implement({
-          Start: start,
-          Fan: Orders.split("Fan", {
-            *a({ attempt, input, payload, run, store }) {
-              yield* store.append("seen", "a")
-              return { attempt, input, payload, id: run.id }
-            }
-          }).join(Join.all, function* ({ attempt, input, payload, results, run, store, to }) {
-            return to.Done({ results, attempt, input, payload, id: run.id, seen: yield* store.get("seen") })
-          })
+  it.effect("branches and `forEach` items receive the expected context properties", () =>
+    Effect.gen(function* () {
+      const start = Orders.task("Start", ({ payload, to }) => to.Fan(payload.length))
+      const split = Orders.implement({
+        Start: start,
+        Fan: Orders.split("Fan", {
+          *a({ attempt, input, payload, run, store }) {
+            yield* store.append("seen", "a")
+            return { attempt, input, payload, id: run.id }
+          }
+        }).join(Join.all, function* ({ attempt, input, payload, results, run, store, to }) {
+          return to.Done({ results, attempt, input, payload, id: run.id, seen: yield* store.get("seen") })
         })
-        const known = { attempt: 1, input: "three", payload: 5, id: "run-1" }
-        expect((yield* split.run("three", { id: "run-1" })).payload).toEqual({
-          results: { a: known },
-          ...known,
-          seen: ["a"]
-        })
-        const forEach = Orders.implement({
-          Start: start,
-          Fan: Orders.forEach(
-            "Fan",
-            ({ input }) => [...input].slice(0, 2),
-            ({ attempt, index, input, item, payload, run }) => ({ attempt, input, payload, id: run.id, index, item })
-          ).join(Join.all, ({ results, to }) => to.Done(results))
-        })
-        expect((yield* forEach.run("three", { id: "run-1" })).payload).toEqual([
-          { ...known, index: 0, item: "t" },
-          { ...known, index: 1, item: "h" }
-        ])
       })
+      const known = { attempt: 1, input: "three", payload: 5, id: "run-1" }
+      expect((yield* split.run("three", { id: "run-1" })).payload).toEqual({
+        results: { a: known },
+        ...known,
+        seen: ["a"]
+      })
+      const forEach = Orders.implement({
+        Start: start,
+        Fan: Orders.forEach(
+          "Fan",
+          ({ input }) => [...input].slice(0, 2),
+          ({ attempt, index, input, item, payload, run }) => ({ attempt, input, payload, id: run.id, index, item })
+        ).join(Join.all, ({ results, to }) => to.Done(results))
+      })
+      expect((yield* forEach.run("three", { id: "run-1" })).payload).toEqual([
+        { ...known, index: 0, item: "t" },
+        { ...known, index: 1, item: "h" }
+      ])
+    })
   )
 
   it.effect("branches and the join handler receive the current attempt number when the split is retried", () =>
@@ -385,19 +381,17 @@ describe("the scope of a branch", () => {
     })
   )
 
-  it.effect(
-    "a resource acquired by the join handler is released when the step ends, after the branches' resources",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const workflow = implement(
-          Fan.split("Work", { a: () => time.resource("a") }).join(Join.all, function* ({ to }) {
-            yield* time.resource("join")
-            return to.Done("joined")
-          })
-        )
-        yield* valueOf(workflow.run())
-        expect(time.entries).toEqual(["0 a acquired", "0 a released", "0 join acquired", "0 join released"])
-      })
+  it.effect("the join handler's resources are released after the branches' resources", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const workflow = implement(
+        Fan.split("Work", { a: () => time.resource("a") }).join(Join.all, function* ({ to }) {
+          yield* time.resource("join")
+          return to.Done("joined")
+        })
+      )
+      yield* valueOf(workflow.run())
+      expect(time.entries).toEqual(["0 a acquired", "0 a released", "0 join acquired", "0 join released"])
+    })
   )
 })

@@ -31,7 +31,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
         .catch(then)
     }
 
-    it.effect("a fiber forked by the handler outlives the step's finalizers and stops when the run ends", () =>
+    it.effect("a fiber forked by the handler keeps running until the run ends", () =>
       Effect.gen(function* () {
         const log: Array<string> = []
         const note = (what: string) => Effect.sync(() => log.push(what))
@@ -47,7 +47,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
       })
     )
 
-    it.effect("a defect in the handler names the failed state exactly once in the printed cause", () =>
+    it.effect("the printed cause of a defect names the failed state exactly once", () =>
       Effect.gen(function* () {
         const Ask = handlerOf(Effect.andThen(Effect.yieldNow, Effect.die("boom")))
         const cause = yield* Effect.flip(Effect.sandbox(Quote.implement({ Ask, Book: ({ to }) => to.Done() }).run()))
@@ -58,7 +58,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
   }
 )
 
-it.effect("a branch's logs are annotated with its state, and the annotation does not leak to logs after the run", () =>
+it.effect("a branch's logs are annotated with the state name, but logs after the run are not", () =>
   Effect.gen(function* () {
     const states: Array<unknown> = []
     const logger = Logger.make(({ fiber }) => {

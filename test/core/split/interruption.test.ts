@@ -212,7 +212,7 @@ describe("a branch that is still releasing its resources", () => {
   )
 })
 
-describe("a branch that decides the join while another branch is starting", () => {
+describe("a branch that ends the split while another branch is starting", () => {
   /** The first branch waits on a Deferred, which the second branch completes synchronously as it starts. */
   const letGo = <E>(first: Effect.Effect<string, E>, time: Timeline) => {
     const gate = Deferred.makeUnsafe<void>()
@@ -222,7 +222,7 @@ describe("a branch that decides the join while another branch is starting", () =
     })
   }
 
-  it.effect("a branch that is still starting is interrupted when another branch wins `Join.any`", () =>
+  it.effect("the starting branch is interrupted when the other branch wins `Join.any`", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -327,7 +327,7 @@ describe("defects in the finalizer of a losing branch", () => {
 
 describe("a defect in a branch", () => {
   it.effect.each(everyStrategy)(
-    "the other branches are interrupted and the run dies with the defect, bypassing `catch` (join rule $name)",
+    "the defect stops the other branches and bypasses `catch` (join rule $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -534,7 +534,7 @@ describe("interrupting a run during a split", () => {
     })
   )
 
-  it.effect("earlier branches are interrupted if a later branch interrupts the run immediately after starting", () =>
+  it.effect("running branches are stopped if a newly started branch interrupts the run", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const interruptRun = Effect.sync(() => fiber.interruptUnsafe())

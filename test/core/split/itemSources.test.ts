@@ -71,7 +71,7 @@ describe("retrying a `forEach`", () => {
     expect(await play(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({ result: 2, warnings: [] })
   })
 
-  it("a retry continues from the failed message if the source is a subscription that redelivers it", async () => {
+  it("a retry over a subscription continues from the redelivered message", async () => {
     const queue = ["a", "b", "c"]
     const subscription = Object.assign(queue.values(), { next: () => ({ done: queue.length === 0, value: queue[0] }) })
     const Work = Job.forEach(
@@ -85,7 +85,7 @@ describe("retrying a `forEach`", () => {
     expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
   })
 
-  it("retrying with an already consumed generator logs a warning under `Join.atLeast`", async () => {
+  it("under `Join.atLeast`, a retry warns if its generator was already consumed", async () => {
     const source = numbers()
     const Work = Job.forEach(
       "Work",
@@ -151,7 +151,7 @@ describe("retrying a `forEach`", () => {
       expect(await warningsOf(Work)).toEqual([expect.stringContaining(leftList)])
     })
 
-    it("two equal items get different idempotency keys, even if only one reads its key on the retry", async () => {
+    it("two equal items keep distinct idempotency keys across a retry", async () => {
       const keys: Array<string> = []
       let calls = 0
       const Work = Job.forEach(
@@ -167,7 +167,7 @@ describe("retrying a `forEach`", () => {
       expect(new Set(keys).size).toBe(2)
     })
 
-    it("a warning about new idempotency keys is logged if unnamed items change between attempts", async () => {
+    it("a warning is logged if items without a `name` change between attempts", async () => {
       let reads = 0
       const rows = () => [1, 2, 3].map((id) => ({ id, readAt: reads++ }))
       expect(await warningsOf(flaky(rows))).toEqual([expect.stringContaining("under a new idempotency key")])

@@ -82,7 +82,7 @@ it.effect(
 )
 
 it.effect.each(["the workflow that it calls is worked on here", "that is done elsewhere"])(
-  "a parent waits for an unavailable journal when starting or compensating its child, wherever the child runs (%s)",
+  "a parent waits out a journal outage when starting or compensating a child (%s)",
   (where) => {
     class Hotel extends Workflow.define("Hotel")
       .failure(CompensationFailed)

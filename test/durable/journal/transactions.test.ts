@@ -76,7 +76,7 @@ it.live(
     )
 )
 
-it.live("runs started while application transactions are in progress on the same file all complete", () =>
+it.live("runs complete while the application runs its own transactions on the same file", () =>
   overFile(
     Effect.gen(function* () {
       const sql = yield* SqlClient.SqlClient
@@ -156,20 +156,18 @@ it.live("starting runs inside a transaction on a different database logs a singl
   })
 )
 
-it.live(
-  "within one transaction, repeating a start succeeds, but reusing the id with different input fails with `RunIdInUse`",
-  () =>
-    overFile(
-      Effect.gen(function* () {
-        const sql = yield* SqlClient.SqlClient
-        const start = (item: string) => Durable.start(Order, item, { id: "o" })
-        const [, , error] = yield* sql.withTransaction(
-          Effect.all([start("desk"), start("desk"), Effect.flip(start("sofa"))])
-        )
-        assert.strictEqual(error._tag, "RunIdInUse")
-        assert.propertyVal(yield* Durable.get(Order, "o"), "input", "desk")
-      })
-    )
+it.live("within one transaction, reusing a run id fails only if the input differs", () =>
+  overFile(
+    Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      const start = (item: string) => Durable.start(Order, item, { id: "o" })
+      const [, , error] = yield* sql.withTransaction(
+        Effect.all([start("desk"), start("desk"), Effect.flip(start("sofa"))])
+      )
+      assert.strictEqual(error._tag, "RunIdInUse")
+      assert.propertyVal(yield* Durable.get(Order, "o"), "input", "desk")
+    })
+  )
 )
 
 class Jobs extends Scheduler.define("Jobs", { order: Scheduler.job(Order, { input: "lamp" }) }) {}

@@ -24,9 +24,7 @@ beforeAll(async () => {
   return bundled.remove
 })
 
-it("all runs finish correctly although their process is repeatedly killed, both at random moments and around journal writes", async ({
-  signal
-}) => {
+it("all runs finish correctly even though their process is killed repeatedly", async ({ signal }) => {
   for await (const { faults } of torture(program, 8, parcels, signal)) expect(faults).toEqual([])
 })
 
@@ -83,7 +81,7 @@ long.describe("a worker process that uses SQLite", () => {
     expect(await findings()).toMatchObject({ doneAgain: 0, undoneAgain: 0, faults: [] })
   })
 
-  it("the worker waits while another process locks the file, and then finishes its runs without repeating any work", async () => {
+  it("the worker waits for a locked database file without repeating any work", async () => {
     const { ended, goOn, says } = await beginAndHalt()
     const other = new DatabaseSync(filesOf(folder).filename)
     other.exec("begin immediate")
@@ -95,7 +93,7 @@ long.describe("a worker process that uses SQLite", () => {
     expect(await findings()).toMatchObject({ doneAgain: 0, undoneAgain: 0, faults: [] })
   })
 
-  it("a standby worker executes nothing until the first worker dies, and then finishes its runs", async () => {
+  it("a standby worker takes over the runs only after the first worker dies", async () => {
     const first = await beginAndHalt()
     const second = begin(1)
     await second.says("ready")

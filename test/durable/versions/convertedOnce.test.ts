@@ -138,16 +138,14 @@ it.effect.each(
     })
 )
 
-it.effect(
-  "a store key added by the new version keeps its value when an old-version worker makes the next transition",
-  () =>
-    Effect.gen(function* () {
-      const { old, present, seen } = yield* deploy(Item, {})
-      yield* present((Cart) => Durable.signal(Cart, "c", { signal: "Coupon", payload: "half" }))
-      yield* old(go)
-      yield* present(go)
-      expect(seen.coupon).toBe("half")
-    })
+it.effect("an old-version worker preserves a store key that the new version added", () =>
+  Effect.gen(function* () {
+    const { old, present, seen } = yield* deploy(Item, {})
+    yield* present((Cart) => Durable.signal(Cart, "c", { signal: "Coupon", payload: "half" }))
+    yield* old(go)
+    yield* present(go)
+    expect(seen.coupon).toBe("half")
+  })
 )
 
 it.effect("when a client forks a migrated run, the fork's input is converted exactly once", () =>
@@ -222,7 +220,7 @@ it.each<[string, Schema.Top]>([
     "a custom refinement on another field",
     Schema.Struct({ sum: Schema.Int, tax: Schema.Int.check(Schema.makeFilter(() => true)) })
   ]
-])("a stored number keeps its meaning when a new version adds a codec to its field (old schema had %s)", (_, old) => {
+])("adding a codec to a field does not change a stored number (old schema had %s)", (_, old) => {
   const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
   expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({ sum: 1200, tax: 1 })
 })
@@ -231,7 +229,7 @@ it.each<[string, unknown]>([
   ["Effect", Schema.Struct({ sum: Cents, at: Schema.Date })],
   ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
   ["Zod without a refinement", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
-])("migrating from a published definition throws if a codec might encode a value twice (%s)", (_, given) => {
+])("a migration throws if it might encode a stored value twice (%s)", (_, given) => {
   const schema = untyped<Schema.Top>(toEffectSchema(given))
   const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
   const text = codec.encode({ sum: 1200, at })

@@ -244,18 +244,16 @@ const done = Object.fromEntries(stands.map((stand) => [stand, "done"]))
 describe.each(Object.entries(changes))(
   "a deploy in which %s",
   (_, { cases = {}, problems = {}, table, withoutSignal }) => {
-    it.effect(
-      "without a new version, any run that is incompatible with the new code waits until the old code is restored",
-      () =>
-        Effect.gen(function* () {
-          const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
-          expect(said).toEqual(problems)
-          expect(after).toEqual({ ...done, ...problems, ...(withoutSignal && { "has a signal": withoutSignal }) })
-          expect(atLast).toEqual(done)
-        })
+    it.effect("without a version bump, incompatible runs wait until the old code is restored", () =>
+      Effect.gen(function* () {
+        const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
+        expect(said).toEqual(problems)
+        expect(after).toEqual({ ...done, ...problems, ...(withoutSignal && { "has a signal": withoutSignal }) })
+        expect(atLast).toEqual(done)
+      })
     )
 
-    it.effect("with a new version but no migration, all runs are left untouched until the old version returns", () =>
+    it.effect("with a new version but no migration, all runs wait for the old version", () =>
       Effect.gen(function* () {
         const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
         expect(problems).toEqual(

@@ -84,23 +84,20 @@ describe("the fingerprint of a definition", () => {
     })
   )
 
-  it.effect(
-    "`loadStoredGraphs` falls back to the latest version with a stored fingerprint if a newer version has none",
-    () =>
-      Effect.gen(function* () {
-        const journal = make(new MemoryDatabase())
-        for (const version of [1, 2, 3]) {
-          const Stock = Workflow.define("Stock", { version }).state("Open", Schema.Void, ["Closed"]).exit("Closed")
-          const { graph } = Stock.start("Open")
-          yield* new Client(graph, journal, () => ({})).begin(undefined, {})
-          if (version < 3)
-            yield* journal.note(fingerprintNoteName("Stock", version), JSON.stringify(fingerprint(graph)))
-        }
-        expect(yield* loadStoredGraphs(journal)).toMatchObject([{ name: "Stock", version: 2 }])
-      })
+  it.effect("`loadStoredGraphs` returns the latest version that has a stored fingerprint", () =>
+    Effect.gen(function* () {
+      const journal = make(new MemoryDatabase())
+      for (const version of [1, 2, 3]) {
+        const Stock = Workflow.define("Stock", { version }).state("Open", Schema.Void, ["Closed"]).exit("Closed")
+        const { graph } = Stock.start("Open")
+        yield* new Client(graph, journal, () => ({})).begin(undefined, {})
+        if (version < 3) yield* journal.note(fingerprintNoteName("Stock", version), JSON.stringify(fingerprint(graph)))
+      }
+      expect(yield* loadStoredGraphs(journal)).toMatchObject([{ name: "Stock", version: 2 }])
+    })
   )
 
-  it("a changed `.journal` schema is reported only if both fingerprints include `.journal` schemas", () => {
+  it("`.journal` schemas are compared only if both fingerprints include them", () => {
     class Trip extends Workflow.define("Trip")
       .state("Book", Schema.Void, ["Pack"])
       .state("Pack", Schema.Void, ["Done"])

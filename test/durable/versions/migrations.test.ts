@@ -98,7 +98,7 @@ describe("migrating a run of an older version", () => {
     expect(codecs.payload(packing.visit.place).decode(packing.visit.payload)).toEqual({ at })
   })
 
-  it("a run whose state and payload are still valid needs no migration function, and keeps its checkpoint", () => {
+  it("a run whose state and payload are still valid needs no migration function", () => {
     const reserving = migrations.migrateRun(runAt(1, "Reserve", { name: "lamp" }))
     expect(codecs.payload("Reserve").decode(reserving.visit.payload)).toEqual(new Item({ name: "lamp" }))
     const paying = migrations.migrateRun(runAt(2, "Pay", { sum: 3, currency: "EUR" }))
@@ -135,7 +135,7 @@ describe("migrating a run of an older version", () => {
 })
 
 describe("migrating a pending signal", () => {
-  it("an old-format payload is converted, and a payload already in the current format is left unchanged", () => {
+  it("a signal's payload is converted only if it has the old format", () => {
     const payload = '{"by":"Ada"}'
     const current = { ...message, payload }
     expect(migrations.migrateMessage(message)).toEqual(current)
@@ -145,7 +145,7 @@ describe("migrating a pending signal", () => {
     ])
   })
 
-  it("migration drops an undeclared signal, but leaves an undecodable signal unchanged", () => {
+  it("an undeclared signal is dropped, but an undecodable signal is kept", () => {
     expect(migrations.migrateMessage({ ...message, name: "Withdrawal" })).toBeUndefined()
     const unreadable = { ...message, payload: "1" }
     expect(migrations.migrateMessage(unreadable)).toBe(unreadable)
@@ -205,14 +205,11 @@ describe("a branch that was completed two versions ago", () => {
   })
   const trips = new Migrations(Trip.graph, [toV2, toV3], codecsOf(Trip.graph))
 
-  it.each(["Book", "Rent"])(
-    "the branch's compensation receives its payload in the format of version 2 (state '%s')",
-    (state) => {
-      const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
-      const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }
-      expect(trips.migrateStep(booked, visit)).toMatchObject({ produced: { payload: { euros: 10 }, value: "Ritz" } })
-    }
-  )
+  it.each(["Book", "Rent"])("the compensation receives the payload in the version 2 format (state '%s')", (state) => {
+    const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
+    const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }
+    expect(trips.migrateStep(booked, visit)).toMatchObject({ produced: { payload: { euros: 10 }, value: "Ritz" } })
+  })
 })
 
 describe("validating a workflow's migrations", () => {

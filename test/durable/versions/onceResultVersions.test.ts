@@ -114,7 +114,7 @@ const database = Effect.provide(
 const migrations = [toCents]
 
 it.effect.each([1, 2])(
-  "a retry reuses the `Durable.once` result that release 0.1.0c recorded under workflow version %d",
+  "a retry reuses a `Durable.once` result stored by release 0.1.0c (workflow version %d)",
   (version) =>
     Effect.gen(function* () {
       const { booked, process } = shop()

@@ -41,7 +41,7 @@ it.effect.each([
   ],
   ["both durations change", { remind: 6, expire: 8 }, { remind: 60, expire: 80 }, "Remind", 65]
 ] as const)(
-  "a waiting run keeps its deadline unless a deploy changes several of its timeouts (%s)",
+  "a deploy resets a waiting run's deadline only by changing several timeouts (%s)",
   ([, before, after, exit, seconds]) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

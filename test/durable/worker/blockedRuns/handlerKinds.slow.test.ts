@@ -127,7 +127,7 @@ describe.each<[string, Work, string?]>([
   )
 })
 
-it.live("retrying a blocked `split` does not repeat the payment or store change of a branch that had succeeded", () => {
+it.live("retrying a blocked `split` does not repeat the effects of a successful branch", () => {
   const split = Job.split("Work", {
     first: (c) =>
       Effect.andThen(

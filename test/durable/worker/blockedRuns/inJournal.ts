@@ -22,7 +22,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     return { ...shop, orders }
   }
 
-  it("`retry` repeats only the failed step, with the same idempotency key, and keeps signals sent while the run was blocked", async () => {
+  it("`retry` repeats only the failed step and keeps the run's pending signals", async () => {
     const { calls, carrier, orders } = await blocked()
     const waiting = orders.wait("o")
     await orders.signal("o", { signal: "Tip", payload: 2 })
@@ -56,7 +56,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(tags).toEqual(["Emitted", "Kept"])
   })
 
-  it("retried runs wait for their tag's rate limit again, except for the last one to be retried", async () => {
+  it("retrying two rate-limited runs lets the second proceed and queues the first", async () => {
     class Payment extends Workflow.define("Payment")
       .tag("bank", z.string(), { rate: { limit: 2, window: "1 hour" } })
       .failure(Rejected)
@@ -86,7 +86,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(calls).toEqual(["charge 0", "ship 1", "refund 0"])
   })
 
-  it("`retry` with `from` can move a blocked run forward, but not back to a completed step that has a compensation", async () => {
+  it("`retry` can move a blocked run forward, but not back to a step with a compensation", async () => {
     const { calls, orders } = await blocked()
     for (const options of [{ visit: 0 }, { from: { Charge: 1 } }])
       await expect(orders.retry("o", options)).rejects.toThrow("would repeat a step of state 'Charge'")
@@ -103,7 +103,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(await orders.get("o")).toMatchObject({ status: "blocked" })
   })
 
-  it("`retry` with `skipSignal` drops only the signal whose handler failed, and still ignores a duplicate of that signal", async () => {
+  it("`retry` with `skipSignal` drops only the signal that blocked the run", async () => {
     const { calls, carrier, orders } = await blocked()
     const poison = { signal: "Tip", payload: -1, id: "t-1" } as const
     await orders.signal("o", poison)

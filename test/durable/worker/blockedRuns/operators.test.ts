@@ -67,7 +67,7 @@ describe("`retry` with `from` on a run that is blocked in a payment step", () =>
     { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
     { to: "Void", trouble: "losing", kept: [], warns: false }
   ] as const)(
-    "moving the run to $to warns only if a payment may need undoing (bank: $trouble, warning: $warns)",
+    "skipping the step warns only if a payment may need undoing (target: $to, bank: $trouble, warning: $warns)",
     ({ kept, to, trouble, warns }) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -87,34 +87,32 @@ describe("`retry` with `from` on a run that is blocked in a payment step", () =>
       })
   )
 
-  it.live.each([1, 2])(
-    "a subscription run can skip its blocked payment step, but cannot restart that step (month %i)",
-    (month) =>
-      Effect.gen(function* () {
-        class Plan extends Workflow.define("Plan")
-          .failure(Failure)
-          .state("Charge", Schema.Int, ["Active"])
-          .state("Active", Schema.Int, ["Charge"], { final: true })
-          .start("Charge") {}
-        const bank = new Bank()
-        const Charge = Plan.task("Charge", (context) =>
-          Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
-        ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
-        const Active = Plan.wait("Active", {}).after(
-          ({ payload }) => (payload < month ? 10 : "365 days"),
-          ({ payload, to }) => to.Charge(payload + 1)
-        )
-        bank.losing.add(`month ${month}`)
-        const run = yield* bank.play(
-          Durable.layer(Plan.implement({ Charge, Active }, block)),
-          Durable.start(Plan, 1, { id: "p" }),
-          Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
-          Durable.retry(Plan, "p", { from: { Active: month } }),
-          Durable.get(Plan, "p")
-        )
-        expect(run).toMatchObject({ status: "waiting", state: "Active" })
-        expect(bank.kept).toHaveLength(month)
-      })
+  it.live.each([1, 2])("a subscription's blocked payment step can be skipped but not restarted (month %i)", (month) =>
+    Effect.gen(function* () {
+      class Plan extends Workflow.define("Plan")
+        .failure(Failure)
+        .state("Charge", Schema.Int, ["Active"])
+        .state("Active", Schema.Int, ["Charge"], { final: true })
+        .start("Charge") {}
+      const bank = new Bank()
+      const Charge = Plan.task("Charge", (context) =>
+        Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
+      ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
+      const Active = Plan.wait("Active", {}).after(
+        ({ payload }) => (payload < month ? 10 : "365 days"),
+        ({ payload, to }) => to.Charge(payload + 1)
+      )
+      bank.losing.add(`month ${month}`)
+      const run = yield* bank.play(
+        Durable.layer(Plan.implement({ Charge, Active }, block)),
+        Durable.start(Plan, 1, { id: "p" }),
+        Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
+        Durable.retry(Plan, "p", { from: { Active: month } }),
+        Durable.get(Plan, "p")
+      )
+      expect(run).toMatchObject({ status: "waiting", state: "Active" })
+      expect(bank.kept).toHaveLength(month)
+    })
   )
 })
 
@@ -128,7 +126,7 @@ describe("`retry` with a corrected list for a blocked `forEach`", () => {
   it.live.each([
     { list: ["c"], kept: ["a", "b", "c"] },
     { list: ["a", "b", "c"], kept: ["a", "a", "b", "b", "c"] }
-  ])("all items of the new list run, with a warning that work may be repeated (list: $list)", ({ kept, list }) =>
+  ])("the retry runs every item and warns that work may be repeated (list: $list)", ({ kept, list }) =>
     Effect.gen(function* () {
       const bank = new Bank()
       const All = Batch.forEach(
@@ -194,7 +192,7 @@ describe("a blocked parent whose children have failed", () => {
     })
   )
 
-  it.live("retrying the parent does not call a child again if the child has passed a final state", () =>
+  it.live("retrying the parent does not rerun a child that has passed a final state", () =>
     Effect.gen(function* () {
       const { attempts, bank, orders } = setUp()
       const workers = Layer.provide(Durable.layer(batch), orders)

@@ -29,14 +29,14 @@ const decline = (): void => {
 const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.sync(decline), to.Paid()))
 const failing = Bill.implement({ Pay }, block)
 
-it("`implement` rejects an unknown `onFailure` value, and rejects blocking combined with the `rollback` option", () => {
+it("`implement` rejects an `onFailure` value that is unknown or conflicts with the `rollback` option", () => {
   // @ts-expect-error
   expect(() => Bill.implement({ Pay }, { onFailure: "wait" })).toThrow('must be "fail" or "block"')
   // @ts-expect-error
   expect(() => Bill.implement({ Pay }, { ...block, rollback: () => true })).toThrow("remove one")
 })
 
-it("an in-memory run fails instead of blocking", () =>
+it("a run without a journal fails instead of blocking", () =>
   expect(Effect.runPromise(failing.run(1))).rejects.toThrow("declined"))
 
 it.effect("a blocked run is logged once with a stack trace, and metrics count it as blocked rather than ended", () => {

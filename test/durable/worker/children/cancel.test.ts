@@ -133,7 +133,7 @@ describe.each(durableHosts)("a child that an operator cancels (host: %s)", (host
   )
 
   it.effect.each([{ compensate: false }, { isRefused: true }])(
-    "the other children keep their payments even if the cancelled child is not refunded (%o)",
+    "the other children are not refunded when the cancelled child skips or fails its refund (%o)",
     (how) =>
       Effect.gen(function* () {
         const bank = new Bank()

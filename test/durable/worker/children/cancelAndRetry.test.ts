@@ -203,7 +203,7 @@ describe.each(durableHosts)("retrying after an operator has cancelled a child (h
     })
   )
 
-  it.effect("the child's parent is blocked if the grandparent calls it again with a different input", () =>
+  it.effect("the parent is blocked if the grandparent retries it with a different input", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!

@@ -59,12 +59,12 @@ const terminatedAfter = (
     bank.check()
   }).pipe(passing)
 
-describe("retrying a parent that was terminated while its cancelled child was rolling back", () => {
-  it.effect("the retry undoes a child whose compensation had not started yet", () =>
+describe("retrying a parent that was terminated during a child's rollback", () => {
+  it.effect("the retry runs the child's pending compensation", () =>
     terminatedAfter(2, (id) => Durable.retry(Batch, id))
   )
 
-  it.effect("`undoAgain` undoes the child if the child's compensation fails during the retry", () =>
+  it.effect("`undoAgain` repeats a child's compensation that failed during the retry", () =>
     terminatedAfter(2, (id, _, partner) =>
       Effect.gen(function* () {
         partner.isRefusing = true
@@ -76,7 +76,7 @@ describe("retrying a parent that was terminated while its cancelled child was ro
     )
   )
 
-  it.effect("the parent fails with `RunCancelled` if an operator has already finished the child's rollback", () =>
+  it.effect("the parent fails with `RunCancelled` if an operator has already undone the child", () =>
     terminatedAfter(12, (id, child) => Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)]))
   )
 })

@@ -10,28 +10,26 @@ class Card extends define("Card") {}
 class Order extends define("Order") {}
 class Declined extends Error {}
 
-it.effect(
-  "a retry's `while` predicate receives the original error instance that a durable child threw in the same process",
-  () =>
-    Effect.gen(function* () {
-      let charges = 0
-      const card = Card.implement({
-        Pay: async ({ payload, to }) => {
-          charges++
-          if (payload === 0) return to.Done()
-          throw new Declined("no funds")
-        }
-      })
-      const Pay = Order.forEach(
-        "Pay",
-        () => [1],
-        Workflow.call(Card, ({ item }) => item)
-      )
-        .policy((item) => item.retry({ times: 3, while: ({ cause }) => !(cause instanceof Declined) }))
-        .join(Join.allSettled, ({ to }) => to.Done())
-      const layer = Layer.provide(Durable.layer(Order.implement({ Pay }), options), Durable.layer(card, options))
-      const steps = Effect.all([Durable.start(Order, 1, { id: "o" }), minute, Durable.get(Order, "o")])
-      const [, , run] = yield* new Office().process(layer, steps)
-      expect([run.status, charges]).toEqual(["done", 1])
+it.effect("a retry's `while` predicate receives the original error from a child in the same process", () =>
+  Effect.gen(function* () {
+    let charges = 0
+    const card = Card.implement({
+      Pay: async ({ payload, to }) => {
+        charges++
+        if (payload === 0) return to.Done()
+        throw new Declined("no funds")
+      }
     })
+    const Pay = Order.forEach(
+      "Pay",
+      () => [1],
+      Workflow.call(Card, ({ item }) => item)
+    )
+      .policy((item) => item.retry({ times: 3, while: ({ cause }) => !(cause instanceof Declined) }))
+      .join(Join.allSettled, ({ to }) => to.Done())
+    const layer = Layer.provide(Durable.layer(Order.implement({ Pay }), options), Durable.layer(card, options))
+    const steps = Effect.all([Durable.start(Order, 1, { id: "o" }), minute, Durable.get(Order, "o")])
+    const [, , run] = yield* new Office().process(layer, steps)
+    expect([run.status, charges]).toEqual(["done", 1])
+  })
 )

@@ -130,7 +130,7 @@ describe.each([
 ] as const)(
   "retrying a child that has a final state (parent's step: %s, child's behaviour: %s)",
   (place, way, charges, end) => {
-    it.effect("an in-memory parent never charges the customer twice", () =>
+    it.effect("a non-durable parent never charges the customer twice", () =>
       Effect.gen(function* () {
         const { inMemory, keys } = setUp()
         const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
@@ -185,21 +185,19 @@ it.effect.each([
 it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)(
-  "retrying a parent with `from` skips its child's final steps, whereas `visit` repeats them (journal: %s)",
-  ([, kind]) =>
-    Effect.gen(function* () {
-      const { durable, keys } = setUp()
-      const journal = yield* yield* kind
-      const ended = Effect.exit(Durable.wait(Order, "o"))
-      yield* Effect.gen(function* () {
-        yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
-        assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
-        yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
-        yield* Effect.andThen(Durable.retry(Order, "o"), ended)
-        assert.strictEqual(keys.size, 1)
-        yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
-        assert.strictEqual(keys.size, 2)
-      }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
-    })
+] as const)("a child's final steps are repeated only if the parent is retried with `visit` (journal: %s)", ([, kind]) =>
+  Effect.gen(function* () {
+    const { durable, keys } = setUp()
+    const journal = yield* yield* kind
+    const ended = Effect.exit(Durable.wait(Order, "o"))
+    yield* Effect.gen(function* () {
+      yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
+      assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
+      yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
+      yield* Effect.andThen(Durable.retry(Order, "o"), ended)
+      assert.strictEqual(keys.size, 1)
+      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
+      assert.strictEqual(keys.size, 2)
+    }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
+  })
 )

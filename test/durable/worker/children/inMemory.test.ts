@@ -81,7 +81,7 @@ const killed = <E>(
   )
 }
 
-describe("an in-memory child whose durable parent's process crashes", () => {
+describe("a crash while a durable parent is calling a non-durable child", () => {
   const charging = ({ charge, refund }: ReturnType<typeof partner>, isFinal = false) =>
     Payment.implement({
       Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context, isFinal))).compensate({
@@ -91,7 +91,7 @@ describe("an in-memory child whose durable parent's process crashes", () => {
       ...slowly
     })
 
-  it.effect("cancelling the parent calls the child's compensation with the original payload, input and store", () =>
+  it.effect("cancelling the parent compensates the child with the data from before the crash", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       const payment = Payment.implement({
@@ -110,7 +110,7 @@ describe("an in-memory child whose durable parent's process crashes", () => {
     })
   )
 
-  it.effect("the child's payment is neither repeated nor refunded when the parent resumes", () =>
+  it.effect("resuming the parent neither repeats nor refunds the child's payment", () =>
     Effect.gen(function* () {
       for (const provide of [Workflow.layer, Durable.layer]) {
         const bank = partner()
@@ -122,7 +122,7 @@ describe("an in-memory child whose durable parent's process crashes", () => {
     })
   )
 
-  it.effect("the child's earlier payment is refunded if the child restarts as a durable run and fails", () =>
+  it.effect("a child that restarts as a durable run and fails refunds its earlier payment", () =>
     Effect.gen(function* () {
       const bank = partner()
       const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
@@ -136,7 +136,7 @@ describe("an in-memory child whose durable parent's process crashes", () => {
   )
 
   it.effect.each(["shutdown", "termination"])(
-    "the child's payment is not refunded when the run is interrupted by a %s",
+    "interrupting the parent does not refund the child's payment (interrupted by: %s)",
     (end) =>
       Effect.gen(function* () {
         const bank = partner()
@@ -155,7 +155,7 @@ describe("an in-memory child whose durable parent's process crashes", () => {
       })
   )
 
-  it.effect("cancelling the parent does not refund a payment if the child had already reached a final state", () =>
+  it.effect("cancelling the parent does not refund a child that has reached a final state", () =>
     Effect.gen(function* () {
       const bank = partner()
       const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
@@ -164,7 +164,7 @@ describe("an in-memory child whose durable parent's process crashes", () => {
     })
   )
 
-  it.effect("a restarted grandchild undoes the `forEach` items that are no longer in its list", () =>
+  it.effect("a restarted grandchild undoes `forEach` items that were dropped from the list", () =>
     Effect.gen(function* () {
       const { charge, charges, refund } = partner()
       const lists = [
@@ -198,7 +198,7 @@ describe("an in-memory child whose durable parent's process crashes", () => {
     })
   )
 
-  it.effect("cancelling the parent undoes a durable run that the in-memory child had called", () =>
+  it.effect("cancelling the parent also undoes a durable grandchild", () =>
     Effect.gen(function* () {
       const bank = partner()
       const checkout = Checkout.implement({
@@ -215,7 +215,7 @@ describe("an in-memory child whose durable parent's process crashes", () => {
     })
   )
 
-  it.effect("the parent's error names the work to undo by hand if a compensation's value could not be stored", () =>
+  it.effect("the rollback asks for a manual undo if a branch result could not be stored", () =>
     Effect.gen(function* () {
       const { charge, charges } = partner()
       const payment = Payment.implement({
@@ -230,27 +230,25 @@ describe("an in-memory child whose durable parent's process crashes", () => {
     })
   )
 
-  it.effect(
-    "compensations after the crash never reuse the idempotency key of a compensation from before the crash",
-    () =>
-      Effect.gen(function* () {
-        const undone: Array<readonly [key: string, work: string]> = []
-        const payment = Payment.implement({
-          Charge: Payment.task("Charge", (context) =>
-            undone.length < 6 ? Effect.fail("declined") : Effect.succeed(next(context))
-          )
-            .compensate({}, { unfinished: ({ run }) => void undone.push([run.idempotencyKey, run.workKey]) })
-            .retry({ schedule: Schedule.spaced("2 seconds") })
-            .catch(Effect.die),
-          ...slowly
-        })
-        const layer = Layer.provide(Durable.layer(order), Workflow.layer(payment))
-        expect(yield* killed(layer, "continue")).toMatchObject({ status: "done" })
-        expect([0, 1].map((part) => new Set(undone.map((keys) => keys[part])).size)).toEqual([6, 6])
+  it.effect("compensations never reuse an idempotency key from before the crash", () =>
+    Effect.gen(function* () {
+      const undone: Array<readonly [key: string, work: string]> = []
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", (context) =>
+          undone.length < 6 ? Effect.fail("declined") : Effect.succeed(next(context))
+        )
+          .compensate({}, { unfinished: ({ run }) => void undone.push([run.idempotencyKey, run.workKey]) })
+          .retry({ schedule: Schedule.spaced("2 seconds") })
+          .catch(Effect.die),
+        ...slowly
       })
+      const layer = Layer.provide(Durable.layer(order), Workflow.layer(payment))
+      expect(yield* killed(layer, "continue")).toMatchObject({ status: "done" })
+      expect([0, 1].map((part) => new Set(undone.map((keys) => keys[part])).size)).toEqual([6, 6])
+    })
   )
 
-  it.effect("a run that keeps crashing is blocked, even though its child completes a step after every restart", () => {
+  it.effect("repeated crashes block the parent even if the child completes a step each time", () => {
     const { charge, refund } = partner()
     const payment = Payment.implement({
       Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
@@ -286,7 +284,7 @@ describe.each([
       call.guard((work) => Effect.race(work, Effect.delay(work, 10))),
       Effect.never
     ]
-  ] as const)("`undoAgain` on the failed parent completes the child's refund (after %s)", ([, Pay, confirm]) =>
+  ] as const)("calling `undoAgain` on the parent refunds the child's payment (after %s)", ([, Pay, confirm]) =>
     Effect.gen(function* () {
       const { charge, charges, refund } = partner()
       let refunds = 0

@@ -68,49 +68,44 @@ const restarted = (
     return keys.map((key) => names.get(key)).sort()
   })
 
-describe.each(["state", "item"] as const)(
-  "restarting an in-memory child that is called by a parent's %s",
-  (callSite) => {
-    it.effect.each(ends)("after a %s, the parent undoes each payment that the restarted child no longer makes", (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
-        assert.deepStrictEqual(yield* restarted(office, callSite, end, list), ["a", "c"])
-        office.bank.check("b", "report")
-      })
-    )
-
-    it.effect.each(ends)("after a %s, there is no warning if the child repeats all of its payments", (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        assert.deepStrictEqual(yield* restarted(office, callSite, end, () => ["a", "b"]), [])
-        office.bank.check("a", "b", "report")
-      })
-    )
-  }
-)
-
-it.effect(
-  "if a restarted in-memory child no longer calls a durable grandchild, the grandchild is undone and named in a warning",
-  () =>
+describe.each(["state", "item"] as const)("restarting a non-durable child (called from: %s)", (callSite) => {
+  it.effect.each(ends)("the parent refunds each payment that the child does not repeat (after a %s)", (end) =>
     Effect.gen(function* () {
       const office = new Office()
-      const payroll = Payroll.implement({
-        Pay: Payroll.forEach(
-          "Pay",
-          () => (office.paid.has("a") ? [] : ["a"]),
-          Workflow.call(Transfer, ({ item }) => ({ to: item }))
-        ).join(Join.all, ({ to }) => to.Report()),
-        Report: (c) => Effect.as(office.pay("report", c), c.to.Done())
-      })
-      const layer = Durable.layer(Month.implement({ Close: parentHandlers.state }), options).pipe(
-        Layer.provide(Workflow.layer(payroll)),
-        Layer.provideMerge(Durable.layer(office.transfer(), options))
-      )
-      office.hanging.add("report")
-      yield* office.process(layer, Durable.start(Month, undefined), "crash")
-      const [transfer] = yield* office.process(layer, Effect.andThen(minute, Durable.list(Transfer)))
-      assert.include(office.warnings.join(), `undoes the steps of run '${transfer!.id}' of workflow 'Transfer'`)
-      office.bank.check("fee a", "report")
+      const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
+      assert.deepStrictEqual(yield* restarted(office, callSite, end, list), ["a", "c"])
+      office.bank.check("b", "report")
     })
+  )
+
+  it.effect.each(ends)("no warning is logged if the child repeats all of its payments (after a %s)", (end) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      assert.deepStrictEqual(yield* restarted(office, callSite, end, () => ["a", "b"]), [])
+      office.bank.check("a", "b", "report")
+    })
+  )
+})
+
+it.effect("a durable grandchild is undone if a restarted non-durable child no longer calls it", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const payroll = Payroll.implement({
+      Pay: Payroll.forEach(
+        "Pay",
+        () => (office.paid.has("a") ? [] : ["a"]),
+        Workflow.call(Transfer, ({ item }) => ({ to: item }))
+      ).join(Join.all, ({ to }) => to.Report()),
+      Report: (c) => Effect.as(office.pay("report", c), c.to.Done())
+    })
+    const layer = Durable.layer(Month.implement({ Close: parentHandlers.state }), options).pipe(
+      Layer.provide(Workflow.layer(payroll)),
+      Layer.provideMerge(Durable.layer(office.transfer(), options))
+    )
+    office.hanging.add("report")
+    yield* office.process(layer, Durable.start(Month, undefined), "crash")
+    const [transfer] = yield* office.process(layer, Effect.andThen(minute, Durable.list(Transfer)))
+    assert.include(office.warnings.join(), `undoes the steps of run '${transfer!.id}' of workflow 'Transfer'`)
+    office.bank.check("fee a", "report")
+  })
 )

@@ -52,12 +52,12 @@ it.live.each([
   [["Order"], "Durable workflow 'Order' calls 'Payment'"],
   [["Order", "Payment"], "Durable workflow 'Order' calls 'Checkout'"]
 ] as const)(
-  "a durable parent warns once before calling an in-memory child that has steps to undo (durable workflows: %s)",
+  "a durable parent warns once before calling a non-durable child that has compensations (durable workflows: %s)",
   ([durable, warning]) =>
     Effect.map(twice(durable), (log) => assert.deepStrictEqual(log, [warning, "charge", "charge"]))
 )
 
-it.live("there is no warning if all or none of the workflows are durable, or if the child has no compensation", () =>
+it.live("no warning is logged unless a durable parent calls a non-durable child with compensations", () =>
   Effect.gen(function* () {
     for (const log of yield* Effect.all([twice(["Order", "Checkout", "Payment"]), twice([]), twice(["Order"], false)]))
       assert.deepStrictEqual(log, ["charge", "charge"])
@@ -78,7 +78,7 @@ class Bill extends Workflow.define("Bill")
   .exit("Paid")
   .start("Charge") {}
 
-it.live("an in-memory child is not undone when its parent moves to a final state after a delay", () =>
+it.live("a parent's delayed transition to a final state does not undo a non-durable child", () =>
   Effect.gen(function* () {
     let refunds = 0
     const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })

@@ -26,7 +26,7 @@ class Plan extends Workflow.define("Plan")
   .start("Reserve") {}
 
 it.live.each([0, 1, 2])(
-  "a retried loop with a changed payload is blocked before its child charges for month %i a second time",
+  "a loop retried with a changed payload is blocked instead of charging twice (month %i)",
   (paidMonth) => {
     const keys: Array<string> = []
     let holds = 0

@@ -53,7 +53,7 @@ it.effect("a parent that is migrated to an exit ends only after its running chil
   })
 )
 
-it.effect("a parent that is migrated to an exit is blocked if it times out before its child ends", () =>
+it.effect("a parent migrated to an exit is blocked if its child does not end in time", () =>
   Effect.gen(function* () {
     const office = new Office()
     yield* office.process(first("5 minutes"), start)

@@ -49,7 +49,7 @@ it.live.each([
     last: "wins",
     outcome: "done: kept wins, shipped wins"
   }
-])("the remaining children start no new step when $when, wherever the process crashes", ({ All, last, outcome }) =>
+])("despite crashes, a parent's remaining children start no new step when $when", ({ All, last, outcome }) =>
   Effect.gen(function* () {
     const shop = makeShop()
     const batch = Batch.implement({ All: All as typeof allOrders })
@@ -61,7 +61,7 @@ it.live.each([
   }).pipe(quietly)
 )
 
-it.live("no grandchild starts a new step after the top-level run times out, wherever the process crashes", () =>
+it.live("despite crashes, no grandchild starts a new step after the top-level run times out", () =>
   Effect.gen(function* () {
     const shop = makeShop()
     const All = Region.forEach(

@@ -65,7 +65,7 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
     { when: "the parent's state times out", All: allOrders.timeout(2000), end: "failed" },
     { when: "one child fails", All: allOrders, end: "failed", extra: "fails" },
     { when: "one child wins the race", All: firstOrder, end: "done", extra: "wins" }
-  ])("the remaining children start no new step and are undone when $when", ({ All, cancels, end, extra, timeout }) =>
+  ])("the remaining children are stopped and undone when $when", ({ All, cancels, end, extra, timeout }) =>
     play(function* () {
       const shop = new Shop()
       shop.rejectsConcurrentRefunds = All !== retryEach
@@ -78,17 +78,15 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
     })
   )
 
-  it.live(
-    "children that are waiting for a signal are undone one at a time in reverse order, even with slow compensations",
-    () =>
-      play(function* () {
-        const shop = new Shop()
-        shop.refundTime = "10 minutes"
-        yield* Durable.start(Batch, rows, { id: "batch" })
-        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-        yield* cancelAfter(20)
-        expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
-      })
+  it.live("waiting children are undone one at a time, in reverse order", () =>
+    play(function* () {
+      const shop = new Shop()
+      shop.refundTime = "10 minutes"
+      yield* Durable.start(Batch, rows, { id: "batch" })
+      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+      yield* cancelAfter(20)
+      expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
+    })
   )
 
   /** Each child of the batch only calls an order, so the orders are its grandchildren. */
@@ -113,7 +111,7 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
   it.live.each([
     { when: "are in the middle of a step", seconds: 2, shipped: [] },
     { when: "wait for a signal", seconds: 20, shipped: rows }
-  ])("grandchildren are paused and then undone one at a time (when they $when)", ({ seconds, shipped }) =>
+  ])("grandchildren that $when are undone one at a time", ({ seconds, shipped }) =>
     play(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, rows, { id: "batch" })
@@ -214,17 +212,15 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
   it.live.each([
     ["its compensation", true],
     ["its current step", false]
-  ] as const)(
-    "the rollback finishes even if a paused child holds a lock that another child needs (for %s)",
-    ([, refundNeedsLock]) =>
-      play(function* () {
-        const { refunded, workers } = withLock(refundNeedsLock)
-        yield* Durable.start(Batch, rows, { id: "batch" })
-        yield* host(workers)
-        yield* cancelAfter(2)
-        expect(yield* Effect.timeout(endOfBatch, "5 minutes")).toBe("cancelled")
-        expect(refunded.toSorted()).toEqual(rows)
-      })
+  ] as const)("a paused child's lock does not stall a sibling that needs the lock for %s", ([, refundNeedsLock]) =>
+    play(function* () {
+      const { refunded, workers } = withLock(refundNeedsLock)
+      yield* Durable.start(Batch, rows, { id: "batch" })
+      yield* host(workers)
+      yield* cancelAfter(2)
+      expect(yield* Effect.timeout(endOfBatch, "5 minutes")).toBe("cancelled")
+      expect(refunded.toSorted()).toEqual(rows)
+    })
   )
 })
 

@@ -158,7 +158,7 @@ describe.each(kinds)("idempotency keys of a child that is called again (setup: %
       )
     })
 
-  it.effect("the child gets new idempotency keys after its parent has run an `unfinished` compensation", () =>
+  it.effect("the child gets new idempotency keys after the parent compensates the interrupted step", () =>
     Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
       const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
       bank.check(...once(1), ...earlier, ...earlier, "receipt")
@@ -166,32 +166,29 @@ describe.each(kinds)("idempotency keys of a child that is called again (setup: %
   )
 })
 
-it.effect(
-  "an `unfinished` compensation can refund a payment that was made while handling a retried child's result",
-  () => {
-    const bank = new Bank()
-    let calls = 0
-    const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")
-    const flaky = Flaky.implement({
-      Try: ({ to }) => (calls++ === 0 ? Effect.fail("down") : Effect.succeed(to.Tried()))
-    })
-    const order = Order.implement({
-      Reserve: ({ to }) => to.Pay(),
-      Pay: Order.task(
-        "Pay",
-        Workflow.call(Flaky, () => undefined, {
-          Tried: (context) =>
-            Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
-        })
-      )
-        .retry({ times: 2 })
-        .compensate({}, { unfinished: bank.refund })
-    })
-    return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
-  }
-)
+it.effect("the compensation for an interrupted step can refund a payment made after a child returned", () => {
+  const bank = new Bank()
+  let calls = 0
+  const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")
+  const flaky = Flaky.implement({
+    Try: ({ to }) => (calls++ === 0 ? Effect.fail("down") : Effect.succeed(to.Tried()))
+  })
+  const order = Order.implement({
+    Reserve: ({ to }) => to.Pay(),
+    Pay: Order.task(
+      "Pay",
+      Workflow.call(Flaky, () => undefined, {
+        Tried: (context) =>
+          Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
+      })
+    )
+      .retry({ times: 2 })
+      .compensate({}, { unfinished: bank.refund })
+  })
+  return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
+})
 
-it.effect("an in-memory child that is called repeatedly gets a new idempotency key for each signal", () =>
+it.effect("a non-durable child that is called repeatedly gets a new idempotency key for each signal", () =>
   Effect.gen(function* () {
     const bank = new Bank()
     const Card = define("Card")

@@ -48,28 +48,25 @@ const clients = Layer.merge(Durable.client(Hotel), Durable.client(Trip))
 /** The child of the run `t`. */
 const hotel = called(Hotel, "t/0/1")
 
-it.effect(
-  "a completed child's rollback finishes, and runs its compensation once, if the process crashes halfway",
-  () => {
-    const memory = new MemoryDatabase()
-    const deeds = new Deeds()
-    return Effect.gen(function* () {
-      const die = yield* keepUp(memory, live(deeds), deeds)
-      yield* Durable.start(Trip, undefined, { id: "t" })
-      yield* Effect.sleep("1 minute")
-      yield* Durable.signal(Hotel, (yield* hotel).id, { signal: "Paid", payload: undefined })
-      yield* Effect.sleep("1 minute")
-      assert.strictEqual((yield* hotel).status, "undoing")
-      die()
-      yield* Effect.sleep("2 hours")
-      assert.strictEqual((yield* hotel).status, "undone")
-      assert.strictEqual((yield* Durable.get(Trip, "t")).status, "undone")
-      assert.deepStrictEqual(deeds.takeAll(), ["unbook"])
-    }).pipe(Effect.provide(Layer.provide(clients, Layer.succeed(Durable.Journal, make(memory)))), passing)
-  }
-)
+it.effect("a crash during a completed child's rollback neither skips nor repeats the compensation", () => {
+  const memory = new MemoryDatabase()
+  const deeds = new Deeds()
+  return Effect.gen(function* () {
+    const die = yield* keepUp(memory, live(deeds), deeds)
+    yield* Durable.start(Trip, undefined, { id: "t" })
+    yield* Effect.sleep("1 minute")
+    yield* Durable.signal(Hotel, (yield* hotel).id, { signal: "Paid", payload: undefined })
+    yield* Effect.sleep("1 minute")
+    assert.strictEqual((yield* hotel).status, "undoing")
+    die()
+    yield* Effect.sleep("2 hours")
+    assert.strictEqual((yield* hotel).status, "undone")
+    assert.strictEqual((yield* Durable.get(Trip, "t")).status, "undone")
+    assert.deepStrictEqual(deeds.takeAll(), ["unbook"])
+  }).pipe(Effect.provide(Layer.provide(clients, Layer.succeed(Durable.Journal, make(memory)))), passing)
+})
 
-it.effect("a child that completes just before its parent's cancellation reaches it is still undone", () => {
+it.effect("cancelling a parent undoes a child that completes before the cancellation arrives", () => {
   const deeds = new Deeds()
   const journal = make()
   const { send } = journal

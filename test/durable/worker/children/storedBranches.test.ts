@@ -134,7 +134,7 @@ describe.each(["durable", "in memory"] as const)(
       })
     )
 
-    it.effect("a rollback undoes the children's steps, except for a child that reached a final exit", () =>
+    it.effect("a rollback undoes only the children that have not reached a final exit", () =>
       Effect.gen(function* () {
         const bank = new Bank()
         const book = Trip.split("Book", {
@@ -149,7 +149,7 @@ describe.each(["durable", "in memory"] as const)(
   }
 )
 
-it.effect("a step is undone if a restarted in-memory child takes a path that skips it", () =>
+it.effect("a step is undone if a non-durable child skips it after a restart", () =>
   Effect.gen(function* () {
     const bank = new Bank()
     assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")

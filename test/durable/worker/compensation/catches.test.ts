@@ -11,7 +11,7 @@ const failing = Order.task("Pay", ({ to }) => Effect.as(Effect.fail(new Down()),
 const recover = <A>({ to }: { readonly to: { readonly Approve: (payload: { cents: number }) => A } }) =>
   to.Approve({ cents: 0 })
 
-it.effect("a warning is logged once if a `catch` prevents an `unfinished` compensation from undoing failed work", () =>
+it.effect("a warning is logged once if a `catch` bypasses the compensation for an interrupted step", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const options = { unfinished: () => void log.push("undone") }

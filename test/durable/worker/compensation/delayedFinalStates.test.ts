@@ -88,7 +88,7 @@ it.effect.each([
   ["a signal after", after(15, cancel()), ["charge"]],
   ["a cancellation after", after(15, Durable.cancel(Order, id)), ["charge"]]
 ] as const)(
-  "a message's send time decides whether the steps are undone, even if no worker is running (%s the delay)",
+  "while no worker is running, a message's send time decides whether steps are undone (%s the delay)",
   ([, act, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -125,36 +125,34 @@ describe.each([
         { policy: (step) => step.catch(({ to }) => to.Cancelled()) }
       )
   ]
-] as const)("a parked run with a 14-day delay before a final state that %s", (_, implement) => {
+] as const)("an unloaded run that waits 14 days to enter a final state (the state %s)", (_, implement) => {
   it.effect.each([
     ["cancellation", 13, []],
     ["cancellation", 15, ["charge"]],
     ["deadline", 13, []],
     ["deadline", 15, ["charge"]]
-  ] as const)(
-    "the earlier steps are undone only if the run is stopped during the delay (%s on day %d)",
-    ([end, day, kept]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        const journal = Layer.succeed(Durable.Journal, make())
-        const process = Layer.provide(Durable.layer(implement(bank)), journal)
-        const left = Effect.gen(function* () {
-          yield* Durable.start(Order, undefined, end === "deadline" ? { id, timeout: `${day} days` } : { id })
-          yield* Effect.sleep("1 day")
-          if (end === "cancellation") yield* Durable.pause(Order, id)
-          yield* Effect.sleep("1 minute")
-        })
-        const ended = Effect.gen(function* () {
-          if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
-          if (end === "cancellation") yield* Durable.cancel(Order, id)
-          return yield* Effect.exit(Durable.wait(Order, id))
-        })
-        const scenario = Effect.andThen(
-          Effect.provide(left, process),
-          Effect.delay(Effect.provide(ended, process), `${day - 1} days`)
-        )
-        assert.isDefined(yield* passing(scenario))
-        bank.check(...kept)
+  ] as const)("stopping the run undoes earlier steps only during the wait (%s on day %d)", ([end, day, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const journal = Layer.succeed(Durable.Journal, make())
+      const process = Layer.provide(Durable.layer(implement(bank)), journal)
+      const left = Effect.gen(function* () {
+        yield* Durable.start(Order, undefined, end === "deadline" ? { id, timeout: `${day} days` } : { id })
+        yield* Effect.sleep("1 day")
+        if (end === "cancellation") yield* Durable.pause(Order, id)
+        yield* Effect.sleep("1 minute")
       })
+      const ended = Effect.gen(function* () {
+        if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
+        if (end === "cancellation") yield* Durable.cancel(Order, id)
+        return yield* Effect.exit(Durable.wait(Order, id))
+      })
+      const scenario = Effect.andThen(
+        Effect.provide(left, process),
+        Effect.delay(Effect.provide(ended, process), `${day - 1} days`)
+      )
+      assert.isDefined(yield* passing(scenario))
+      bank.check(...kept)
+    })
   )
 })

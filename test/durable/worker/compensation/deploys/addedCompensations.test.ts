@@ -108,7 +108,7 @@ describe.each([
   ["SQLite", sqliteJournal]
 ] as const)("a compensation added by a deploy (journal: %s)", (_, journal) => {
   it.live.each(Object.entries(undone))(
-    "cancelling a run undoes the earlier payment of %s exactly once",
+    "cancelling a run refunds a payment from before the deploy exactly once (paid by %s)",
     ([, [deploy, ...seen]]) =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
@@ -163,14 +163,14 @@ it.live("a newly added compensation skips a step that was ended by a `catch`, a 
   })
 )
 
-describe("an added compensation that cannot be applied to an earlier step", () => {
+describe("a newly added compensation that cannot undo a step from before the deploy", () => {
   const asking = Effect.gen(function* () {
     assert.deepStrictEqual(yield* cancelled, ["failed", 1])
     assert.include((yield* Durable.get(Order, "o")).reason, "State 'Pay' has got a compensation since step 0")
     yield* Durable.resolve(Order, "o", "refunded by hand")
   })
 
-  it.live("the rollback fails and needs an operator if the step's `forEach` items were not stored", () =>
+  it.live("the rollback needs an operator if the `forEach` items were not stored", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
@@ -182,7 +182,7 @@ describe("an added compensation that cannot be applied to an earlier step", () =
     })
   )
 
-  it.live("the rollback fails and needs an operator if a timer handler paid under its own idempotency key", () =>
+  it.live("the rollback needs an operator if a timer handler made the payment", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
@@ -193,7 +193,7 @@ describe("an added compensation that cannot be applied to an earlier step", () =
     })
   )
 
-  it.live("the rollback fails and needs an operator if the step has been trimmed from the history", () =>
+  it.live("the rollback needs an operator if the step was trimmed from the history", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task"]![0](shop)
@@ -206,7 +206,7 @@ describe("an added compensation that cannot be applied to an earlier step", () =
     })
   )
 
-  it.live("the rollback needs an operator if the journal does not show whether a `catch` ended the step", () =>
+  it.live("the rollback needs an operator if a `catch` might have ended the step", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task with a catch"]![0](shop)
