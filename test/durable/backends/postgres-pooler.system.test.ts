@@ -199,7 +199,7 @@ describe("the `sessions` option", () => {
     ["in session mode", undefined, false],
     ["in session mode", true, true]
   ] as const)(
-    "`sessions` overrides pooler detection in deciding whether to use advisory locks (connection: %s, sessions: %s)",
+    "the option overrides the automatic choice of whether to use advisory locks (connection: %s, sessions: %s)",
     ([route, sessions, hasLocks]) =>
       Effect.gen(function* () {
         const settings = { pool_mode: "session", default_pool_size: 20 }
@@ -224,7 +224,7 @@ describe("taking over another worker's runs", () => {
   const all = (["SIGSTOP", "SIGKILL"] as const).flatMap((signal) => pairs.map((pair) => [signal, ...pair] as const))
 
   it.live.each(isLong ? all : all.slice(0, 1))(
-    "after a worker receives %s, a second worker takes over its run (first connection %s, second %s)",
+    "a second worker takes over the run of a worker stopped by %s (connections: %s, %s)",
     ([signal, from, next]) =>
       Effect.gen(function* () {
         const schema = newSchema()

@@ -27,7 +27,7 @@ long.describe("with a codec", () => {
   )
 })
 
-describe("sending a signal with `start` in an open transaction", () => {
+describe("sending a signal with the `start` option in an open transaction", () => {
   const begun = Effect.gen(function* () {
     const sql = yield* connect(server().url)
     const journal = yield* openWith(sql, { schema: newSchema() })
@@ -56,7 +56,7 @@ describe("sending a signal with `start` in an open transaction", () => {
     ["commit", "1: 1,2"],
     ["rollback", "2: 2"]
   ] as const)(
-    "the current run can still end, and committed signals go to a new run (transaction outcome: %s)",
+    "if the target run ends first, committed signals go to a new run (transaction outcome: %s)",
     ([outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, key, leaveOpen, next, send } = yield* begun
@@ -75,7 +75,7 @@ describe("sending a signal with `start` in an open transaction", () => {
     ["new", "commit", "1: 1,2"],
     ["new", "rollback", "2: 2"]
   ] as const)(
-    "a second signal with `start` waits until the transaction ends (run id: '%s', transaction outcome: %s)",
+    "a second such signal waits until the transaction ends (run id: '%s', transaction outcome: %s)",
     ([id, outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
@@ -102,7 +102,7 @@ describe("sending a signal with `start` in an open transaction", () => {
   )
 })
 
-describe("store lists with characters that the database encoding lacks", () => {
+describe("lists in a run's store that contain characters the database cannot encode", () => {
   class Chat extends Workflow.define("Chat")
     .store({ lines: Schema.Array(Schema.String) }, { lines: [] })
     .signal("Say", Schema.String, { reply: Schema.Void, early: "keep" })

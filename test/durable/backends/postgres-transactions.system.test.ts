@@ -200,134 +200,139 @@ const codec = {
   decode: (text: string) => Buffer.from(text, "hex").toString()
 }
 
-describe.each(setups)("using Sluice in a transaction of $name (connected $way)", ({ connect, way }) => {
-  const schema = newSchema()
-  let pooler: Awaited<ReturnType<typeof startPooler>> | undefined
-  let runs: Runs<typeof Sale>
-  let front: Runs<typeof Sale>
-  let driver: Driver
-  beforeAll(async () => {
-    if (way !== "directly") pooler = await startPooler(server().url)
-    const { url } = pooler ?? server()
-    driver = await connect(url)
-    runs = await open(sale, { journal: PostgresJournal.layer({ url, schema, codec }) })
-    // A separate codec object makes this a separate journal instance, as if it were in another process.
-    front = await open.client(Sale, { journal: PostgresJournal.layer({ url, schema, codec: { ...codec } }) })
-    begun.length = 0
-  })
-  afterAll(async () => {
-    await Promise.all([runs.close(), front.close(), driver.end()])
-    await pooler?.end()
-  })
-
-  it("a signal with `start` creates a run, or replaces an ended run, only if the transaction commits", async () => {
-    await using talks = await open(talk, {
-      journal: PostgresJournal.layer({ url: (pooler ?? server()).url, schema, codec })
+describe.each(setups)(
+  "using Sluice in an application transaction (driver: $name, connected $way)",
+  ({ connect, way }) => {
+    const schema = newSchema()
+    let pooler: Awaited<ReturnType<typeof startPooler>> | undefined
+    let runs: Runs<typeof Sale>
+    let front: Runs<typeof Sale>
+    let driver: Driver
+    beforeAll(async () => {
+      if (way !== "directly") pooler = await startPooler(server().url)
+      const { url } = pooler ?? server()
+      driver = await connect(url)
+      runs = await open(sale, { journal: PostgresJournal.layer({ url, schema, codec }) })
+      // A separate codec object makes this a separate journal instance, as if it were in another process.
+      front = await open.client(Sale, { journal: PostgresJournal.layer({ url, schema, codec: { ...codec } }) })
+      begun.length = 0
     })
-    const say = (payload: number) =>
-      driver.transact(async (transaction) => {
-        await talks.with({ transaction }).signal("t", { signal: "Say", payload, start: { input: "" } })
-        if (payload === 0) throw rollback
+    afterAll(async () => {
+      await Promise.all([runs.close(), front.close(), driver.end()])
+      await pooler?.end()
+    })
+
+    it("a signal with the `start` option creates a run only if the transaction commits", async () => {
+      await using talks = await open(talk, {
+        journal: PostgresJournal.layer({ url: (pooler ?? server()).url, schema, codec })
       })
-    for (const payload of [1, 2]) {
-      await expect(say(0)).rejects.toBe(rollback)
-      await say(payload)
-      expect(await talks.wait("t")).toEqual({ _tag: "Heard", payload })
+      const say = (payload: number) =>
+        driver.transact(async (transaction) => {
+          await talks.with({ transaction }).signal("t", { signal: "Say", payload, start: { input: "" } })
+          if (payload === 0) throw rollback
+        })
+      for (const payload of [1, 2]) {
+        await expect(say(0)).rejects.toBe(rollback)
+        await say(payload)
+        expect(await talks.wait("t")).toEqual({ _tag: "Heard", payload })
+      }
+      expect(await talks.counts()).toEqual({ done: 2 })
+    })
+
+    /** Completes another run, which shows that the worker has had a chance to claim every due run. */
+    const catchUp = async () => {
+      const id = await front.start("other")
+      await front.signal(id, pay)
+      await front.wait(id)
     }
-    expect(await talks.counts()).toEqual({ done: 2 })
-  })
+    const isMissing = (id: string) => expect(runs.get(id)).rejects.toMatchObject({ _tag: "RunNotFound" })
 
-  /** Completes another run, which shows that the worker has had a chance to claim every due run. */
-  const catchUp = async () => {
-    const id = await front.start("other")
-    await front.signal(id, pay)
-    await front.wait(id)
+    it("a run that is started and signalled in the transaction does not begin until the commit", async () => {
+      // The driver must not parse this id as a date.
+      const id = "2030-01-01T00:00:00.000Z"
+      await driver.transact(async (transaction) => {
+        const within = runs.with({ transaction, operator: "Ada" })
+        await within.start("lamp", { id })
+        await within.signal(id, pay)
+        await catchUp()
+        await isMissing(id)
+        expect(begun).not.toContain("lamp")
+      })
+      expect(await runs.wait(id)).toEqual({ _tag: "Sold", payload: "lamp for 5 €" })
+      expect((await runs.actions(id)).map(({ action, by }) => `${action} ${by}`)).toEqual(["start Ada", "signal Ada"])
+    })
+
+    it("the transaction sees its own writes, and stays usable after `RunIdInUse` and `RunNotFound` errors", async () => {
+      await driver.transact(async (transaction) => {
+        const within = front.with({ transaction })
+        await within.start("desk", { id: "own" })
+        await within.start("desk", { id: "own" })
+        await expect(within.start("sofa", { id: "own" })).rejects.toMatchObject({ _tag: "RunIdInUse" })
+        await expect(within.cancel("none")).rejects.toMatchObject({ _tag: "RunNotFound" })
+        await within.signal("own", nudge)
+        await within.cancel("own")
+      })
+      await expect(runs.wait("own")).rejects.toThrow("was cancelled")
+    })
+
+    it("rolling the transaction back discards its starts, signals and cancellations", async () => {
+      const id = await runs.start("shelf")
+      const rolledBack = driver.transact(async (transaction) => {
+        const within = runs.with({ transaction })
+        await Promise.all([within.start("chair", { id: "gone" }), within.signal(id, { ...pay, payload: "1 €" })])
+        await within.cancel(id)
+        await catchUp()
+        throw rollback
+      })
+      await expect(rolledBack).rejects.toBe(rollback)
+      await runs.signal(id, pay)
+      expect((await runs.wait(id)).payload).toBe("shelf for 5 €")
+      await isMissing("gone")
+      expect(begun).not.toContain("chair")
+    })
+
+    it("under repeatable read isolation, a conflict with a concurrent start is reported as `JournalUnavailable`", async () => {
+      const conflicting = driver.transact(async (transaction, sql) => {
+        await sql("set transaction isolation level repeatable read")
+        const within = runs.with({ transaction })
+        await within.signal(await within.start("rug"), nudge)
+        await front.start("vase", { id: "twice" })
+        await within.start("vase", { id: "twice" })
+      })
+      await expect(conflicting).rejects.toMatchObject({
+        _tag: "JournalUnavailable",
+        reason: expect.stringContaining("could not serialize")
+      })
+    })
+
+    it("passing the connection pool instead of a transaction is rejected, and writes nothing", async () => {
+      const id = await runs.start("bed")
+      const pooled = runs.with({ transaction: driver.pool })
+      const named = runs.with({ transaction: driver.pool, operator: "Ada" })
+      await expect(pooled.start("mat", { id: "pooled" })).rejects.toThrow("`transaction` is a pool")
+      await expect(pooled.signal(id, nudge)).rejects.toThrow("`transaction` is a pool")
+      await expect(named.signal(id, { ...pay, payload: "1 €" })).rejects.toThrow("`transaction` is a pool")
+      await expect(pooled.cancel(id)).rejects.toThrow("`transaction` is a pool")
+      await isMissing("pooled")
+      await runs.signal(id, pay)
+      expect((await runs.wait(id)).payload).toBe("bed for 5 €")
+    })
+
+    it("passing a transaction that is aborted or has already ended is rejected", async () => {
+      let kept: DriverTransaction | undefined
+      const aborted = driver.transact(async (transaction, sql) => {
+        kept = transaction
+        await expect(sql("select 1 / 0")).rejects.toThrow()
+        await runs.with({ transaction }).start("cup")
+      })
+      await expect(aborted).rejects.toThrow("`transaction` is aborted")
+      await expect(runs.with({ transaction: kept }).start("cup", { id: "late" })).rejects.toThrow(
+        /has ended|rolled back/
+      )
+      await isMissing("late")
+    })
   }
-  const isMissing = (id: string) => expect(runs.get(id)).rejects.toMatchObject({ _tag: "RunNotFound" })
-
-  it("a run that is started and signalled in the transaction does not begin until the commit", async () => {
-    // The driver must not parse this id as a date.
-    const id = "2030-01-01T00:00:00.000Z"
-    await driver.transact(async (transaction) => {
-      const within = runs.with({ transaction, operator: "Ada" })
-      await within.start("lamp", { id })
-      await within.signal(id, pay)
-      await catchUp()
-      await isMissing(id)
-      expect(begun).not.toContain("lamp")
-    })
-    expect(await runs.wait(id)).toEqual({ _tag: "Sold", payload: "lamp for 5 €" })
-    expect((await runs.actions(id)).map(({ action, by }) => `${action} ${by}`)).toEqual(["start Ada", "signal Ada"])
-  })
-
-  it("the transaction sees its own writes, and stays usable after `RunIdInUse` and `RunNotFound` errors", async () => {
-    await driver.transact(async (transaction) => {
-      const within = front.with({ transaction })
-      await within.start("desk", { id: "own" })
-      await within.start("desk", { id: "own" })
-      await expect(within.start("sofa", { id: "own" })).rejects.toMatchObject({ _tag: "RunIdInUse" })
-      await expect(within.cancel("none")).rejects.toMatchObject({ _tag: "RunNotFound" })
-      await within.signal("own", nudge)
-      await within.cancel("own")
-    })
-    await expect(runs.wait("own")).rejects.toThrow("was cancelled")
-  })
-
-  it("rolling the transaction back discards its starts, signals and cancellations", async () => {
-    const id = await runs.start("shelf")
-    const rolledBack = driver.transact(async (transaction) => {
-      const within = runs.with({ transaction })
-      await Promise.all([within.start("chair", { id: "gone" }), within.signal(id, { ...pay, payload: "1 €" })])
-      await within.cancel(id)
-      await catchUp()
-      throw rollback
-    })
-    await expect(rolledBack).rejects.toBe(rollback)
-    await runs.signal(id, pay)
-    expect((await runs.wait(id)).payload).toBe("shelf for 5 €")
-    await isMissing("gone")
-    expect(begun).not.toContain("chair")
-  })
-
-  it("under repeatable read isolation, a conflict with a concurrent start is reported as `JournalUnavailable`", async () => {
-    const conflicting = driver.transact(async (transaction, sql) => {
-      await sql("set transaction isolation level repeatable read")
-      const within = runs.with({ transaction })
-      await within.signal(await within.start("rug"), nudge)
-      await front.start("vase", { id: "twice" })
-      await within.start("vase", { id: "twice" })
-    })
-    await expect(conflicting).rejects.toMatchObject({
-      _tag: "JournalUnavailable",
-      reason: expect.stringContaining("could not serialize")
-    })
-  })
-
-  it("passing the connection pool instead of a transaction is rejected, and writes nothing", async () => {
-    const id = await runs.start("bed")
-    const pooled = runs.with({ transaction: driver.pool })
-    const named = runs.with({ transaction: driver.pool, operator: "Ada" })
-    await expect(pooled.start("mat", { id: "pooled" })).rejects.toThrow("`transaction` is a pool")
-    await expect(pooled.signal(id, nudge)).rejects.toThrow("`transaction` is a pool")
-    await expect(named.signal(id, { ...pay, payload: "1 €" })).rejects.toThrow("`transaction` is a pool")
-    await expect(pooled.cancel(id)).rejects.toThrow("`transaction` is a pool")
-    await isMissing("pooled")
-    await runs.signal(id, pay)
-    expect((await runs.wait(id)).payload).toBe("bed for 5 €")
-  })
-
-  it("passing a transaction that is aborted or has already ended is rejected", async () => {
-    let kept: DriverTransaction | undefined
-    const aborted = driver.transact(async (transaction, sql) => {
-      kept = transaction
-      await expect(sql("select 1 / 0")).rejects.toThrow()
-      await runs.with({ transaction }).start("cup")
-    })
-    await expect(aborted).rejects.toThrow("`transaction` is aborted")
-    await expect(runs.with({ transaction: kept }).start("cup", { id: "late" })).rejects.toThrow(/has ended|rolled back/)
-    await isMissing("late")
-  })
-})
+)
 
 describe("the `transaction` option", () => {
   const schema = newSchema()

@@ -379,24 +379,22 @@ it.live(
     })
 )
 
-it.live(
-  "an id or queue name too long to index is rejected with a descriptive error, unless PostgreSQL can compress it",
-  () =>
-    Effect.gen(function* () {
-      const client = yield* connect(server().url)
-      const { create, send } = yield* openWith(client, { schema: newSchema() })
-      const refused = <A, E>(asked: Effect.Effect<A, E>) => Effect.map(Effect.exit(asked), String)
-      const [half, otherHalf] = [randomBytes(1500).toString("base64"), randomBytes(1500).toString("base64")]
-      const long = half + otherHalf
-      expect(yield* refused(create(newRun(long)))).toContain("id has 4000 bytes")
-      expect(yield* refused(client.withTransaction(create(newRun(long))))).toContain("id has 4000 bytes")
-      const queued = newRun("o-1", { tags: { half, otherHalf }, queue: long })
-      expect(yield* refused(create(queued))).toContain("the list of the limited tags has 4000 bytes")
-      for (const id of ["o-1", long.slice(0, 2600), "x".repeat(20_000)])
-        expect(yield* create(newRun(id))).toMatchObject({ isNew: true })
-      const signal = { kind: "signal", name: "Go", payload: "1", at: 3000, id: long } as const
-      expect(yield* refused(send({ workflow: "Order", id: "o-1" }, signal))).toMatch(/a signal.*id has 4000 bytes/s)
-    })
+it.live("an id or queue name too long to index is rejected with a descriptive error", () =>
+  Effect.gen(function* () {
+    const client = yield* connect(server().url)
+    const { create, send } = yield* openWith(client, { schema: newSchema() })
+    const refused = <A, E>(asked: Effect.Effect<A, E>) => Effect.map(Effect.exit(asked), String)
+    const [half, otherHalf] = [randomBytes(1500).toString("base64"), randomBytes(1500).toString("base64")]
+    const long = half + otherHalf
+    expect(yield* refused(create(newRun(long)))).toContain("id has 4000 bytes")
+    expect(yield* refused(client.withTransaction(create(newRun(long))))).toContain("id has 4000 bytes")
+    const queued = newRun("o-1", { tags: { half, otherHalf }, queue: long })
+    expect(yield* refused(create(queued))).toContain("the list of the limited tags has 4000 bytes")
+    for (const id of ["o-1", long.slice(0, 2600), "x".repeat(20_000)])
+      expect(yield* create(newRun(id))).toMatchObject({ isNew: true })
+    const signal = { kind: "signal", name: "Go", payload: "1", at: 3000, id: long } as const
+    expect(yield* refused(send({ workflow: "Order", id: "o-1" }, signal))).toMatch(/a signal.*id has 4000 bytes/s)
+  })
 )
 
 it.live("a batch of large starts or transitions is split into transactions of at most 8 MiB", () =>
@@ -480,7 +478,7 @@ describe("tables that a newer release has upgraded", () => {
     })
   )
 
-  it.live("a run on an outdated release waits until writes are allowed again, without repeating a step", () =>
+  it.live("a worker on an outdated release waits for write access without repeating a step", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const schema = newSchema()
@@ -511,7 +509,7 @@ describe("tables that a newer release has upgraded", () => {
   )
 })
 
-it.live("a worker from the first release can claim new runs only while no newer worker is running", () =>
+it.live("a worker from Sluice's first release claims no new runs while a newer worker is running", () =>
   Effect.gen(function* () {
     const client = yield* connect(server().url)
     const schema = newSchema()
@@ -683,7 +681,7 @@ describe("while an application transaction is open", () => {
     })
   )
 
-  it.live("a run that starts waiting before its signal is committed wakes up after the commit", () =>
+  it.live("a signal sent in the transaction wakes a run that began waiting before the commit", () =>
     Effect.gen(function* () {
       const { next } = yield* during(
         (worker) => worker.create(newRun("o-1")),

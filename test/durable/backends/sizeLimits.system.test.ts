@@ -134,7 +134,7 @@ describe.each([
 
 describe("a run larger than the 16 MiB limit of the application's `PgClient`", () => {
   it.live(
-    "`start` and `find` can load the run inside an application transaction without breaking the transaction",
+    "loading the run inside an application transaction does not break the transaction",
     () =>
       Effect.gen(function* () {
         const { run } = yield* program(Layer.merge(firstScan, Layer.effect(Journal, Journal)), server().url, {

@@ -102,7 +102,7 @@ describe("several processes sharing a SQLite file", () => {
     })
   )
 
-  it.effect("after the owner is killed, the next process recovers every transition that was acknowledged", () =>
+  it.effect("no acknowledged transition is lost when the process that owns the runs is killed", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const owner = yield* begin({ filename })
@@ -339,7 +339,7 @@ describe("the journal's SQLite file", () => {
     })
   )
 
-  it.effect("a file upgraded by a newer release is rejected only if it no longer supports this release's format", () =>
+  it.effect("a file upgraded by a newer release stays usable unless it is marked as incompatible", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const journal = yield* open({ filename })
@@ -421,7 +421,7 @@ describe("opening the same SQLite file twice in one process", () => {
   })
   const [old, fresh] = [codecWith("old"), codecWith("fresh", "2")]
 
-  it.effect("the second Layer reuses the first journal if it has no codec or an equivalent codec", () =>
+  it.effect("a second Layer with the same codec, or none, reuses the first journal", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const first = SqliteJournal.layer({ filename, codec: old })
@@ -473,20 +473,18 @@ describe("the `lease` option", () => {
 })
 
 describe("runs that SQLite cannot store", () => {
-  it.effect(
-    "creating a run with an invalid value is a defect for that caller only, and concurrent writes still succeed",
-    () =>
-      Effect.gen(function* () {
-        const journal = yield* open({ filename: yield* newFile })
-        const created = yield* Effect.forEach(
-          [1000, Number.NaN, 1000],
-          (startedAt, n) => Effect.exit(journal.create(newRun(`o-${n}`, { startedAt }))),
-          { concurrency: "unbounded" }
-        )
-        expect(created.map(Exit.isSuccess)).toEqual([true, false, true])
-        expect(created.map(Exit.hasDies)).toEqual([false, true, false])
-        expect((yield* journal.list({}, undefined, 9)).map(({ id }) => id)).toEqual(["o-2", "o-0"])
-      })
+  it.effect("creating a run with an invalid value dies without affecting concurrent writes", () =>
+    Effect.gen(function* () {
+      const journal = yield* open({ filename: yield* newFile })
+      const created = yield* Effect.forEach(
+        [1000, Number.NaN, 1000],
+        (startedAt, n) => Effect.exit(journal.create(newRun(`o-${n}`, { startedAt }))),
+        { concurrency: "unbounded" }
+      )
+      expect(created.map(Exit.isSuccess)).toEqual([true, false, true])
+      expect(created.map(Exit.hasDies)).toEqual([false, true, false])
+      expect((yield* journal.list({}, undefined, 9)).map(({ id }) => id)).toEqual(["o-2", "o-0"])
+    })
   )
 })
 

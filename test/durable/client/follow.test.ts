@@ -59,7 +59,7 @@ describe("`Durable.follow`", () => {
     }
   )
 
-  it.effect("`from` starts the stream at the given step, and an unknown run id fails with `RunNotFound`", () => {
+  it.effect("the `from` option starts the stream at the given step", () => {
     const { works } = memory()
     return Effect.gen(function* () {
       yield* followed(works)

@@ -102,7 +102,7 @@ describe.each(durableHosts)("a parent run that was cancelled without compensatio
     })
   )
 
-  it.effect.each(calls)("the child is compensated too if the retried parent fails (%s)", ([, Ship]) =>
+  it.effect.each(calls)("if the parent fails after a retry, its child is compensated too (%s)", ([, Ship]) =>
     play(host, Ship, function* (bank) {
       yield* terminated
       yield* Durable.retry(Order, "o", { visit: 1 })
@@ -122,12 +122,12 @@ describe.each(durableHosts)("a parent run that was cancelled without compensatio
   )
 })
 
-describe.each(calls)("retrying %s directly", (_, Ship, twice) => {
+describe.each(calls)("an operator's retry of a child run (%s)", (_, Ship, twice) => {
   it.effect.each<readonly [string, Operation]>([
     ["no options", Durable.retry(Order, "o")],
     ["`visit`", Durable.retry(Order, "o", { visit: 0 })],
     ["`from`", Durable.retry(Order, "o", { from: { Ship: undefined } })]
-  ])("a child cannot be retried once its parent has been retried (with %s)", ([, retry]) =>
+  ])("the child cannot be retried after its parent was retried with %s", ([, retry]) =>
     play("one process", Ship, function* (bank) {
       yield* ended
       bank.isDown = false
@@ -137,7 +137,7 @@ describe.each(calls)("retrying %s directly", (_, Ship, twice) => {
     })
   )
 
-  it.effect("the retry is rejected both during and after the parent's next automatic attempt", () =>
+  it.effect("the child cannot be retried once its parent has begun another automatic attempt", () =>
     play("one process", twice, function* () {
       yield* Effect.delay(isRefused, "1 hour")
       yield* ended
@@ -145,7 +145,7 @@ describe.each(calls)("retrying %s directly", (_, Ship, twice) => {
     })
   )
 
-  it.effect("retrying a child logs a warning that it continues without its parent", () =>
+  it.effect("a warning says that the retried child continues without its parent", () =>
     play("one process", Ship, function* (bank, logs) {
       yield* ended
       bank.isDown = false
@@ -174,7 +174,7 @@ it.effect.each<readonly [string, Operation, boolean]>([
   ["a fork starts where the step was repeated", Effect.andThen(retried, Durable.fork(Order, "o", { from: 2 })), false],
   ["`from` repeats the step", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
-])("a warning is logged only if a retry or fork skips a step that was compensated (%s)", ([, operation, warns]) =>
+])("a retry or fork warns only when it skips a compensated step (%s)", ([, operation, warns]) =>
   play("one process", call, function* (_, logs) {
     yield* ended
     yield* operation
@@ -182,18 +182,16 @@ it.effect.each<readonly [string, Operation, boolean]>([
   })
 )
 
-it.effect.each(calls)(
-  "retrying a child and then its failed parent completes the parent without repeating a payment (%s)",
-  ([, Ship]) =>
-    play("one process", Ship, function* (bank) {
-      yield* ended
-      bank.isDown = false
-      yield* Durable.retry(Parcel, yield* firstParcel)
-      yield* Durable.retry(Order, "o")
-      yield* Effect.sleep("3 hours")
-      assert.strictEqual((yield* Durable.get(Order, "o")).status, "done")
-      bank.check("goods", "postage")
-    })
+it.effect.each(calls)("retrying a child and then its parent does not repeat a payment (%s)", ([, Ship]) =>
+  play("one process", Ship, function* (bank) {
+    yield* ended
+    bank.isDown = false
+    yield* Durable.retry(Parcel, yield* firstParcel)
+    yield* Durable.retry(Order, "o")
+    yield* Effect.sleep("3 hours")
+    assert.strictEqual((yield* Durable.get(Order, "o")).status, "done")
+    bank.check("goods", "postage")
+  })
 )
 
 const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)
@@ -201,7 +199,7 @@ const orderStatus = Effect.map(Durable.get(Order, "o"), ({ status }) => status)
 const caught = call.catch(({ to }) => to.Done.after("1 day"))
 
 describe.each(durableHosts)("rolling back a run that has forks or children (in %s)", (host) => {
-  it.effect("a step that a forked run still needs is not compensated until an operator calls `undoAgain`", () =>
+  it.effect("a step needed by a fork is not compensated until an operator calls `undoAgain`", () =>
     play(host, call, function* (bank) {
       bank.isDown = false
       yield* Durable.pause(Order, "o")
@@ -215,7 +213,7 @@ describe.each(durableHosts)("rolling back a run that has forks or children (in %
     })
   )
 
-  it.effect("a step is not compensated if a run that was forked from a fork still needs it", () =>
+  it.effect("a step needed by a fork of a fork is not compensated", () =>
     play(host, call, function* (bank) {
       yield* Durable.pause(Order, "o")
       const fork = yield* Durable.fork(Order, "o", { from: 1 })
@@ -242,23 +240,21 @@ describe.each(durableHosts)("rolling back a run that has forks or children (in %
     ["child of a `forEach` item", each.join(Join.allSettled, ({ to }) => to.Done.after("1 day")), "2 hours"],
     ["parent waiting to retry", call.retry({ schedule: Schedule.spaced("1 day") }), "2 hours"],
     ["parent has called the child again", all.retry({ schedule: Schedule.spaced("4 hours") }), "210 minutes"]
-  ] as const)(
-    "a child that was retried directly is compensated exactly once when its parent is cancelled (%s)",
-    ([, Ship, later]) =>
-      play(host, Ship, function* (bank) {
-        yield* Effect.sleep("2 hours")
-        bank.isDown = false
-        yield* Durable.retry(Parcel, yield* firstParcel)
-        yield* Effect.delay(cancelled, later)
-        bank.check()
-        yield* retried
-        assert.strictEqual(yield* orderStatus, "done")
-        bank.check("goods", "postage")
-      })
+  ] as const)("cancelling a parent compensates its manually retried child exactly once (%s)", ([, Ship, later]) =>
+    play(host, Ship, function* (bank) {
+      yield* Effect.sleep("2 hours")
+      bank.isDown = false
+      yield* Durable.retry(Parcel, yield* firstParcel)
+      yield* Effect.delay(cancelled, later)
+      bank.check()
+      yield* retried
+      assert.strictEqual(yield* orderStatus, "done")
+      bank.check("goods", "postage")
+    })
   )
 
   it.effect.each(calls)(
-    "a cancelled parent's child stops without compensation if the `rollback` option returns false (%s)",
+    "cancelling a parent stops its child without compensation if `rollback` returns false (%s)",
     ([, Ship]) =>
       play(
         host,
@@ -278,7 +274,7 @@ describe.each(durableHosts)("rolling back a run that has forks or children (in %
   )
 })
 
-it.effect("a step is not compensated if a forked run that needs it has reached a `final` state", () => {
+it.effect("a step shared with a fork is not compensated once the fork reaches a `final` state", () => {
   class Sale extends Workflow.define("Sale")
     .failure(Schema.Unknown)
     .state("Pay", Schema.Void, ["Ship"])
@@ -308,7 +304,7 @@ it.effect("a step is not compensated if a forked run that needs it has reached a
 })
 
 it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
-  "`undoAgain` on the top-level run repeats a grandchild's failed compensation (catch-all failure schema %#)",
+  "`undoAgain` on the top-level run repeats a grandchild's failed compensation (failure schema number %#)",
   (failure) => {
     class Letter extends Workflow.define("Letter")
       .failure(failure)
@@ -355,18 +351,16 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
   ["`visit`", terminated, Durable.retry(Order, "o", { visit: 1 }), "'Ship'"],
   ["a plain retry", ended, retried, undefined],
   ["`from` past the last step", ended, Durable.retry(Order, "o", { from: { Done: undefined } }), undefined]
-])(
-  "a retry's warning lists exactly the states whose work may take effect twice (%s)",
-  ([, before, operation, states]) =>
-    play("one process", call, function* (_, logs) {
-      yield* before
-      yield* operation
-      assert.strictEqual(/may have work in (.*) that was not undone/.exec(logs.join())?.[1], states)
-    })
+])("`Durable.retry` warns about exactly the states that may take effect twice (%s)", ([, before, operation, states]) =>
+  play("one process", call, function* (_, logs) {
+    yield* before
+    yield* operation
+    assert.strictEqual(/may have work in (.*) that was not undone/.exec(logs.join())?.[1], states)
+  })
 )
 
 it.effect.each([0, 1])(
-  "forking warns only if the original run could still compensate a skipped step (from step %i)",
+  "forking warns about a skipped step that the original run may still compensate (from step %i)",
   (from) =>
     play("one process", call, function* (_, logs) {
       yield* Durable.fork(Order, "o", { from })
@@ -374,7 +368,7 @@ it.effect.each([0, 1])(
     })
 )
 
-it.effect("retrying a parent gives a new idempotency key to a child's manually compensated step", () =>
+it.effect("a child's manually compensated step gets a new idempotency key when the parent is retried", () =>
   play(
     "one process",
     call,
@@ -391,7 +385,7 @@ it.effect("retrying a parent gives a new idempotency key to a child's manually c
   )
 )
 
-it.effect("a later rollback undoes a step that completed during a cancellation without compensation", () => {
+it.effect("a step that finishes despite `compensate: false` is still undone by a later rollback", () => {
   const bank = new Bank()
   const Ship = Order.task("Ship", (context) =>
     bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
@@ -406,7 +400,7 @@ it.effect("a later rollback undoes a step that completed during a cancellation w
   })
 })
 
-it.effect("retrying a cancelled parent resumes a child that could not be decoded during the cancellation", () => {
+it.effect("retrying a cancelled parent resumes a child whose payload was temporarily undecodable", () => {
   const memory = new MemoryDatabase()
   const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
     class Letter extends Workflow.define("Letter")

@@ -85,7 +85,7 @@ it.effect("an event that does not match its schema is dropped and logged once, a
   }).pipe(Effect.provide(live))
 })
 
-it.effect("the handle of an in-memory run streams its progress events through `changes`", () =>
+it.effect("without a journal, a run's `changes` stream still includes its progress events", () =>
   Effect.gen(function* () {
     const run = yield* importing.fork(3)
     const seen = yield* Effect.forkChild(Stream.runCollect(Stream.map(run.changes, ({ events }) => events.Progress)))

@@ -103,20 +103,18 @@ describe("requests to a durable run", () => {
     )
   })
 
-  it.effect(
-    "concurrent requests are answered in order until one causes a transition, and the rest fail with `NotWaiting`",
-    () =>
-      Effect.gen(function* () {
-        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-        yield* TestClock.adjust("1 minute")
-        const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
-          concurrency: "unbounded"
-        })
-        assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
-      }).pipe(Effect.provide(layers().works))
+  it.effect("concurrent requests fail with `NotWaiting` once an earlier one has caused a transition", () =>
+    Effect.gen(function* () {
+      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+      yield* TestClock.adjust("1 minute")
+      const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
+        concurrency: "unbounded"
+      })
+      assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
+    }).pipe(Effect.provide(layers().works))
   )
 
-  it.effect("a request fails with `NotWaiting` if its handler fails and the state's retry is delayed", () => {
+  it.effect("a request whose handler fails gets `NotWaiting` instead of waiting for the retry", () => {
     const flaky = Onboarding.implement({
       Send,
       Confirm: Onboarding.wait("Confirm", {

@@ -16,7 +16,7 @@ const define = <const Name extends string>(name: Name) =>
 class Order extends define("Order").start("Book") {}
 class Trip extends define("Trip").start("Book") {}
 
-it.effect("only a manually refunded `forEach` item gets a new idempotency key when the parent is retried", () => {
+it.effect("retrying a parent changes the idempotency key of manually refunded `forEach` items only", () => {
   const bank = new Bank()
   const keys: Array<string> = []
   const Book = Trip.forEach(

@@ -41,20 +41,17 @@ it.effect(
   }
 )
 
-it.effect(
-  "if a run dies immediately, `run` reports the original error object and the state in which it occurred",
-  () => {
-    const broken = new RangeError("no paper")
-    const failing = Note.implement({
-      Write: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.die(broken))
-    })
-    return Effect.gen(function* () {
-      const exit = yield* Effect.exit(Note.run("a"))
-      assert.strictEqual(defectsOf(exit)[0], broken)
-      assert.strictEqual(Option.getOrThrow(Workflow.failureContext(causeOf(exit))).state, "Write")
-    }).pipe(Effect.provide(over({}, failing)))
-  }
-)
+it.effect("`run` reports the original defect and its state when a run dies immediately", () => {
+  const broken = new RangeError("no paper")
+  const failing = Note.implement({
+    Write: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.die(broken))
+  })
+  return Effect.gen(function* () {
+    const exit = yield* Effect.exit(Note.run("a"))
+    assert.strictEqual(defectsOf(exit)[0], broken)
+    assert.strictEqual(Option.getOrThrow(Workflow.failureContext(causeOf(exit))).state, "Write")
+  }).pipe(Effect.provide(over({}, failing)))
+})
 
 it.effect("interrupting the caller of `run` does not stop the durable run", () =>
   Effect.gen(function* () {
@@ -79,32 +76,30 @@ const chat = Chat.implement({
   Listen: Chat.wait("Listen", { Say: ({ payload, signal, to }) => to.Done(`${payload} ${signal}`) })
 })
 
-it.effect(
-  "the handle from `fork` reports a durable run's state and events, sends signals, and can cancel the run",
-  () =>
-    Effect.gen(function* () {
-      const first = yield* Chat.fork("Hello", { id: "1" })
-      yield* TestClock.adjust("1 hour")
-      assert.strictEqual(yield* first.state, "Listen")
-      yield* first.signal("Say", "Ada")
-      yield* TestClock.adjust("1 hour")
-      assert.deepStrictEqual(yield* first.await, Exit.succeed({ _tag: "Done", payload: "Hello Ada" }))
-      const events = yield* Stream.runCollect(first.events)
-      const [started, resumed] = [events.at(0), events.find(({ _tag }) => _tag === "RunResumed")]
-      assert.deepStrictEqual(
-        [started?._tag, resumed?._tag, events.at(-1)?._tag],
-        ["RunStarted", "RunResumed", "RunFinished"]
-      )
+it.effect("the handle returned by `fork` can observe, signal and cancel a durable run", () =>
+  Effect.gen(function* () {
+    const first = yield* Chat.fork("Hello", { id: "1" })
+    yield* TestClock.adjust("1 hour")
+    assert.strictEqual(yield* first.state, "Listen")
+    yield* first.signal("Say", "Ada")
+    yield* TestClock.adjust("1 hour")
+    assert.deepStrictEqual(yield* first.await, Exit.succeed({ _tag: "Done", payload: "Hello Ada" }))
+    const events = yield* Stream.runCollect(first.events)
+    const [started, resumed] = [events.at(0), events.find(({ _tag }) => _tag === "RunResumed")]
+    assert.deepStrictEqual(
+      [started?._tag, resumed?._tag, events.at(-1)?._tag],
+      ["RunStarted", "RunResumed", "RunFinished"]
+    )
 
-      const second = yield* Chat.fork("Hello", { id: "2" })
-      yield* second.interrupt
-      assert.strictEqual((yield* Durable.get(Chat, "2")).status, "cancelled")
-    }).pipe(
-      Effect.provide(
-        Layer.provide(
-          Durable.layer(chat),
-          Layer.sync(Durable.Journal, () => make())
-        )
+    const second = yield* Chat.fork("Hello", { id: "2" })
+    yield* second.interrupt
+    assert.strictEqual((yield* Durable.get(Chat, "2")).status, "cancelled")
+  }).pipe(
+    Effect.provide(
+      Layer.provide(
+        Durable.layer(chat),
+        Layer.sync(Durable.Journal, () => make())
       )
     )
+  )
 )

@@ -227,7 +227,7 @@ describe.each([
   ] as const
 
   it.live.each(kind === "memory" || isLong ? approvals : approvals.slice(0, 1))(
-    "a retried run either handles a resent branch signal or logs a warning ($failing fails, retry options: $retry)",
+    "after a retry, a signal resent to a branch is handled or logged (failure in $failing, retry options: $retry)",
     ({ failing, isTaken, retry }) => {
       let attempts = 0
       const attempt = (where: typeof failing) =>
@@ -307,7 +307,7 @@ describe.each([
   const failedBookings = ["throws", "is cancelled", "had failed in place before", "fails in place again"] as const
 
   it.live.each(kind === "memory" || isLong ? failedBookings : failedBookings.slice(0, 1))(
-    "resending a signal after a retry with `from` does not repeat a payment (the paying task %s)",
+    "a resent signal does not repeat a payment after `retry({ from })` (the paying task %s)",
     (how) => {
       const bank = new Set<string>()
       const booked = Latch.makeUnsafe()

@@ -44,7 +44,7 @@ it.each([
   ["PgBouncer", "work", "SIGKILL"],
   ["PgBouncer", "open", "SIGSTOP"]
 ] as const)(
-  "a reader gets the exact text if the worker stops mid-stream (%s, started with `%s`, stopped by %s)",
+  "a reader gets the complete text if the worker stops mid-stream (journal: %s, API: `%s`, signal: %s)",
   async (kind, way, signal) => {
     const address = await addressOf(kind)
     await using chats = await open.client(Chat, { journal: journalAt(address) })
