@@ -1,14 +1,14 @@
 /**
- * The journal record through which all processes share the rate limits of one service. It stores when each limit is
- * free again:
+ * Lets all processes share the rate limits of one external service, through a single JSON record in the journal. The
+ * record has one entry per limit:
  *
- *     [["1x9f2k", 1700000000450, 1700000000000], ["8c01mq", 1700000060000]]
+ *     [name, time when the limit is free again, time when the record was written]
  *
- * The first entry also holds the time at which the record was written. Sluice 0.3.0 neither writes nor reads that time.
+ * Only the first entry has the write time, and records from older releases have none.
  *
- * A process whose clock is ahead would always be the first to see a limit become free, and would starve the other
- * processes. So if a process reads a write time that is in its future, it adds the difference to its own clock
- * readings.
+ * The write time corrects for clock skew. A process with a fast clock would always be the first to see a limit become
+ * free, and would starve the others. So a process that reads a write time in its own future adds the difference to its
+ * clock.
  */
 import { Clock, Effect } from "effect"
 import type { Journal } from "../durable/journal/Journal.ts"
@@ -34,8 +34,9 @@ interface Usage {
 }
 
 /**
- * When the service asks us to pause, we add this margin to the stored pause. If several calls are rejected at almost
- * the same time, the first call's pause then covers them all, which saves journal writes.
+ * Extra time that we add when we store a `Retry-After` delay. Suppose ten calls get a 429 within a few milliseconds.
+ * The first call stores its delay plus this margin. The other nine find a later end time already stored, so they skip
+ * the journal write.
  */
 const closingMarginMillis = 100
 
@@ -69,8 +70,9 @@ export class RateNote {
   }
 
   /**
-   * Keeps the rate limits in memory. Reads and writes are synchronous, so that a test cannot advance its `TestClock`
-   * before a waiting call has begun to sleep.
+   * Keeps the rate limits in memory. Reads and writes are synchronous for the sake of tests. Otherwise, a test could
+   * advance its `TestClock` while a call is still reading. The call would then start sleeping too late, and never wake
+   * up.
    */
   static inMemory(): RateNote {
     let stored: string | undefined
@@ -135,10 +137,7 @@ export class RateNote {
     })
   }
 
-  /**
-   * Whether a call must not start at the time `at`, because this process has paused one of the call's rate limits until
-   * later.
-   */
+  /** Whether a `Retry-After` delay is still in effect for a call at the time `at`. */
   isClosed(charges: () => ReadonlyArray<Charge>, at: number): boolean {
     return this.closed.size > 0 && charges().some(({ name }) => at < (this.closed.get(name)?.reopensAt ?? 0))
   }
