@@ -47,7 +47,7 @@ describe("a circuit breaker around a poll", () => {
     }).pipe(Effect.provide(services))
   })
 
-  it.effect("a `PollExhausted` error that is caught inside the circuit breaker does not count as a failure", () => {
+  it.effect("a `PollExhausted` error caught inside the breaker does not open the circuit", () => {
     const { asked, services } = openCarriers(onItsWay)
     return Effect.gen(function* () {
       yield* Effect.forkChild(parcel.run(shipment))

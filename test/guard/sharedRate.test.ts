@@ -40,7 +40,7 @@ describe("Guard.sharedRate", () => {
     expect(peakOf(yield* flood(30, { limits: { tokens: { ...calls, limit: 2, tokens: 0.25 } } }))).toBe(8)
   })
 
-  it.effect("one large `TestClock.adjust` starts every waiting call that becomes due, each at its scheduled time", () =>
+  it.effect("waiting calls start at their scheduled times during one large `TestClock.adjust`", () =>
     Effect.gen(function* () {
       const calling = yield* Effect.forkChild(flood(5, { limits: { calls: { limit: 1, window: "1 minute" } } }))
       yield* TestClock.adjust("10 minutes")

@@ -22,7 +22,7 @@ class Night extends Workflow.define("Night")
 
 class Jobs extends Scheduler.define("Jobs", { nightly: Scheduler.job(Night, { cron: "0 2 * * *" }) }) {}
 
-it.live("a job starts no new run while its current run has a blocked child, so no side effect happens twice", () => {
+it.live("a job starts no new run while its current run has a blocked child", () => {
   const payments = new Map<string, string>()
   const unpaid = new Set(["a", "b"])
   let losesAnswer = true

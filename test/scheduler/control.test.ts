@@ -43,19 +43,17 @@ describe("triggering a job manually", () => {
     )
   )
 
-  it.effect(
-    "without an explicit input, the job's `input` function receives the run's id and the time of the trigger",
-    () =>
-      Effect.gen(function* () {
-        yield* TestClock.adjust("1 minute")
-        const run = yield* Jobs.trigger("other")
-        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: `${run.id} 00:01:00` }))
-      }).pipe(
-        running(
-          Jobs.layer(),
-          working(() => Effect.void)
-        )
+  it.effect("the job's `input` function receives the run id and the trigger time", () =>
+    Effect.gen(function* () {
+      yield* TestClock.adjust("1 minute")
+      const run = yield* Jobs.trigger("other")
+      expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: `${run.id} 00:01:00` }))
+    }).pipe(
+      running(
+        Jobs.layer(),
+        working(() => Effect.void)
       )
+    )
   )
 
   it.effect("awaiting a triggered run that fails returns the workflow's error", () =>
@@ -116,7 +114,7 @@ describe("job status", () => {
     }).pipe(running(Jobs.layer(), working(workFor("5 minutes"))))
   )
 
-  it.effect("`status` reports the next tick before the job has ever run, and no next tick for a manual job", () =>
+  it.effect("`status` reports a next tick for a scheduled job, but not for a manual job", () =>
     Effect.gen(function* () {
       expect(Option.map((yield* Jobs.status("regular")).next, brief)).toEqual(Option.some("00:10:00"))
       expect((yield* Jobs.status("other")).next).toEqual(Option.none())
@@ -297,30 +295,27 @@ describe("stopping a scheduler", () => {
     )
   })
 
-  it.effect(
-    "`stop` interrupts runs at `shutdownTimeout`, and then waits for their finalizers however long they take",
-    () => {
-      const time = new Timeline()
-      return Effect.gen(function* () {
-        yield* Jobs.trigger("queue", { input: "slow" })
-        yield* Jobs.trigger("other", { input: "quick" })
-        const stopped = yield* stopping(30_000)
-        yield* TestClock.adjust("2 minutes")
-        expect(stopped.pollUnsafe()).toBeUndefined()
-        yield* TestClock.adjust("2 minutes")
-        expect(ended(stopped)).toEqual(Exit.succeed("00:03:30"))
-        expect(time.entries).toEqual(["0 slow starts", "0 quick starts", "20000 quick done", "210000 slow interrupted"])
-        expect(briefly(yield* Jobs.history("queue"))).toEqual(["00:00:00: 00:00:00 to 00:03:30, interrupted"])
-      }).pipe(
-        running(
-          Jobs.layer(),
-          working((input) =>
-            input === "slow" ? time.track(input, Effect.never, 180_000) : time.track(input, Effect.sleep("20 seconds"))
-          )
+  it.effect("`stop` waits for the finalizers of interrupted runs, even beyond `shutdownTimeout`", () => {
+    const time = new Timeline()
+    return Effect.gen(function* () {
+      yield* Jobs.trigger("queue", { input: "slow" })
+      yield* Jobs.trigger("other", { input: "quick" })
+      const stopped = yield* stopping(30_000)
+      yield* TestClock.adjust("2 minutes")
+      expect(stopped.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust("2 minutes")
+      expect(ended(stopped)).toEqual(Exit.succeed("00:03:30"))
+      expect(time.entries).toEqual(["0 slow starts", "0 quick starts", "20000 quick done", "210000 slow interrupted"])
+      expect(briefly(yield* Jobs.history("queue"))).toEqual(["00:00:00: 00:00:00 to 00:03:30, interrupted"])
+    }).pipe(
+      running(
+        Jobs.layer(),
+        working((input) =>
+          input === "slow" ? time.track(input, Effect.never, 180_000) : time.track(input, Effect.sleep("20 seconds"))
         )
       )
-    }
-  )
+    )
+  })
 
   it.effect("a run that is interrupted at `shutdownTimeout` is allowed to finish its rollback", () => {
     const time = new Timeline()
@@ -434,24 +429,21 @@ describe("the scheduler's Layer", () => {
     })
   })
 
-  it.effect(
-    "interrupting the program that uses the Layer stops the scheduler gracefully, letting the current run finish",
-    () => {
-      const time = new Timeline()
-      const work = working((input) => time.track(input, Effect.sleep("20 seconds")))
-      return Effect.gen(function* () {
-        const program = Effect.andThen(Jobs.trigger("queue"), Effect.never)
-        const fiber = yield* Effect.forkChild(Effect.provide(program, Jobs.layer().pipe(Layer.provide(work))))
-        yield* TestClock.adjust("1 second")
-        const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
-        yield* TestClock.adjust("10 seconds")
-        expect(interrupting.pollUnsafe()).toBeUndefined()
-        yield* TestClock.adjust("1 minute")
-        expect(Exit.isSuccess(ended(interrupting))).toBe(true)
-        expect(time.entries.map((entry) => entry.replace(/^\d+ /, ""))).toEqual(["default starts", "default done"])
-      })
-    }
-  )
+  it.effect("the current run can finish when the program that uses the Layer is interrupted", () => {
+    const time = new Timeline()
+    const work = working((input) => time.track(input, Effect.sleep("20 seconds")))
+    return Effect.gen(function* () {
+      const program = Effect.andThen(Jobs.trigger("queue"), Effect.never)
+      const fiber = yield* Effect.forkChild(Effect.provide(program, Jobs.layer().pipe(Layer.provide(work))))
+      yield* TestClock.adjust("1 second")
+      const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
+      yield* TestClock.adjust("10 seconds")
+      expect(interrupting.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust("1 minute")
+      expect(Exit.isSuccess(ended(interrupting))).toBe(true)
+      expect(time.entries.map((entry) => entry.replace(/^\d+ /, ""))).toEqual(["default starts", "default done"])
+    })
+  })
 
   it.effect("the Layer requires the scheduled workflows, but not the services that those workflows use", () =>
     Effect.gen(function* () {

@@ -93,27 +93,25 @@ describe("a scheduler over durable workflows", () => {
     })
   )
 
-  it.effect(
-    "a deploy that changes the cron expression does not run ticks of the new schedule that lie in the past",
-    () =>
-      Effect.gen(function* () {
-        class Jobs extends Scheduler.define("Jobs", {
-          report: Scheduler.job(Report, { cron: "0 12 * * *", input: day })
-        }) {}
-        const memory = new MemoryDatabase()
-        yield* TestClock.adjust("37 hours").pipe(process(memory, report("1 minute")))
-        const later = Jobs.layer().pipe(
-          Layer.provideMerge(Durable.layer(report("1 minute"))),
-          Layer.provide(journalOf(memory)),
-          Layer.fresh
-        )
-        yield* Effect.gen(function* () {
-          yield* Effect.andThen(begun, TestClock.adjust("1 hour"))
-          expect(yield* runs).toEqual(["1970-01-02 done"])
-          yield* TestClock.adjust("1 day")
-          expect(yield* runs).toEqual(["1970-01-02 done", "1970-01-03 done"])
-        }).pipe(Effect.provide(later))
-      })
+  it.effect("changing the cron expression does not run the new schedule's past ticks", () =>
+    Effect.gen(function* () {
+      class Jobs extends Scheduler.define("Jobs", {
+        report: Scheduler.job(Report, { cron: "0 12 * * *", input: day })
+      }) {}
+      const memory = new MemoryDatabase()
+      yield* TestClock.adjust("37 hours").pipe(process(memory, report("1 minute")))
+      const later = Jobs.layer().pipe(
+        Layer.provideMerge(Durable.layer(report("1 minute"))),
+        Layer.provide(journalOf(memory)),
+        Layer.fresh
+      )
+      yield* Effect.gen(function* () {
+        yield* Effect.andThen(begun, TestClock.adjust("1 hour"))
+        expect(yield* runs).toEqual(["1970-01-02 done"])
+        yield* TestClock.adjust("1 day")
+        expect(yield* runs).toEqual(["1970-01-02 done", "1970-01-03 done"])
+      }).pipe(Effect.provide(later))
+    })
   )
 
   it.effect("a job's failure count, backoff, tripped state and paused state all survive a restart", () =>
@@ -137,7 +135,7 @@ describe("a scheduler over durable workflows", () => {
     })
   )
 
-  it.effect("`cancel` cancels a durable run permanently, whereas a shutdown leaves the run to the next process", () =>
+  it.effect("a durable run is cancelled by `cancel`, but not by a shutdown", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* Effect.gen(function* () {
@@ -216,27 +214,25 @@ describe("a scheduler in two processes", () => {
     skip: Scheduler.job(Report, { input: "skip" })
   }) {}
 
-  it.effect(
-    "when both processes trigger a job simultaneously, one run starts and the other is queued or rejected",
-    () =>
-      Effect.gen(function* () {
-        const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
-        const both = (id: "queue" | "skip") =>
-          Effect.all([inFirst(Effect.result(Queue.trigger(id))), inSecond(Effect.result(Queue.trigger(id)))], {
-            concurrency: 2
-          })
-        const queued = Array.getSuccesses(yield* both("queue"))
-        expect(queued).toHaveLength(2)
-        const [refused, ...others] = Array.getFailures(yield* both("skip"))
-        expect(others).toEqual([])
-        expect(refused).toMatchObject({ _tag: "EntryBusy", running: { _tag: "Some" } })
-        yield* TestClock.adjust("3 minutes")
-        expect(yield* Effect.forEach(queued, (run) => run.await)).toMatchObject([
-          { _tag: "Success" },
-          { _tag: "Success" }
-        ])
-        expect(yield* inFirst(Durable.counts(Report))).toEqual({ done: 3 })
-      })
+  it.effect("simultaneous triggers from both processes obey the job's overlap policy", () =>
+    Effect.gen(function* () {
+      const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
+      const both = (id: "queue" | "skip") =>
+        Effect.all([inFirst(Effect.result(Queue.trigger(id))), inSecond(Effect.result(Queue.trigger(id)))], {
+          concurrency: 2
+        })
+      const queued = Array.getSuccesses(yield* both("queue"))
+      expect(queued).toHaveLength(2)
+      const [refused, ...others] = Array.getFailures(yield* both("skip"))
+      expect(others).toEqual([])
+      expect(refused).toMatchObject({ _tag: "EntryBusy", running: { _tag: "Some" } })
+      yield* TestClock.adjust("3 minutes")
+      expect(yield* Effect.forEach(queued, (run) => run.await)).toMatchObject([
+        { _tag: "Success" },
+        { _tag: "Success" }
+      ])
+      expect(yield* inFirst(Durable.counts(Report))).toEqual({ done: 3 })
+    })
   )
 
   it.effect("one process accepts new triggers as soon as the other process's run has ended", () =>
@@ -264,7 +260,7 @@ describe("a scheduler in two processes", () => {
     })
   )
 
-  it.effect("each failure is counted once, and both processes share the job's backoff and tripped state", () =>
+  it.effect("both processes share a job's failure count, backoff and `tripped` flag", () =>
     Effect.gen(function* () {
       const { inFirst, inSecond } = yield* twice(Jobs.layer(), report("1 minute", "1970-01-02", "1970-01-03"))
       yield* TestClock.adjust("24 hours")

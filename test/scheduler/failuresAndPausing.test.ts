@@ -41,7 +41,7 @@ describe("a scheduled run that fails", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, fail, Effect.void, fail))))
   )
 
-  it.effect("a run that both fails and is interrupted counts as a failure for backoff and `trip`", () => {
+  it.effect("a failed run still counts as a failure if it is also interrupted", () => {
     // A failed run ends with this cause if it is interrupted during its rollback.
     const both = Cause.combine(Cause.fail(new Broken({ why: "test" })), Cause.interrupt())
     class Tripping extends Scheduler.define("Tripping", {
@@ -72,7 +72,7 @@ describe("a scheduled run that fails", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("the failure is logged with the scheduler, job and run id, and says whether the job has tripped", () => {
+  it.effect("the failure is logged with the scheduler name, job name and run id", () => {
     const lines: Array<string> = []
     const logger = Logger.make(({ cause, fiber, message }) => {
       const { entry, run, scheduler } = fiber.getRef(References.CurrentLogAnnotations)
@@ -337,7 +337,7 @@ describe("a job's `trip` limit", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("a job that trips drops its queued runs, and callers that await those runs see an interruption", () =>
+  it.effect("a job drops its queued runs when it reaches the failure limit", () =>
     Effect.gen(function* () {
       const first = yield* Jobs.trigger("queue")
       const second = yield* Jobs.trigger("queue")

@@ -182,7 +182,7 @@ describe("ticks across a deploy", () => {
       })
   )
 
-  it.effect("after a restart, a due tick is not skipped because an interrupted run is still finishing", () =>
+  it.effect("a run that resumes after a restart does not cause a due tick to be skipped", () =>
     Effect.gen(function* () {
       const { billed, deploy } = setUp("3 minutes")
       const { up, upUntil } = deploy({})
@@ -229,7 +229,7 @@ describe("logging skipped ticks", () => {
   )
 
   it.effect.each(["pause", "cancel"] as const)(
-    "calling `%s` while a job is catching up counts and logs the dropped ticks",
+    "`%s` counts and logs the ticks that it drops while a job is catching up",
     (operation) =>
       Effect.gen(function* () {
         const { billed, deploy, warnings } = setUp("1 minute")
@@ -260,7 +260,7 @@ describe("logging skipped ticks", () => {
 
 describe("manually triggered runs", () => {
   it.effect.each(["kept", "deleted"])(
-    "a run triggered by a short-lived script does not block later runs (the finished run is %s)",
+    "a run triggered by a short-lived script does not block later runs (after finishing, it is %s)",
     (retention) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("1 minute")
@@ -276,7 +276,7 @@ describe("manually triggered runs", () => {
   )
 
   it.effect.each(["trip", "cancel", "crash", "nothing"])(
-    "a manual run in the queue is never dropped without a log line (event while queued: %s)",
+    "a warning is logged whenever a queued manual run is dropped (event while queued: %s)",
     (event) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("2 minutes", () => event === "trip")
@@ -313,7 +313,7 @@ const life = fc.record({
   )
 })
 
-it("every tick is either run, queued or counted as missed, for random sequences of starts, stops, crashes and `work` calls", async () => {
+it("no tick goes unaccounted for in random sequences of starts, stops and crashes", async () => {
   const seen = { billed: 0, missed: 0 }
   const play = ({ failing, missed, overlap, steps, takes }: typeof life extends fc.Arbitrary<infer A> ? A : never) =>
     Effect.gen(function* () {

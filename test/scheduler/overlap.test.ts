@@ -143,19 +143,16 @@ describe('the overlap policy "cancel"', () => {
     }).pipe(running(Jobs.layer(), work))
   })
 
-  it.effect(
-    "only the newest tick runs if several become due while the interrupted run's finalizers are running",
-    () => {
-      const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
-      return Effect.gen(function* () {
-        yield* TestClock.adjust("46 minutes")
-        expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
-        const { missed, running: run } = yield* Jobs.status("job")
-        expect(missed).toBe(2)
-        expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
-      }).pipe(running(Jobs.layer(), work))
-    }
-  )
+  it.effect("only the newest tick runs after an interrupted run is slow to clean up", () => {
+    const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
+    return Effect.gen(function* () {
+      yield* TestClock.adjust("46 minutes")
+      expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
+      const { missed, running: run } = yield* Jobs.status("job")
+      expect(missed).toBe(2)
+      expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
+    }).pipe(running(Jobs.layer(), work))
+  })
 
   it.effect("a run that ends before the next tick is not interrupted", () =>
     Effect.gen(function* () {

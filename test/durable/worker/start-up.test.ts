@@ -72,7 +72,7 @@ it.effect("a worker with a migration executes due runs while it is still scannin
   })
 )
 
-it.effect("workers stop scanning waiting runs at start-up about a day after a deploy removes a signal", () =>
+it.effect("the start-up scan of waiting runs is skipped once the deploy is a day old", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     /** Runs a process for some hours, and returns how often it scanned the waiting runs. */

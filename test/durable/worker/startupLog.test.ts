@@ -28,7 +28,7 @@ const cases = ["start", "late answer", "client", "signal"].flatMap((way) =>
 )
 
 it.effect.each(cases)(
-  "the start-up log counts only the $earlier runs that existed before start-up (concurrent start: $way, slow journal method: $slow)",
+  "the start-up log counts only pre-existing runs (count: $earlier, new run started by: $way, slow journal method: $slow)",
   ({ earlier, slow, way }) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

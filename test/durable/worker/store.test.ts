@@ -120,7 +120,7 @@ describe.each(["one process", "processes that stop", "calls of work"] as const)(
   }
 )
 
-it.effect("a failed branch's store change is applied once if the process crashes while another branch waits", () =>
+it.effect("a failed branch's store change is applied exactly once across a restart", () =>
   beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay: failed })), (up) =>
     Effect.gen(function* () {
       yield* Durable.start(Payout, undefined, { id: "p" })
@@ -148,21 +148,18 @@ it.effect.each([
   )
 )
 
-it.effect(
-  "a warning names the store key if a failed branch read and overwrote a value that another branch had changed",
-  () => {
-    const logs: Array<unknown> = []
-    const card = ({ store }: Pick<Context, "store">) =>
-      Effect.flatMap(store.get("lines"), (lines) => Effect.andThen(store.set("lines", [...lines, "card"]), declined))
-    const Pay = Payout.split("Pay", { mail: appendLine("mail"), card, slow: () => downAtFirst })
-      .policy({ slow: (branch) => branch.retry(retry) })
-      .join(Join.allSettled, done)
-    const logger = Logger.layer([Logger.make(({ message }) => logs.push(message))])
-    return Effect.gen(function* () {
-      yield* Durable.start(Payout, undefined)
-      yield* Effect.forkChild(Durable.work(Durable.layer(Payout.implement({ Pay }))))
-      yield* TestClock.adjust("1 minute")
-      expect(logs.join()).toContain("has read and set store key 'lines'")
-    }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), logger]))
-  }
-)
+it.effect("a warning is logged if a failed branch overwrites another branch's store change", () => {
+  const logs: Array<unknown> = []
+  const card = ({ store }: Pick<Context, "store">) =>
+    Effect.flatMap(store.get("lines"), (lines) => Effect.andThen(store.set("lines", [...lines, "card"]), declined))
+  const Pay = Payout.split("Pay", { mail: appendLine("mail"), card, slow: () => downAtFirst })
+    .policy({ slow: (branch) => branch.retry(retry) })
+    .join(Join.allSettled, done)
+  const logger = Logger.layer([Logger.make(({ message }) => logs.push(message))])
+  return Effect.gen(function* () {
+    yield* Durable.start(Payout, undefined)
+    yield* Effect.forkChild(Durable.work(Durable.layer(Payout.implement({ Pay }))))
+    yield* TestClock.adjust("1 minute")
+    expect(logs.join()).toContain("has read and set store key 'lines'")
+  }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), logger]))
+})

@@ -78,7 +78,7 @@ describe("events that a handler emits to the run's stream", () => {
     })
   )
 
-  it.effect("a timeout discards the handler's events, and events that the handler emits afterwards are dropped", () =>
+  it.effect("a timed-out handler's events are discarded, including those emitted after the timeout", () =>
     Effect.gen(function* () {
       let late = (): unknown => undefined
       const Think = Chat.task("Think", async ({ emit, to }) => {
@@ -95,20 +95,18 @@ describe("events that a handler emits to the run's stream", () => {
     })
   )
 
-  it.effect(
-    "a task's events are discarded when a signal interrupts the task, but events from signal handlers are kept",
-    () =>
-      Effect.gen(function* () {
-        const Think = saying.on({
-          Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
-        })
-        const signals = Effect.forEach(["hi", "stop"], (text) => later(700, Chat.signal("c", "Say", text)))
-        expect(yield* texts(Durable.layer(Chat.implement({ Think })), signals)).toEqual([
-          "Discarded ab",
-          "Kept hi",
-          "Kept stop"
-        ])
+  it.effect("an interrupted task's events are discarded, but the signal handlers' events are kept", () =>
+    Effect.gen(function* () {
+      const Think = saying.on({
+        Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
       })
+      const signals = Effect.forEach(["hi", "stop"], (text) => later(700, Chat.signal("c", "Say", text)))
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })), signals)).toEqual([
+        "Discarded ab",
+        "Kept hi",
+        "Kept stop"
+      ])
+    })
   )
 
   it.effect("cancelling a run discards the events of its current step", () =>
@@ -118,7 +116,7 @@ describe("events that a handler emits to the run's stream", () => {
     })
   )
 
-  it.effect("the events of a duplicate attempt or branch that loses a race are discarded", () =>
+  it.effect("the loser of a race has its events discarded (a hedged attempt or a branch)", () =>
     Effect.gen(function* () {
       const hedged = saying.guard((work) => Effect.race(work, Effect.delay(work, 1500)))
       expect(yield* texts(Durable.layer(Chat.implement({ Think: hedged })))).toEqual(["Kept abc", "Discarded ab"])
@@ -132,7 +130,7 @@ describe("events that a handler emits to the run's stream", () => {
     })
   )
 
-  it.effect("the events of a poll's completed calls are kept when the run parks between calls", () =>
+  it.effect("a poll's events are kept when the run is unloaded between calls", () =>
     Effect.gen(function* () {
       let calls = 0
       const Think = Chat.poll(
@@ -193,11 +191,11 @@ describe("stream events with a crash before or after each journal write", () => 
       return call + (yield* say({ emit }, "a"))
     })
 
-  it.effect("a task keeps only the events of the call that produced its result", () =>
+  it.effect("a task keeps only the events from its successful execution", () =>
     atEachWrite(Durable.layer(Chat.implement({ Think: (context) => Effect.map(unique(context), context.to.Done) })))
   )
 
-  it.effect("in a retried split, each branch keeps only the events of the call that produced its result", () => {
+  it.effect("each branch of a retried split keeps only the events from its last execution", () => {
     const Think = Chat.split("Think", {
       stored: unique,
       other: unique,
@@ -218,14 +216,14 @@ describe("stream events with a crash before or after each journal write", () => 
     return atEachWrite(Durable.layer(Chat.implement({ Think })))
   })
 
-  it.effect("each journaled `forEach` item keeps only the events of the call that produced its result", () => {
+  it.effect("each journaled `forEach` item keeps only the events from its successful execution", () => {
     const Think = Chat.forEach("Think", () => [1, 2, 3, 4], unique, { concurrency: 3 })
       .journal(Schema.String)
       .join(Join.all, ({ results, to }) => to.Done(results.join(" ")))
     return atEachWrite(Durable.layer(Chat.implement({ Think })))
   })
 
-  it.effect("a `Durable.once` handler keeps only the events of the call that produced its result", () =>
+  it.effect("a `Durable.once` handler keeps only the events from its successful execution", () =>
     Effect.gen(function* () {
       const sql = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
       const keys: Array<string> = []
@@ -243,23 +241,21 @@ describe("stream events with a crash before or after each journal write", () => 
   )
 })
 
-it.effect(
-  "cancelling a crashed, blocked run with `compensate: false` discards the events of the interrupted step",
-  () =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
-      const kill = yield* superviseProcess({ memory, layer, died: () => {}, diesAt: () => false })
-      const meanwhile = Effect.gen(function* () {
-        yield* later(1500, Effect.sync(kill))
-        expect((yield* later(5000, Durable.get(Chat, "c"))).status).toBe("blocked")
-        yield* Durable.cancel(Chat, "c", { compensate: false })
-      })
-      expect(yield* texts(Durable.client(Chat), meanwhile, make(memory))).toEqual(["Discarded ab"])
+it.effect("terminating a blocked run discards the events of the step that crashed", () =>
+  Effect.gen(function* () {
+    const memory = new MemoryDatabase()
+    const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
+    const kill = yield* superviseProcess({ memory, layer, died: () => {}, diesAt: () => false })
+    const meanwhile = Effect.gen(function* () {
+      yield* later(1500, Effect.sync(kill))
+      expect((yield* later(5000, Durable.get(Chat, "c"))).status).toBe("blocked")
+      yield* Durable.cancel(Chat, "c", { compensate: false })
     })
+    expect(yield* texts(Durable.client(Chat), meanwhile, make(memory))).toEqual(["Discarded ab"])
+  })
 )
 
-describe("errors in `emit` that are defects and are not retried", () => {
+describe("`emit` errors that end a handler with a defect", () => {
   const defectOf = (emitting: (emit: Context["emit"]) => unknown, journal?: Journal) =>
     Effect.gen(function* () {
       let calls = 0
@@ -432,7 +428,7 @@ describe("warnings about events that never reach the stream", () => {
     })
   )
 
-  it.effect("only a durable parent warns that the events of an in-memory child are not stored", () =>
+  it.effect("a durable parent warns that a non-durable child's events are not stored", () =>
     Effect.gen(function* () {
       class Child extends Workflow.define("Child")
         .event("Token", Schema.String, { keep: "all" })

@@ -14,7 +14,7 @@ class Offer extends Workflow.define("Offer")
   .exit("Charged")
   .start("Open") {}
 
-it.effect("a signal sent after a state's timeout does not interrupt the `catch` handler when a process restarts", () =>
+it.effect("after a restart, a late signal does not interrupt a timed-out state's `catch` handler", () =>
   Effect.gen(function* () {
     const office = new Office()
     const offer = Offer.implement({

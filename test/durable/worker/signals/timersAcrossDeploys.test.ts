@@ -144,7 +144,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
       [["fee 10", "drop 300"], ["drop 200"]],
       ...(isEarlier ? [longer] : []),
       [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
-    ])("an ambiguous change blocks the run until the old timers are restored: %j", ([before, after]) =>
+    ])("a run is blocked if its new timers cannot be matched to the old ones: %j", ([before, after]) =>
       Effect.gen(function* () {
         const shop = new Shop()
         yield* begin(shop, before)
@@ -156,7 +156,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
   }
 )
 
-it.effect("a deploy that changes timers from 20 and 100 to 10 and 20 counts as shortening both timers", () =>
+it.effect("timers are matched by position when a deploy shortens the second to the first one's delay", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
@@ -218,7 +218,7 @@ describe("a wait whose handler fails", () => {
   const result = Effect.andThen(minute, Durable.get(Order, "o"))
   const expiring = Order.wait("Open", { Go: ({ to }) => to.Done() }).after("50 seconds", () => Effect.fail("no answer"))
 
-  it.effect("the wait gets a full new period when `.retry` follows a failure of its timer handler", () =>
+  it.effect("`.retry` restarts the wait's timer from zero after the timer handler fails", () =>
     Effect.gen(function* () {
       const layer = Durable.layer(Order.implement({ Open: expiring.retry({ times: 2 }) }), options)
       const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, minute, go]), result))
@@ -226,7 +226,7 @@ describe("a wait whose handler fails", () => {
     })
   )
 
-  it.effect("the wait gets a full new period when `Durable.retry` follows a failure of its timer handler", () =>
+  it.effect("`Durable.retry` restarts the wait's timer from zero after the timer handler fails", () =>
     Effect.gen(function* () {
       const layer = Durable.layer(Order.implement({ Open: expiring }), options)
       const acts = Effect.all([start, minute, Durable.retry(Order, "o"), TestClock.adjust("30 seconds"), go])
@@ -235,7 +235,7 @@ describe("a wait whose handler fails", () => {
     })
   )
 
-  it.effect("a signal that arrived in time is handled, even if `.retry` repeats its handler after the deadline", () =>
+  it.effect("a signal handler that is retried after the deadline still receives its signal", () =>
     Effect.gen(function* () {
       const Open = Order.wait("Open", {
         Go: ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))

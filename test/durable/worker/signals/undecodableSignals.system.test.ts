@@ -50,7 +50,7 @@ const setUp = (kind: (typeof kinds)[keyof typeof kinds]) =>
   })
 
 describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name, kind) => {
-  it.live("an undecodable signal is set aside until code that can decode it is deployed", () =>
+  it.live("an undecodable signal is set aside until a deploy makes it decodable", () =>
     Effect.gen(function* () {
       const { beside, logged, outside } = yield* setUp(kind)
       yield* outside(pay(20))
@@ -137,7 +137,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
     })
   )
 
-  it.live("a running task sets an undecodable signal aside immediately, and handles the next valid one", () =>
+  it.live("an undecodable signal does not stop a running task from handling the next signal", () =>
     Effect.gen(function* () {
       const { beside, journal } = yield* setUp(kind)
       const [begun, heard] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
@@ -157,7 +157,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
     })
   )
 
-  it.live("a signal encoded with a newer codec key is set aside until a process has that key", () =>
+  it.live("a signal is set aside until a process has the codec key to decode it", () =>
     Effect.gen(function* () {
       const { beside, journal, outside } = yield* setUp(kind)
       const codecOf = (key: string) => ({
@@ -183,7 +183,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
 
   // Skipped for `TextStorage`, which rewrites all of its runs on every change.
   if (name !== "a storage")
-    it.live("an inbox full of undecodable signals is emptied, and later steps do not read those signals again", () =>
+    it.live("later steps do not reread undecodable signals that were cleared from a full inbox", () =>
       Effect.gen(function* () {
         const { beside, journal } = yield* setUp(kind)
         for (let n = 0; n < maxSignals; n++) yield* sendJson(journal, "Pay", "ten")
@@ -213,30 +213,28 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
     )
 })
 
-it.live(
-  "in PostgreSQL, a newer process that is already running handles a signal that an older process sets aside",
-  () =>
-    Effect.gen(function* () {
-      const { beside } = yield* setUp(inServer)
-      // The newer process starts only once, and claims no run until the signal has been set aside.
-      let isAside = false
-      const newer = (own: Journal): Journal => ({
-        ...own,
-        take: (...given) => Effect.suspend(() => (isAside ? own.take(...given) : Effect.succeed([]))),
-        nextDue: (served) => Effect.suspend(() => (isAside ? own.nextDue(served) : Effect.undefined))
-      })
-      const older = (own: Journal): Journal => ({
-        ...own,
-        take: (...given) => Effect.suspend(() => (isAside ? Effect.succeed([]) : own.take(...given))),
-        commit: (change) => {
-          isAside ||= change.parts?.[0]?.kind === "aside"
-          return own.commit(change)
-        }
-      })
-      const paying = beside(strict, Effect.andThen(Effect.andThen(hasPaid(0), pay(20)), hasPaid(1)), older)
-      expect(yield* beside(lenient, Effect.andThen(paying, close), newer)).toEqual([20])
-      expect(isAside).toBe(true)
+it.live("in PostgreSQL, a running newer process handles a signal that older code could not decode", () =>
+  Effect.gen(function* () {
+    const { beside } = yield* setUp(inServer)
+    // The newer process starts only once, and claims no run until the signal has been set aside.
+    let isAside = false
+    const newer = (own: Journal): Journal => ({
+      ...own,
+      take: (...given) => Effect.suspend(() => (isAside ? own.take(...given) : Effect.succeed([]))),
+      nextDue: (served) => Effect.suspend(() => (isAside ? own.nextDue(served) : Effect.undefined))
     })
+    const older = (own: Journal): Journal => ({
+      ...own,
+      take: (...given) => Effect.suspend(() => (isAside ? Effect.succeed([]) : own.take(...given))),
+      commit: (change) => {
+        isAside ||= change.parts?.[0]?.kind === "aside"
+        return own.commit(change)
+      }
+    })
+    const paying = beside(strict, Effect.andThen(Effect.andThen(hasPaid(0), pay(20)), hasPaid(1)), older)
+    expect(yield* beside(lenient, Effect.andThen(paying, close), newer)).toEqual([20])
+    expect(isAside).toBe(true)
+  })
 )
 
 it.live("a client rejects a signal payload that its schema can encode but cannot decode again", () =>
