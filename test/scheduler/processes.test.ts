@@ -104,7 +104,7 @@ const check = ({ overlap, runs, steps }: Scenario) =>
     return begun
   }).pipe(Effect.provide([patientClock, Logger.layer([])]))
 
-it("a job's runs never overlap, and the job keeps working, as several processes start, stop and control it at random", async () => {
+it("a job keeps running without overlaps while several processes control it at random", async () => {
   let begun = 0
   await fc.assert(
     fc.asyncProperty(scenario, async (scenario) => {

@@ -13,7 +13,7 @@ import { World } from "./world/World.ts"
 
 const played = (life: Life) => withStorages((storages) => play(life, storages))
 
-it("ten simulated scenarios in which failures block the run violate no invariant", async () => {
+it("no invariant is violated in ten simulated scenarios where failures block the run", async () => {
   let blocks = 0
   for (let seed = 1; seed <= 10; seed++) {
     const outcome = await played(generate(seed, { forward: true, journal: "memory", without: ["job", "letters"] }))
@@ -47,7 +47,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   }
 )
 
-it("`cancel` ends a run that is blocked because two successive deploys changed its timers", async () => {
+it("a run blocked by two deploys that changed its timers can still be cancelled", async () => {
   const { blocks, ledger, violation } = await played({
     forward: "retry",
     steps: [{ id: "S0", kind: "wait", remind: true }],
@@ -62,7 +62,7 @@ it("`cancel` ends a run that is blocked because two successive deploys changed i
   expect(ledger).toEqual(["o-1/S0:/reminder to reminder is paid", "o-1 is cancelled"])
 })
 
-it("a logged warning does not excuse an invariant violation in scenarios where failures block the run", () => {
+it("when failures block runs, the simulator reports a violation even if a warning was logged", () => {
   const world = new World({ forward: "retry", steps: [] })
   world.violateUnlessWarned(true, "paid twice", "a")
   expect(world.violation?.law).toBe("paid twice")

@@ -19,7 +19,7 @@ const withNeedlessBlock = replacing(
   "export const layer = (workflow, options) => Durable.layer(workflow, { ...options, maxRecoveries: 0 })"
 )
 
-it("comparing two builds fails if the new build blocks runs needlessly, and reports only the affected scenarios", () =>
+it("comparing two builds fails if the new build blocks runs needlessly", () =>
   withStorages(async (storages) => {
     await using broken = new OtherBuild(withNeedlessBlock)
     const comparison = new Comparison(

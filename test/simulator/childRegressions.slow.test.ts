@@ -207,7 +207,7 @@ it.each([
   { guard: "again", kind: "split" },
   { guard: "hedge", kind: "forEach", join: "any" },
   { guard: "again", retry: "long" }
-] as const)("unloading a parent does not increase how often a guarded step starts a failing child: %j", (features) =>
+] as const)("unloading a waiting parent does not cause extra starts of a failing child: %j", (features) =>
   withStorages(async (storages) => {
     const child = {
       steps: [

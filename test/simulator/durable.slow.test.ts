@@ -38,7 +38,7 @@ it.each(
   forms.flatMap((form) =>
     disturbances.map((disturbance) => [form[0], disturbance[0], form[1], disturbance[1]] as const)
   )
-)("a charge made by %s is refunded even if it takes effect after %s", async (_, __, form, disturbance) => {
+)("a charge that takes effect late is still refunded (made by %s, after %s)", async (_, __, form, disturbance) => {
   const { ledger, violation } = await played({
     forward: "cancel",
     durable: true,

@@ -605,7 +605,7 @@ it.each(Object.entries(lives))("%s", async (_, life) => {
   expect(violation).toBeUndefined()
 })
 
-it("a step that timed out does not restart if the run is unloaded while undoing the step's children", async () => {
+it("a timed-out step does not restart if the run is unloaded while compensating child runs", async () => {
   const child = {
     steps: [
       { id: "S0a", undo: true },
@@ -639,7 +639,7 @@ it("a process drops a pending journal write once it no longer owns the run", asy
   expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
 })
 
-it("a state's unfinished work is not forgotten when a migration removes that state", async () => {
+it("a migration that removes a state does not lose track of its interrupted step", async () => {
   const life: Life = {
     steps: [
       { id: "S2", kind: "wait", undo: true, unfinished: true },
@@ -658,7 +658,7 @@ it.each([
   { kind: "forEach", join: "allSettled" },
   { kind: "split", join: "any", catch: "next" }
 ] as const)(
-  "a parent state with %o fails with `CompensationFailed` if its in-memory child cannot refund a payment",
+  "a parent fails with `CompensationFailed` if its non-durable child cannot refund a payment: %o",
   async (step) => {
     const life: Life = {
       steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }], inMemory: true }, ...step }],
@@ -673,7 +673,7 @@ it.each([
   }
 )
 
-it("a retried run stays blocked if a deploy might make a `forEach` child repeat earlier work", async () => {
+it("a retried run stays blocked if a deploy could make its child repeat work", async () => {
   const life: Life = {
     steps: [
       {
@@ -700,7 +700,7 @@ it.each<Life>([
     faults: [{ step: "S0", part: 2, how: "after" }]
   },
   { steps: [{ id: "S0", kind: "forEach", journal: true }], faults: [{ step: "S0", part: 2, times: 2 }] }
-])("each retry of a run re-emits the events of branches whose results are already stored: %j", async (life) => {
+])("each retry emits the events of already stored branches again: %j", async (life) => {
   const acts = [{ act: "retry" }, { act: "retry" }] as const
   const { violation } = await withStorages((storages) => play({ ...life, acts, stream: true }, storages))
   expect(violation).toBeUndefined()

@@ -103,7 +103,7 @@ describe("`Testing.assertReport` with a matching report", () => {
     ]
   ])("%s", ([, input, expected]) => Effect.map(report(input), (report) => Testing.assertReport(report, expected)))
 
-  it.effect("the assertion passes if `exit` is an interruption and the run was interrupted", () =>
+  it.effect("an interrupted run matches an expected `exit` of `Exit.interrupt()`", () =>
     Effect.map(Testing.run(errand, "walk", { interruptAt: "1 minute" }), (report) =>
       Testing.assertReport(report, { exit: Exit.interrupt(), duration: "1 minute" })
     )
@@ -215,24 +215,22 @@ describe("`Testing.assertReport` with a report that does not match", () => {
     })
   )
 
-  it.effect(
-    "the error's `actual` and `expected` contain every compared field, while its message shows only the differences",
-    () =>
-      Effect.gen(function* () {
-        const error = yield* mismatch("ride", {
-          path: ["Book"],
-          outcome: "There",
-          duration: "1 second",
-          compensations: []
-        })
-        expect(error.actual).toEqual({
-          path: ["Book", "Ride", "There"],
-          outcome: "There",
-          duration: "0 ms",
-          compensations: []
-        })
-        expect(error.expected).toEqual({ path: ["Book"], outcome: "There", duration: "1000 ms", compensations: [] })
-        expect(error.message).not.toContain("outcome")
+  it.effect("the error's `actual` and `expected` properties include the matching fields too", () =>
+    Effect.gen(function* () {
+      const error = yield* mismatch("ride", {
+        path: ["Book"],
+        outcome: "There",
+        duration: "1 second",
+        compensations: []
       })
+      expect(error.actual).toEqual({
+        path: ["Book", "Ride", "There"],
+        outcome: "There",
+        duration: "0 ms",
+        compensations: []
+      })
+      expect(error.expected).toEqual({ path: ["Book"], outcome: "There", duration: "1000 ms", compensations: [] })
+      expect(error.message).not.toContain("outcome")
+    })
   )
 })

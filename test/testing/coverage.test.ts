@@ -29,7 +29,7 @@ const exercised = (coverage: Coverage<typeof Checkout>, kind: RegExp) =>
 const edges = / > /
 const branches = / (succeeded|failed|interrupted)$/
 
-describe("adding a run's report to a coverage", () => {
+describe("recording coverage from a run's report", () => {
   it.effect("the states, edges, branches and exit that the run went through count as covered", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(checkout)
@@ -148,7 +148,7 @@ describe("coverage of edges to a fallback target", () => {
     }).pipe(Effect.provide(openShop().layer))
   )
 
-  it.effect("if the rollback at an exit fails, the edge counts as covered but the exit does not", () =>
+  it.effect("an exit whose rollback fails is not covered, but the edge to it is", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(checkout)
       const report = yield* Testing.run(checkout, { ...order, id: "huge" }, { signals: approval })
@@ -262,7 +262,7 @@ describe("`Testing.assertCovered`", () => {
     }
   }
 
-  it.effect("a branch whose own `catch` recovers counts as both failed and succeeded", () =>
+  it.effect("a branch that fails and recovers through `catch` counts as both failed and succeeded", () =>
     Effect.gen(function* () {
       const recovering = Fork.split("Split", { one: () => Effect.fail("no") })
         .policy({ one: (branch) => branch.catch(() => 1) })
@@ -329,7 +329,7 @@ describe("`Testing.assertCovered`", () => {
     })
   )
 
-  it.effect("branches need not be covered if the coverage was created from a definition without handlers", () =>
+  it.effect("branch coverage is not required when coverage is created from a workflow definition alone", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(Fork)
       coverage.add(yield* Testing.run(fork, "ab"))

@@ -74,25 +74,23 @@ describe("`Testing.crashes`", () => {
       })
   )
 
-  it.effect(
-    "`assertSurvives` detects a double charge, and reports the state and moment of the crash that caused it",
-    () =>
-      Effect.gen(function* () {
-        const report = yield* Testing.crashes(unsafe, 1200, { world: bank, effects })
-        const twice = "step 'Charge' (test/0) ran twice. Result: done at 'Shipped' with 1200, effects: 2400"
-        expect(() => Testing.assertSurvives(report)).toThrow(
-          new RegExp(
-            [
-              "^\\d+ of \\d+ crashes changed the result of the run:",
-              `  In state 'Charge', crash before the result was written: ${twice}`,
-              `  In state 'Charge', crash during the work: ${twice}`,
-              "  Without a crash: done at 'Shipped' with 1200, effects: 1200$"
-            ]
-              .join("\n")
-              .replaceAll(/[()]/g, "\\$&")
-          )
+  it.effect("`assertSurvives` reports which crashes caused a double charge", () =>
+    Effect.gen(function* () {
+      const report = yield* Testing.crashes(unsafe, 1200, { world: bank, effects })
+      const twice = "step 'Charge' (test/0) ran twice. Result: done at 'Shipped' with 1200, effects: 2400"
+      expect(() => Testing.assertSurvives(report)).toThrow(
+        new RegExp(
+          [
+            "^\\d+ of \\d+ crashes changed the result of the run:",
+            `  In state 'Charge', crash before the result was written: ${twice}`,
+            `  In state 'Charge', crash during the work: ${twice}`,
+            "  Without a crash: done at 'Shipped' with 1200, effects: 1200$"
+          ]
+            .join("\n")
+            .replaceAll(/[()]/g, "\\$&")
         )
-      })
+      )
+    })
   )
 
   it.effect("without the `effects` option, crashed runs are compared by their outcome", () =>
@@ -105,7 +103,7 @@ describe("`Testing.crashes`", () => {
     }).pipe(Effect.provide(bank))
   )
 
-  it.effect("a child workflow passed in `process` runs in the same crashing process as its parent", () =>
+  it.effect("a child workflow passed in the `process` option crashes together with its parent", () =>
     Effect.gen(function* () {
       class Sale extends Workflow.define("Sale")
         .state("Buy", Schema.Int, ["Sold"])
@@ -256,7 +254,7 @@ describe("logging in `Testing.crashes`", () => {
     })
   })
 
-  it.effect("the console shows the crash-free run's log, and each additional warning only once", () =>
+  it.effect("the console shows the crash-free run's log, plus each new warning from crashed runs once", () =>
     Effect.gen(function* () {
       const lines: Array<unknown> = []
       const log = (_prefix: string, message: unknown) => void lines.push(message)

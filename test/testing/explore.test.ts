@@ -117,7 +117,7 @@ const violationOf = async (mistakes: Mistakes) => {
 }
 
 describe("`Testing.explore`", () => {
-  it("if no order of events violates the invariant, the result reports how many endings were checked", async () => {
+  it("a search that finds no violation reports how many run endings it checked", async () => {
     const { ends, processes } = await Effect.runPromise(explore({}, 1))
     expect(ends).toBeGreaterThan(5)
     expect(processes).toBeLessThan(5000)
@@ -131,7 +131,7 @@ describe("`Testing.explore`", () => {
     `)
   })
 
-  it("a charge that ignores the run's idempotency key is found to violate the invariant", async () => {
+  it("the search finds a violation when a charge ignores its idempotency key", async () => {
     expect(await violationOf({ forgetsKey: true })).toMatchInlineSnapshot(`
       "GivenUp: charged, and not shipped:
         charge: paid, without an answer · refund: done"

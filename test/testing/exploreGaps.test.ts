@@ -37,9 +37,9 @@ const outcomeOf = async <A>(test: Effect.Effect<A>) => {
   return { log, answer: Exit.isSuccess(exit) ? exit.value : (Cause.squash(exit.cause) as Error).message }
 }
 
-describe("what `Testing.explore` checks, and what it reports as unchecked", () => {
+describe("the scope and limits of the search in `Testing.explore`", () => {
   it.each(["10 seconds", "30 seconds", "400 days"] as const)(
-    "the search includes the case in which a timeout of %s expires in the middle of a step",
+    "the search tries letting a timeout of %s expire in the middle of a step",
     async (limit) => {
       const Pay = paying(Effect.andThen(charge, confirm))
         .timeout(limit)
@@ -100,7 +100,7 @@ describe("what `Testing.explore` checks, and what it reports as unchecked", () =
     expect((await outcomeOf(search)).answer).toBe("Paid:\n  charge: small")
   })
 
-  it("the result's `leftOut` list says so if none of the explored runs succeeded", async () => {
+  it("the `leftOut` list notes when none of the explored runs succeeded", async () => {
     const order = Order.implement({ Pay: paying(Effect.die("a bug")) })
     expect((await outcomeOf(Testing.explore(order, undefined, { world, invariant: () => true }))).answer).toMatchObject(
       {
@@ -109,7 +109,7 @@ describe("what `Testing.explore` checks, and what it reports as unchecked", () =
     )
   })
 
-  it("the search reports a step that never ends, unless one of the given signals ends the step", async () => {
+  it("the search reports a hanging step unless a supplied signal can end it", async () => {
     const order = Order.implement({ Pay: paying(Effect.never) })
     const explore = (signals: ReadonlyArray<{ signal: "Abort" }>) =>
       outcomeOf(Testing.explore(order, undefined, { world, signals, invariant: () => true }))
@@ -117,7 +117,7 @@ describe("what `Testing.explore` checks, and what it reports as unchecked", () =
     expect((await explore([{ signal: "Abort" }])).answer).toMatchObject({ leftOut: [] })
   })
 
-  it("when the `processes` limit is reached, `leftOut` and a warning say what was not explored", async () => {
+  it("the search reports what it skipped when it reaches the `processes` limit", async () => {
     const order = Order.implement({ Pay: paying(Effect.all([charge, charge, charge])) })
     const leftOut = "orders with 1 surprise or more, because it has reached its limit of 3 `processes`"
     expect(
@@ -144,7 +144,7 @@ describe("exploring a workflow without exits", () => {
     expect((await explore(plan)).answer).toBe("never holds:\n  confirm: done")
   })
 
-  it("the search fails, saying that it checked nothing, if the run never waits", async () => {
+  it('the search fails with "checked nothing" if the run never waits', async () => {
     const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill()) })
     expect((await explore(plan)).answer).toBe(
       "The search has checked nothing, because no run ended or became idle. It has not looked at what a run does after 20 steps"
@@ -152,7 +152,7 @@ describe("exploring a workflow without exits", () => {
   })
 })
 
-describe("what `Testing.crashes` checks, and what it reports as unchecked", () => {
+describe("the scope and limits of `Testing.crashes`", () => {
   it("a timeout in virtual time never expires ahead of a pending Promise", async () => {
     const Pay = Order.task("Pay", ({ to }) => Effect.as(later(20), to.Paid()))
       .timeout("1 hour")

@@ -37,7 +37,7 @@ it("`Testing.crashes` still detects a double payment under fake timers", async (
   expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
 })
 
-it("under fake timers, a run started through `open` needs the timers to advance only if it has a delay", async () => {
+it("with the Promise API, only a delayed run needs the fake timers to advance", async () => {
   await using runs = await open(payout, { journal })
   const late = await runs.start(hour)
   expect((await runs.wait(await runs.start(0)))._tag).toBe("Paid")
@@ -46,7 +46,7 @@ it("under fake timers, a run started through `open` needs the timers to advance 
   expect((await runs.wait(late))._tag).toBe("Paid")
 })
 
-it.live("a run without delays in a SQLite journal finishes without advancing the fake timers", () =>
+it.live("with a SQLite journal, an undelayed run finishes without advancing the fake timers", () =>
   Effect.flatMap(newFolder, (folder) =>
     Effect.promise(async () => {
       await using runs = await open(payout, { journal: SqliteJournal.layer({ filename: `${folder}/runs.db` }) })
@@ -62,7 +62,7 @@ it("`work` executes the runs that are due without advancing the fake timers", as
   expect((await runs.get(id)).status).toBe("done")
 })
 
-it("if fake timers were enabled before Sluice was imported, Sluice uses Node's real timers or throws an explanatory error", async () => {
+it("Sluice uses Node's real timers even if it is imported under fake timers", async () => {
   const file = new URL("../../src/core/base/realTimers.ts?late", import.meta.url).href
   const { realTimers } = await import(file)
   await new Promise((resolve) => realTimers().setTimeout(resolve))

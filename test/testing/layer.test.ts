@@ -73,7 +73,7 @@ describe("stubbing a whole workflow with `Testing.layer`", () => {
     })
   )
 
-  it.effect("a parent handles a stubbed child's outcomes and failures as it would those of the real child", () =>
+  it.effect("a parent treats a stubbed child's result like a real child's result", () =>
     Effect.gen(function* () {
       const shop = openShop()
       const withDelivery = (delivery: Layer.Layer<Delivery>) =>

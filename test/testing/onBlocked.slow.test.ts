@@ -25,7 +25,7 @@ const survived = async (options: Options) => {
 it("`Testing.assertSurvives` accepts a run that stays blocked", async () =>
   expect(await survived({})).toEqual(["blocked", "charge", "ship"]))
 
-it("in a crash test, a run that `onBlocked` leaves blocked is rolled back when its timeout passes", async () =>
+it("in a crash test, a run that stays blocked is rolled back when it times out", async () =>
   expect(await survived({ timeout: "1 hour", onBlocked: () => undefined })).toEqual([
     "failed",
     "charge",
@@ -33,7 +33,7 @@ it("in a crash test, a run that `onBlocked` leaves blocked is rolled back when i
     "refund"
   ]))
 
-it('in a crash test, `onBlocked` can cancel a blocked run by returning an Effect of "cancel"', async () =>
+it("in a crash test, `onBlocked` can return an Effect that chooses to cancel the run", async () =>
   expect(await survived({ onBlocked: () => Effect.succeed("cancel") })).toEqual([
     "cancelled",
     "charge",
@@ -41,7 +41,7 @@ it('in a crash test, `onBlocked` can cancel a blocked run by returning an Effect
     "refund"
   ]))
 
-it("in a crash test, an async `onBlocked` can inspect side effects, retry a step and skip a signal", async () => {
+it("in a crash test, an async `onBlocked` callback can retry a step or skip a signal", async () => {
   const result = await survived({
     signals: [-1, 2].map((payload) => ({ at: "1 minute", signal: "Tip", payload })),
     onBlocked: async ({ state }) => {
@@ -58,6 +58,6 @@ it.each<readonly [string, Options["onBlocked"]]>([
   ["skipping a signal needs", () => "skipSignal"],
   ["`onBlocked` has returned", () => "again" as never],
   ["wrong ledger", () => Promise.reject(new Error("wrong ledger"))]
-])('`Testing.crashes` fails if `onBlocked` misbehaves, with an error that contains "%s"', (message, onBlocked) =>
+])("a faulty `onBlocked` callback makes `Testing.crashes` fail with the message: %s", (message, onBlocked) =>
   expect(survived({ onBlocked })).rejects.toThrow(message)
 )

@@ -50,7 +50,7 @@ describe("`Testing.paths`", () => {
     ])
   })
 
-  it("with `fallback: true`, every state except the fallback state itself can also go to the fallback", () => {
+  it("`fallback: true` adds paths to the fallback state from every other state", () => {
     expect(written(Testing.paths(Errand, { fallback: true }))).toEqual([
       "Go Try Home",
       "Go Try Rescue Lost",

@@ -125,7 +125,7 @@ describe("the report of a run that hangs", () => {
     })
   )
 
-  it.effect("`stuck` reports a hanging timer handler as unfinished work, not as a wait for signals", () =>
+  it.effect("`stuck` reports a hanging timer handler as work that has not ended", () =>
     Effect.gen(function* () {
       const late = Wait.after("1 hour", () => Effect.never)
       const { stuck } = yield* Testing.run(patientWith({ Wait: late }), undefined, { patience: "10 millis" })
@@ -257,7 +257,7 @@ describe("a run that never ends", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a run is stopped at a custom `limit`, but may still finish exactly at that limit", () =>
+  it.effect("a run is stopped only if it exceeds the given time `limit`", () =>
     Effect.gen(function* () {
       const signals = [{ at: "2 hours", signal: "Stop" }] as const
       const stopped = yield* Testing.run(patient, undefined, { signals, limit: "119 minutes" })
@@ -268,7 +268,7 @@ describe("a run that never ends", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a run is stopped as a loop after 10,000 transitions without waiting", () =>
+  it.effect("a run is reported as looping after 10,000 consecutive transitions with no wait", () =>
     Effect.gen(function* () {
       const { duration, events, exit, stuck } = yield* Testing.run(patient, undefined, {
         stubs: { Split: ({ to }) => to.Split() }
@@ -283,7 +283,7 @@ describe("a run that never ends", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a run with more than 10,000 transitions is not reported as a loop if it waits in between", () =>
+  it.effect("a single wait resets the transition count that is used to detect loops", () =>
     Effect.gen(function* () {
       let visits = 0
       const { stuck } = yield* Testing.run(patient, undefined, {

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest"
 import { z } from "zod"
 import { makePayout, Payout } from "./bank.ts"
 
-describe("a crash test with functions", () => {
+describe("a crash test whose options are plain functions instead of Effects", () => {
   const ledger: Array<number> = []
   const careless = makePayout((_, cents) => ledger.push(cents))
   const reset = async () => void ledger.splice(0)
@@ -48,7 +48,7 @@ describe("a crash test with functions", () => {
     }
   )
 
-  it("a payment with an idempotency key is made once in a nested child workflow listed in `process`", async () => {
+  it("a grandchild workflow passed in the `process` option pays only once", async () => {
     class Wage extends Workflow.define("Wage")
       .state("Call", z.int(), ["Done"])
       .exit("Done")
