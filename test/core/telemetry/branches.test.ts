@@ -325,7 +325,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a branch dies while it is interrupted",
+    what: "a branch dies while being interrupted",
     run: trial(
       Trial.split("Work", {
         a: () => succeedAfter(10, 1),

@@ -7,7 +7,7 @@ import { begins, ends, interruptedAfter, Sub, signalled, sub, Trial, trial, tria
 
 holdRows("a task, a route", [
   {
-    what: "it chooses a target",
+    what: "the handler chooses a transition",
     by: "a function",
     run: trial(Trial.task("Work", ({ to }) => to.Next("y"))),
     told: [
@@ -18,7 +18,7 @@ holdRows("a task, a route", [
     ]
   },
   {
-    what: "it chooses a target",
+    what: "the handler chooses a transition",
     by: "a route",
     run: trial(Trial.route("Work", ({ to }) => to.Next("y"))),
     told: [
@@ -29,7 +29,7 @@ holdRows("a task, a route", [
     ]
   },
   {
-    what: "it chooses a target",
+    what: "the handler chooses a transition",
     by: "an Effect",
     run: trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y")))),
     told: [
@@ -40,7 +40,7 @@ holdRows("a task, a route", [
     ]
   },
   {
-    what: "it chooses a target",
+    what: "the handler chooses a transition",
     by: "a generator with a slow finalizer",
     run: trial(
       Trial.task("Work", function* ({ to }) {
@@ -216,7 +216,7 @@ const down = Effect.fail(new Boom({ id: "ask" }))
 
 holdRows("a poll", [
   {
-    what: "no answer, then a failure that `failures` permits, then an answer",
+    what: "the poll is pending once, fails once (`failures` allows it), then answers",
     run: polling(Effect.succeed("no"), down, Effect.succeed("yes")),
     told: [
       ...begins,
@@ -228,7 +228,7 @@ holdRows("a poll", [
     ]
   },
   {
-    what: "no answer, then a failure that `failures` permits, then an answer",
+    what: "the poll is pending once, fails once (`failures` allows it), then answers",
     by: "swapping the first two calls",
     run: polling(down, Effect.succeed("no"), Effect.succeed("yes")),
     told: [

@@ -280,7 +280,7 @@ holdRows("`.retry(o).catch(f)`", [
 
 holdRows("`.catch(f).retry(o)`", [
   {
-    what: "the catch fails",
+    what: "`f` fails, so the step is retried",
     run: trial(
       failing(1)
         .catch(({ error, to }) => (error.id === "bad" ? failAfter(5, "catch") : Effect.succeed(to.Next("-"))))

@@ -154,7 +154,7 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "`unfinished` undoes an interrupted attempt",
+    what: "the `unfinished` compensation undoes an interrupted attempt",
     run: trial(
       Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("in time")))
         .compensate({}, { unfinished: () => Effect.sleep(3) })
@@ -178,7 +178,7 @@ holdRows("a rollback", [
     told: [...booked, "30 Car AttemptFailed 1 after 10: Boom", "30 Car RunFinished after 30: Boom"]
   },
   {
-    what: "the steps of a child workflow are undone by its parent",
+    what: "a parent undoes its child workflow's steps",
     visit: "Next",
     run: Effect.provide(
       caller.run("x", { id: "1" }),

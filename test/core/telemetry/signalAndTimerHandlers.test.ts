@@ -28,7 +28,7 @@ const early = Early.implement({
 
 holdRows("`.on(cases)`", [
   {
-    what: "a signal handler lets the state continue",
+    what: "a signal handler runs without ending the state",
     run: signalled(10, working.on({ Go: ({ stay }) => stay() })),
     told: [
       ...starts,
