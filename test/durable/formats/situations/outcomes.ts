@@ -1,4 +1,4 @@
-/** What fd202bc2 does when it continues its runs of each situation. */
+/** The outcome of each stored situation when 0.2.0 continues its own runs. */
 export const outcomes: Record<string, ReadonlyArray<string>> = {
   Doubted: [
     "~/3/undo/0 release of ~/3",
