@@ -142,6 +142,7 @@ describe("the playground's examples", () => {
       /^Reserve the piano\nCharge 9900 cents\nRefund 9900 cents\nRelease the piano\n/
     )
     expect(await textOf("#timeline")).toContain("↺ Charge")
+    expect(await textOf("#diagram")).not.toContain("unfinished")
   })
 
   it("the Approve and Reject buttons send their signals to the waiting Approval example", async () => {
@@ -169,6 +170,7 @@ describe("the playground's examples", () => {
     await replaceProgram(page, brokenSource(title))
     await waitForCompiler(page, /\d error/)
     expect(await page.locator("#problems li").first().textContent()).toContain(message)
+    if (title === "Rule") expect(await textOf("#compiler-status")).toBe("1 error")
     await page.locator(".cm-lintRange-error").first().waitFor()
     expect(await page.getByRole("button", { name: "Run", exact: true }).isDisabled()).toBe(true)
   })
@@ -194,6 +196,22 @@ describe("the playground's editor", () => {
     await waitForCompiler(page, "1 error")
     expect(await textOf("#run-status")).toBe("Not started")
     expect(await page.locator("#panels svg, #panels button").count()).toBe(0)
+    expect(await page.locator("#outdated").isVisible()).toBe(false)
+  })
+
+  it("the previous run is dimmed and marked as out of date until the program compiles again", async () => {
+    const opacity = () => page.locator("#panels").evaluate((panels) => Number(getComputedStyle(panels).opacity))
+    await openExample("Rule")
+    await waitForRun(page, "Ended at Delivered")
+    await replaceProgram(page, brokenSource("Rule"))
+    await waitForCompiler(page, /\d error/)
+    expect(await page.getByText("This run is out of date").isVisible()).toBe(true)
+    expect(await opacity()).toBeLessThan(1)
+
+    await replaceProgram(page, exampleSource("Rule"))
+    await waitForCompiler(page, "No errors")
+    expect(await page.locator("#outdated").isVisible()).toBe(false)
+    expect(await opacity()).toBe(1)
   })
 
   it("hovering over an identifier shows its type and documentation", async () => {

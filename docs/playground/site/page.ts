@@ -60,6 +60,7 @@ const showProblems = (problems: ReadonlyArray<Problem>): void => {
   })
   byId("problems").replaceChildren(...items)
   byId("run").toggleAttribute("disabled", problems.length > 0)
+  byId("outdated").hidden = problems.length === 0 || lastRun === undefined
 }
 
 const check = async ({ state: { doc } }: EditorView): Promise<ReadonlyArray<Diagnostic>> => {
