@@ -15,9 +15,9 @@ const unending = Trial.split("Work", { a: () => Effect.never, b: () => slowToSto
   to.Next(0)
 )
 
-holdRows("a split, a forEach", [
+holdRows("Parallel branches that satisfy the join rule", [
   {
-    what: "branches succeed one after another",
+    what: "Both branches succeed, and `b` finishes first",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(20, 1), b: () => succeedAfter(10, 2) }).join(
         Join.all,
@@ -34,7 +34,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "branches end as soon as they begin",
+    what: "Both branches are synchronous, so `a` ends before `b` starts",
     run: trial(
       Trial.split("Work", { a: () => 1, b: () => Effect.succeed(2) }).join(Join.all, ({ results, to }) =>
         to.Next(results)
@@ -51,7 +51,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "forEach has no `name` option",
+    what: "A forEach has two unnamed items, so events identify them by index",
     run: trial(
       Trial.forEach(
         "Work",
@@ -72,7 +72,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "forEach has a `name` option",
+    what: "A forEach's `name` option names its two items `v` and `w`",
     run: trial(
       Trial.forEach(
         "Work",
@@ -94,7 +94,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "one branch is retried",
+    what: "Branch `a` fails once, and succeeds on its retry",
     run: trial(
       Trial.split("Work", { a: ({ attempt }) => failsTimes(1, attempt, "a"), b: () => succeedAfter(15, "b") })
         .policy({ a: (branch) => branch.retry({ times: 1, schedule: Schedule.spaced(2) }) })
@@ -111,7 +111,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a branch times out, and its failure is caught",
+    what: "Branch `a` times out, and its `.catch` supplies a value",
     run: trial(
       Trial.split("Work", { a: () => Effect.never })
         .policy({ a: (branch) => branch.timeout(10).catch(() => succeedAfter(5, 0)) })
@@ -127,22 +127,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a branch times out",
-    run: trial(
-      Trial.split("Work", { a: () => Effect.never })
-        .policy({ a: (branch) => branch.timeout(10) })
-        .join(Join.all, ({ to }) => to.Next(0))
-    ),
-    told: [
-      ...starts,
-      "10 Work BranchFailed a in attempt 1 after 10: BranchTimeout",
-      "10 Work Joined fails, all in attempt 1: 0 + 1 + 0 after 10",
-      "10 Work AttemptFailed 1 after 10: BranchTimeout",
-      "10 Work RunFinished after 10: BranchTimeout"
-    ]
-  },
-  {
-    what: "one success satisfies the join, which interrupts the other branches",
+    what: "With `Join.any`, `a` succeeds, so `b` is interrupted",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => slowToStop }).join(Join.any, ({ results, to }) =>
         to.Next(results.value)
@@ -158,7 +143,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "one success satisfies the join, which interrupts the other branches",
+    what: "With `Join.any`, `a` succeeds, so `b` is interrupted",
     by: "stopping a branch that has no finalizer",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => Effect.never }).join(Join.any, ({ results, to }) =>
@@ -175,7 +160,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "`allSettled({ within })` reaches its time limit",
+    what: "The time limit of `Join.allSettled({ within })` expires while `b` is running",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => slowToStop }).join(
         Join.allSettled({ within: "20 millis" }),
@@ -192,7 +177,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "the join tolerates a failed branch",
+    what: "Branch `a` fails, but the join rule allows one failure",
     run: trial(
       Trial.split("Work", { a: () => failAfter(10, "a"), b: () => succeedAfter(20, 2) }).join(
         Join.allSettled({ failures: 1 }),
@@ -209,7 +194,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "the join is satisfied before some branches start",
+    what: "With `Join.any` and `concurrency: 1`, `a` succeeds, so `b` never starts",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(10, 1), b: () => 2, c: () => 3 }, { concurrency: 1 }).join(
         Join.any,
@@ -225,7 +210,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "there are no branches",
+    what: "A forEach gets an empty list of items",
     run: trial(
       Trial.forEach(
         "Work",
@@ -242,7 +227,42 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a failed branch fails the join",
+    what: "The rule is satisfied, but the function passed to `.join` then fails, so `a` is undone",
+    run: trial(
+      Trial.split("Work", { a: () => succeedAfter(5, 1) })
+        .compensate({ a: () => Effect.sleep(3) })
+        .join(Join.all, ({ results, to }) => (results.a === 1 ? failAfter(5, "join") : Effect.succeed(to.Next(0))))
+    ),
+    told: [
+      ...starts,
+      "5 Work BranchSucceeded a in attempt 1 after 5",
+      "5 Work Joined proceeds, all in attempt 1: 1 + 0 + 0 after 5",
+      "10 Work Compensating a with 1",
+      "13 Work Compensated a after 3",
+      "13 Work AttemptFailed 1 after 13: Boom",
+      "13 Work RunFinished after 13: Boom"
+    ]
+  }
+])
+
+holdRows("Parallel branches that fail or are interrupted", [
+  {
+    what: "With `Join.all`, branch `a` times out",
+    run: trial(
+      Trial.split("Work", { a: () => Effect.never })
+        .policy({ a: (branch) => branch.timeout(10) })
+        .join(Join.all, ({ to }) => to.Next(0))
+    ),
+    told: [
+      ...starts,
+      "10 Work BranchFailed a in attempt 1 after 10: BranchTimeout",
+      "10 Work Joined fails, all in attempt 1: 0 + 1 + 0 after 10",
+      "10 Work AttemptFailed 1 after 10: BranchTimeout",
+      "10 Work RunFinished after 10: BranchTimeout"
+    ]
+  },
+  {
+    what: "The join needs both branches, but `a` fails, so `b` is interrupted",
     by: "failing a `Join.all`",
     run: trial(
       Trial.split("Work", { a: () => failAfter(10, "a"), b: () => slowToStop }).join(Join.all, ({ to }) => to.Next(0))
@@ -257,7 +277,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a failed branch fails the join",
+    what: "The join needs both branches, but `a` fails, so `b` is interrupted",
     by: "making a quorum unreachable",
     run: trial(
       Trial.split("Work", { a: () => failAfter(10, "a"), b: () => slowToStop }).join(Join.atLeast(2), ({ to }) =>
@@ -274,7 +294,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "the join fails, and undoes a successful branch",
+    what: "With `Join.all`, `b` fails after `a` has succeeded, so `a` is undone",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(5, 1), b: () => failAfter(10, "b") })
         .compensate({ a: () => Effect.sleep(3) })
@@ -292,24 +312,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "the function passed to `.join` fails",
-    run: trial(
-      Trial.split("Work", { a: () => succeedAfter(5, 1) })
-        .compensate({ a: () => Effect.sleep(3) })
-        .join(Join.all, ({ results, to }) => (results.a === 1 ? failAfter(5, "join") : Effect.succeed(to.Next(0))))
-    ),
-    told: [
-      ...starts,
-      "5 Work BranchSucceeded a in attempt 1 after 5",
-      "5 Work Joined proceeds, all in attempt 1: 1 + 0 + 0 after 5",
-      "10 Work Compensating a with 1",
-      "13 Work Compensated a after 3",
-      "13 Work AttemptFailed 1 after 13: Boom",
-      "13 Work RunFinished after 13: Boom"
-    ]
-  },
-  {
-    what: "a branch dies",
+    what: "Branch `a` dies with a defect, so `b` is interrupted",
     run: trial(
       Trial.split("Work", { a: () => dieAfter(10, "a"), b: () => slowToStop }).join(Join.allSettled, ({ to }) =>
         to.Next(0)
@@ -325,7 +328,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a branch dies while being interrupted",
+    what: "Branch `a` wins a race, but `b` dies with a defect while being interrupted",
     run: trial(
       Trial.split("Work", {
         a: () => succeedAfter(10, 1),
@@ -342,7 +345,7 @@ holdRows("a split, a forEach", [
     ]
   },
   {
-    what: "a branch interrupts itself",
+    what: "Branch `a` interrupts itself, which interrupts the whole step, including `b`",
     run: trial(
       Trial.split("Work", { a: () => Effect.andThen(Effect.sleep(10), Effect.interrupt), b: () => slowToStop }).join(
         Join.allSettled,
@@ -363,7 +366,7 @@ holdRows("a split, a forEach", [
     { by: "the state's timeout", end: "JoinTimeout", run: trial(unending.timeout(10)) },
     { by: "the run's timeout", end: "RunTimeout", run: trialOf(unending).run("x", { timeout: 10 }) }
   ].map(({ by, end, run }) => ({
-    what: "the state is interrupted, or times out",
+    what: "The state is interrupted or times out while both branches are running",
     by,
     run,
     told: [

@@ -5,9 +5,9 @@ import { Boom, failAfter, succeedAfter } from "../../support/runs.ts"
 import { holdRows } from "./table.ts"
 import { begins, ends, interruptedAfter, Sub, signalled, sub, Trial, trial, trialOf } from "./trial.ts"
 
-holdRows("a task, a route", [
+holdRows("A handler that succeeds", [
   {
-    what: "the handler chooses a transition",
+    what: "A task handler, or a deprecated `X.route`, returns a transition",
     by: "a function",
     run: trial(Trial.task("Work", ({ to }) => to.Next("y"))),
     told: [
@@ -18,7 +18,7 @@ holdRows("a task, a route", [
     ]
   },
   {
-    what: "the handler chooses a transition",
+    what: "A task handler, or a deprecated `X.route`, returns a transition",
     by: "a route",
     run: trial(Trial.route("Work", ({ to }) => to.Next("y"))),
     told: [
@@ -29,7 +29,7 @@ holdRows("a task, a route", [
     ]
   },
   {
-    what: "the handler chooses a transition",
+    what: "A task handler, or a deprecated `X.route`, returns a transition",
     by: "an Effect",
     run: trial(Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("y")))),
     told: [
@@ -40,7 +40,7 @@ holdRows("a task, a route", [
     ]
   },
   {
-    what: "the handler chooses a transition",
+    what: "A task handler, or a deprecated `X.route`, returns a transition",
     by: "a generator with a slow finalizer",
     run: trial(
       Trial.task("Work", function* ({ to }) {
@@ -57,9 +57,9 @@ holdRows("a task, a route", [
   }
 ])
 
-holdRows("a wait", [
+holdRows("Waiting for a signal with `X.wait`", [
   {
-    what: "the signal arrives",
+    what: "The signal arrives while the run is waiting",
     run: signalled(
       10,
       Trial.wait("Work", { Go: ({ signal, to }) => succeedAfter(5, to.Next(signal)), Stop: ({ to }) => to.Next("-") })
@@ -74,7 +74,7 @@ holdRows("a wait", [
     ]
   },
   {
-    what: "the signal arrives",
+    what: "The signal arrives while the run is waiting",
     by: "beating the wait's deadline",
     run: signalled(
       10,
@@ -90,7 +90,7 @@ holdRows("a wait", [
     ]
   },
   {
-    what: "the signal arrived before the wait",
+    what: "The signal has already arrived, so the run need not wait",
     run: signalled(
       5,
       Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) }).guard((work) => Effect.delay(work, 10))
@@ -104,7 +104,7 @@ holdRows("a wait", [
     ]
   },
   {
-    what: "the signal arrived before the wait",
+    what: "The signal has already arrived, so the run need not wait",
     by: "beating the wait's deadline",
     run: signalled(
       5,
@@ -121,7 +121,7 @@ holdRows("a wait", [
     ]
   },
   {
-    what: "a signal handler lets the wait continue, and another signal arrives",
+    what: "The first signal's handler returns `stay()` to keep waiting, and a second signal ends the wait",
     run: Effect.gen(function* () {
       const choosy = Trial.wait("Work", { Go: ({ signal, stay, to }) => (signal === "y" ? to.Next(signal) : stay()) })
       const handle = yield* trialOf(choosy.after(20, ({ to }) => to.Next("late"))).fork("x", { id: "1" })
@@ -140,7 +140,7 @@ holdRows("a wait", [
     ]
   },
   {
-    what: "the deadline passes",
+    what: "No signal arrives before the deadline set with `.after`",
     run: trial(
       Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) }).after(20, ({ to }) =>
         succeedAfter(5, to.Next("late"))
@@ -152,43 +152,6 @@ holdRows("a wait", [
       "0 Work Waiting signal Go until 20 in attempt 1",
       '25 Work TransitionTaken to Next with "late" in attempt 1 after 25',
       ...ends(25, '"late"')
-    ]
-  }
-])
-
-holdRows("a pause", [
-  {
-    what: "the transition is due later",
-    by: "a duration",
-    run: trial(Trial.pause("Work", "20 millis", ({ to }) => to.Next("y"))),
-    told: [
-      ...begins,
-      "0 Work AttemptStarted 1",
-      "0 Work Waiting time until 20 in attempt 1",
-      '20 Work TransitionTaken to Next with "y" in attempt 1 after 20',
-      ...ends(20, '"y"')
-    ]
-  },
-  {
-    what: "the transition is due later",
-    by: "a point in time",
-    run: trial(Trial.pause("Work", DateTime.makeUnsafe(20), ({ to }) => to.Next("y"))),
-    told: [
-      ...begins,
-      "0 Work AttemptStarted 1",
-      "0 Work Waiting time until 20 in attempt 1",
-      '20 Work TransitionTaken to Next with "y" in attempt 1 after 20',
-      ...ends(20, '"y"')
-    ]
-  },
-  {
-    what: "the transition is already due",
-    run: trial(Trial.pause("Work", DateTime.makeUnsafe(-1), ({ to }) => to.Next("y"))),
-    told: [
-      ...begins,
-      "0 Work AttemptStarted 1",
-      '0 Work TransitionTaken to Next with "y" in attempt 1 after 0',
-      ...ends(0, '"y"')
     ]
   }
 ])
@@ -214,9 +177,9 @@ const polling = (...answers: ReadonlyArray<Effect.Effect<"yes" | "no", Boom>>) =
 
 const down = Effect.fail(new Boom({ id: "ask" }))
 
-holdRows("a poll", [
+holdRows("Polls and pauses", [
   {
-    what: "the poll is pending once, fails once (`failures` allows it), then answers",
+    what: "A poll's first call returns `pending`, its second fails within the `failures` limit, and its third succeeds",
     run: polling(Effect.succeed("no"), down, Effect.succeed("yes")),
     told: [
       ...begins,
@@ -228,7 +191,7 @@ holdRows("a poll", [
     ]
   },
   {
-    what: "the poll is pending once, fails once (`failures` allows it), then answers",
+    what: "A poll's first call returns `pending`, its second fails within the `failures` limit, and its third succeeds",
     by: "swapping the first two calls",
     run: polling(down, Effect.succeed("no"), Effect.succeed("yes")),
     told: [
@@ -241,7 +204,7 @@ holdRows("a poll", [
     ]
   },
   {
-    what: "the schedule ends without an answer",
+    what: "A poll still returns `pending` on the last call that its `schedule` allows",
     run: trial(
       Trial.poll(
         "Work",
@@ -257,6 +220,40 @@ holdRows("a poll", [
       "10 Work Waiting answer until 110 in attempt 1",
       "120 Work AttemptFailed 1 after 120: PollExhausted",
       "120 Work RunFinished after 120: PollExhausted"
+    ]
+  },
+  {
+    what: "A deprecated `X.pause` state sleeps until a future time",
+    by: "a duration",
+    run: trial(Trial.pause("Work", "20 millis", ({ to }) => to.Next("y"))),
+    told: [
+      ...begins,
+      "0 Work AttemptStarted 1",
+      "0 Work Waiting time until 20 in attempt 1",
+      '20 Work TransitionTaken to Next with "y" in attempt 1 after 20',
+      ...ends(20, '"y"')
+    ]
+  },
+  {
+    what: "A deprecated `X.pause` state sleeps until a future time",
+    by: "a point in time",
+    run: trial(Trial.pause("Work", DateTime.makeUnsafe(20), ({ to }) => to.Next("y"))),
+    told: [
+      ...begins,
+      "0 Work AttemptStarted 1",
+      "0 Work Waiting time until 20 in attempt 1",
+      '20 Work TransitionTaken to Next with "y" in attempt 1 after 20',
+      ...ends(20, '"y"')
+    ]
+  },
+  {
+    what: "A deprecated `X.pause` state is given a past time, so it does not sleep",
+    run: trial(Trial.pause("Work", DateTime.makeUnsafe(-1), ({ to }) => to.Next("y"))),
+    told: [
+      ...begins,
+      "0 Work AttemptStarted 1",
+      '0 Work TransitionTaken to Next with "y" in attempt 1 after 0',
+      ...ends(0, '"y"')
     ]
   }
 ])
@@ -275,9 +272,9 @@ const call = Trial.task(
   Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
 )
 
-holdRows("a call", [
+holdRows("Calling a child workflow", [
   {
-    what: "the child reaches an exit",
+    what: "The child reaches an exit state, and the parent continues",
     run: Effect.provide(
       trial(call),
       sub((to) => succeedAfter(10, to.Good(8)))
@@ -291,7 +288,7 @@ holdRows("a call", [
     ]
   },
   {
-    what: "the child fails, after it has undone its steps",
+    what: "The child fails in its second state and undoes its first step. The parent then fails",
     run: Effect.provide(
       trial(call),
       sub((to) => succeedAfter(10, to.Two(8)))
@@ -310,7 +307,7 @@ holdRows("a call", [
     ]
   },
   {
-    what: "the parent is interrupted",
+    what: "The parent is interrupted while the child is running",
     run: interruptedAfter(
       5,
       Effect.provide(
@@ -327,7 +324,7 @@ holdRows("a call", [
     ]
   },
   {
-    what: "the parent's exit handler fails, and the child's steps are undone",
+    what: "The child succeeds, but the parent fails while handling the result, so the child's step is undone",
     run: Effect.provide(
       trial(
         Trial.task(

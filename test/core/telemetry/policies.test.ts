@@ -16,99 +16,14 @@ const starts = [...begins, "0 Work AttemptStarted 1"]
 
 const later = Trial.task("Work", ({ to }) => succeedAfter(10, to.Next.after("1 second", "y")))
 
-holdRows("any handler", [
-  {
-    what: "the handler fails, or dies",
-    by: "a failure",
-    run: trial(failing(1)),
-    told: [...starts, "10 Work AttemptFailed 1 after 10: Boom", "10 Work RunFinished after 10: Boom"]
-  },
-  {
-    what: "the handler fails, or dies",
-    by: "a defect",
-    run: trial(Trial.task("Work", ({ to }) => Effect.as(dieAfter(10, "dead"), to.Next("y")))),
-    told: [
-      ...starts,
-      '10 Work AttemptFailed 1 after 10: died of "dead"',
-      '10 Work RunFinished after 10: died of "dead"'
-    ]
-  },
-  {
-    what: "the run is interrupted, or times out",
-    by: "the caller",
-    run: interruptedAfter(
-      10,
-      trial(Trial.task("Work", ({ to }) => Effect.ensuring(Effect.as(Effect.never, to.Next("y")), Effect.sleep(5))))
-    ),
-    told: [...starts, "15 Work AttemptInterrupted 1 after 15", "15 Work RunFinished after 15: interrupted"]
-  },
-  {
-    what: "the run is interrupted, or times out",
-    by: "the run's timeout",
-    run: trialOf(hanging(0)).run("x", { timeout: 10 }),
-    told: [...starts, "10 Work AttemptInterrupted 1 after 10", "10 Work RunFinished after 10: RunTimeout"]
-  },
-  {
-    what: "the run is interrupted, or times out",
-    by: "its own handler",
-    run: trial(Trial.task("Work", ({ to }) => Effect.as(Effect.interrupt, to.Next("y")))),
-    told: [...starts, "0 Work AttemptInterrupted 1 after 0", "0 Work RunFinished after 0: interrupted"]
-  },
-  {
-    what: "the handler dies while being interrupted",
-    run: interruptedAfter(
-      10,
-      trial(
-        Trial.task("Work", ({ to }) => Effect.ensuring(Effect.as(Effect.never, to.Next("y")), dieAfter(5, "stuck")))
-      )
-    ),
-    told: [
-      ...starts,
-      '15 Work AttemptFailed 1 after 15: interrupted and died of "stuck"',
-      '15 Work RunFinished after 15: interrupted and died of "stuck"'
-    ]
-  },
-  {
-    what: "the handler returns a value that is not a transition",
-    // Only possible by bypassing the types.
-    run: trial(Trial.task("Work", () => ({ _tag: "Elsewhere" }) as never)),
-    told: [...starts, "0 Work RunFinished after 0: died of InvalidTransition"]
-  },
-  {
-    what: "a resource's finalizer dies",
-    run: trial(
-      Trial.task("Work", function* ({ to }) {
-        yield* Effect.acquireRelease(Effect.void, () => dieAfter(5, "stuck"))
-        return yield* succeedAfter(10, to.Next("y"))
-      })
-    ),
-    told: [...starts, '15 Work RunFinished after 15: died of "stuck"']
-  },
-  {
-    what: "the transition takes effect later",
-    run: trial(later),
-    told: [
-      ...starts,
-      '10 Work TransitionTaken to Next with "y" in attempt 1 after 10',
-      "10 Work Waiting transition until 1010 in attempt 1",
-      ...ends(1010, '"y"')
-    ]
-  },
-  {
-    what: "the run is interrupted before the transition takes effect",
-    run: interruptedAfter(20, trial(later)),
-    told: [
-      ...starts,
-      '10 Work TransitionTaken to Next with "y" in attempt 1 after 10',
-      "10 Work Waiting transition until 1010 in attempt 1",
-      "20 Work RunFinished after 20: interrupted"
-    ]
-  }
-])
+/** Fails in the first attempt, hangs in the second, and succeeds in the third. */
+const changing = Trial.task("Work", ({ attempt, to }) =>
+  attempt === 1 ? failAfter(10, "bad") : attempt === 2 ? Effect.never : succeedAfter(10, to.Next("y"))
+)
 
-holdRows("`.retry(o)`", [
+holdRows("Retries and timeouts", [
   {
-    what: "the last attempt succeeds",
+    what: "The first attempt fails, and the retry succeeds",
     by: "an immediate retry",
     run: trial(failing(1).retry({ times: 1 })),
     told: [
@@ -121,7 +36,7 @@ holdRows("`.retry(o)`", [
     ]
   },
   {
-    what: "the last attempt succeeds",
+    what: "The first attempt fails, and the retry succeeds",
     by: "a scheduled retry",
     run: trial(failing(1).retry(Schedule.exponential("100 millis"))),
     told: [
@@ -134,7 +49,7 @@ holdRows("`.retry(o)`", [
     ]
   },
   {
-    what: "the last attempt fails",
+    what: "The first attempt fails, and so does the only retry",
     run: trial(failing(2).retry({ times: 1 })),
     told: [
       ...starts,
@@ -146,20 +61,17 @@ holdRows("`.retry(o)`", [
     ]
   },
   {
-    what: "the run is interrupted between attempts",
+    what: "The run is interrupted while waiting to retry a failed attempt",
     run: interruptedAfter(50, trial(failing(1).retry(Schedule.spaced("100 millis")))),
     told: [...starts, "10 Work AttemptFailed 1 after 10: Boom", "50 Work RunFinished after 50: interrupted"]
-  }
-])
-
-holdRows("`.timeout(d)`", [
+  },
   {
-    what: "the handler times out",
+    what: "The handler exceeds its `.timeout`",
     run: trial(hanging(0).timeout(10)),
     told: [...starts, "10 Work AttemptInterrupted 1 after 10", "10 Work RunFinished after 10: StateTimeout"]
   },
   {
-    what: "the handler times out",
+    what: "The handler exceeds its `.timeout`",
     by: "a slow finalizer after a failure",
     run: trial(
       Trial.task("Work", ({ to }) =>
@@ -169,7 +81,7 @@ holdRows("`.timeout(d)`", [
     told: [...starts, "20 Work AttemptInterrupted 1 after 20", "20 Work RunFinished after 20: StateTimeout"]
   },
   {
-    what: "an `uninterruptible` handler finishes after the timeout",
+    what: "The `uninterruptible` handler of state `Work` succeeds after its timeout, so its step is undone",
     run: trial(
       Trial.task("Work", ({ to }) => succeedAfter(20, to.Next("y")))
         .compensate({ Next: () => Effect.sleep(3) }, { uninterruptible: true })
@@ -182,12 +94,9 @@ holdRows("`.timeout(d)`", [
       "23 Work Compensated Work after 3",
       "23 Work RunFinished after 23: StateTimeout"
     ]
-  }
-])
-
-holdRows("`.timeout(d).retry(o)`", [
+  },
   {
-    what: "each attempt has its own timeout",
+    what: "With `.timeout(…).retry(…)`, the first attempt times out and the second succeeds",
     run: trial(hanging(2).timeout(15).retry({ times: 1 })),
     told: [
       ...starts,
@@ -197,17 +106,9 @@ holdRows("`.timeout(d).retry(o)`", [
       '25 Work TransitionTaken to Next with "y" in attempt 2 after 25',
       ...ends(25, '"y"')
     ]
-  }
-])
-
-/** Fails in the first attempt, hangs in the second, and succeeds in the third. */
-const changing = Trial.task("Work", ({ attempt, to }) =>
-  attempt === 1 ? failAfter(10, "bad") : attempt === 2 ? Effect.never : succeedAfter(10, to.Next("y"))
-)
-
-holdRows("`.retry(o).timeout(d)`", [
+  },
   {
-    what: "all attempts share one timeout",
+    what: "With `.retry(…).timeout(…)`, all attempts share one timeout, which expires during the second",
     run: trial(changing.retry({ times: 5 }).timeout(15)),
     told: [
       ...starts,
@@ -217,12 +118,9 @@ holdRows("`.retry(o).timeout(d)`", [
       "15 Work AttemptInterrupted 2 after 5",
       "15 Work RunFinished after 15: StateTimeout"
     ]
-  }
-])
-
-holdRows("`.retry(o).timeout(d).retry(o)`", [
+  },
   {
-    what: "attempts are numbered across both retries",
+    what: "With `.retry(…).timeout(…).retry(…)`, the first attempt fails, the second times out, and the third succeeds",
     run: trial(changing.retry({ times: 5 }).timeout(15).retry(Schedule.spaced("100 millis"))),
     told: [
       ...starts,
@@ -238,65 +136,6 @@ holdRows("`.retry(o).timeout(d).retry(o)`", [
   }
 ])
 
-holdRows("`.catch(f)`", [
-  {
-    what: "the failure is caught",
-    run: trial(failing(1).catch(({ to }) => succeedAfter(5, to.Next("caught")))),
-    told: [
-      ...starts,
-      "10 Work AttemptFailed 1 after 10: Boom",
-      '15 Work TransitionTaken to Next with "caught" in attempt 1 after 15',
-      ...ends(15, '"caught"')
-    ]
-  },
-  {
-    what: "the catch fails",
-    run: trial(
-      failing(1).catch(({ error, to }) => (error.id === "bad" ? failAfter(5, "catch") : Effect.succeed(to.Next("-"))))
-    ),
-    told: [...starts, "10 Work AttemptFailed 1 after 10: Boom", "15 Work RunFinished after 15: Boom"]
-  }
-])
-
-holdRows("`.retry(o).catch(f)`", [
-  {
-    what: "the last failure is caught",
-    run: trial(
-      failing(2)
-        .retry({ times: 1 })
-        .catchTag("Boom", ({ attempt, to }) => to.Next(attempt))
-    ),
-    told: [
-      ...starts,
-      "10 Work AttemptFailed 1 after 10: Boom",
-      "10 Work Retried 2 after 0: Boom",
-      "10 Work AttemptStarted 2",
-      "20 Work AttemptFailed 2 after 10: Boom",
-      "20 Work TransitionTaken to Next with 2 in attempt 2 after 20",
-      ...ends(20, "2")
-    ]
-  }
-])
-
-holdRows("`.catch(f).retry(o)`", [
-  {
-    what: "`f` fails, so the step is retried",
-    run: trial(
-      failing(1)
-        .catch(({ error, to }) => (error.id === "bad" ? failAfter(5, "catch") : Effect.succeed(to.Next("-"))))
-        .retry(Schedule.spaced("100 millis"))
-    ),
-    told: [
-      ...starts,
-      "10 Work AttemptFailed 1 after 10: Boom",
-      "115 Work Retried 2 after 100: Boom",
-      "115 Work AttemptStarted 2",
-      '125 Work TransitionTaken to Next with "y" in attempt 2 after 125',
-      ...ends(125, '"y"')
-    ]
-  }
-])
-
 const refuse = Effect.fail(new Boom({ id: "refused" }))
 
 /** A guard that rejects the first call and lets later calls through. */
@@ -305,14 +144,14 @@ const refusingOnce = () => {
   return <A, E, R>(work: Effect.Effect<A, E, R>): Effect.Effect<A, E | Boom, R> => (calls++ === 0 ? refuse : work)
 }
 
-holdRows("`.guard(g)`", [
+holdRows("Guards", [
   {
-    what: "the guard refuses to run the handler",
+    what: "A `.guard`, such as a circuit breaker, fails without calling the handler",
     run: trial(failing(0).guard((work) => Effect.andThen(refuse, work))),
     told: [...begins, "0 Work RunFinished after 0: Boom"]
   },
   {
-    what: "the guard's error is caught",
+    what: "A `.guard` fails before any attempt starts, and a `.catch` returns a transition",
     run: trial(
       failing(0)
         .guard((work) => Effect.andThen(refuse, work))
@@ -321,7 +160,7 @@ holdRows("`.guard(g)`", [
     told: [...begins, '0 Work TransitionTaken to Next with "caught" in attempt 1 after 0', ...ends(0, '"caught"')]
   },
   {
-    what: "the guard refuses, then allows a retry",
+    what: "A `.guard` fails before any attempt starts, but lets the handler execute on the retry",
     run: Effect.suspend(() => trial(failing(0).guard(refusingOnce()).retry(Schedule.spaced("100 millis")))),
     told: [
       ...begins,
@@ -341,9 +180,76 @@ const withSignalHandler = Trial.implement({
   })
 })
 
-holdRows("`.on(f)`", [
+holdRows("A handler that fails or is interrupted", [
   {
-    what: "a signal handler interrupts the main handler",
+    what: "The handler fails, or dies with a defect",
+    by: "a failure",
+    run: trial(failing(1)),
+    told: [...starts, "10 Work AttemptFailed 1 after 10: Boom", "10 Work RunFinished after 10: Boom"]
+  },
+  {
+    what: "The handler fails, or dies with a defect",
+    by: "a defect",
+    run: trial(Trial.task("Work", ({ to }) => Effect.as(dieAfter(10, "dead"), to.Next("y")))),
+    told: [
+      ...starts,
+      '10 Work AttemptFailed 1 after 10: died of "dead"',
+      '10 Work RunFinished after 10: died of "dead"'
+    ]
+  },
+  {
+    what: "The run is interrupted or times out while the handler executes",
+    by: "the caller",
+    run: interruptedAfter(
+      10,
+      trial(Trial.task("Work", ({ to }) => Effect.ensuring(Effect.as(Effect.never, to.Next("y")), Effect.sleep(5))))
+    ),
+    told: [...starts, "15 Work AttemptInterrupted 1 after 15", "15 Work RunFinished after 15: interrupted"]
+  },
+  {
+    what: "The run is interrupted or times out while the handler executes",
+    by: "the run's timeout",
+    run: trialOf(hanging(0)).run("x", { timeout: 10 }),
+    told: [...starts, "10 Work AttemptInterrupted 1 after 10", "10 Work RunFinished after 10: RunTimeout"]
+  },
+  {
+    what: "The run is interrupted or times out while the handler executes",
+    by: "its own handler",
+    run: trial(Trial.task("Work", ({ to }) => Effect.as(Effect.interrupt, to.Next("y")))),
+    told: [...starts, "0 Work AttemptInterrupted 1 after 0", "0 Work RunFinished after 0: interrupted"]
+  },
+  {
+    what: "The handler dies with a defect while being interrupted",
+    run: interruptedAfter(
+      10,
+      trial(
+        Trial.task("Work", ({ to }) => Effect.ensuring(Effect.as(Effect.never, to.Next("y")), dieAfter(5, "stuck")))
+      )
+    ),
+    told: [
+      ...starts,
+      '15 Work AttemptFailed 1 after 15: interrupted and died of "stuck"',
+      '15 Work RunFinished after 15: interrupted and died of "stuck"'
+    ]
+  },
+  {
+    what: "The handler returns a value that is not a transition",
+    // Only possible by bypassing the types.
+    run: trial(Trial.task("Work", () => ({ _tag: "Elsewhere" }) as never)),
+    told: [...starts, "0 Work RunFinished after 0: died of InvalidTransition"]
+  },
+  {
+    what: "The handler succeeds, but releasing one of its resources causes a defect",
+    run: trial(
+      Trial.task("Work", function* ({ to }) {
+        yield* Effect.acquireRelease(Effect.void, () => dieAfter(5, "stuck"))
+        return yield* succeedAfter(10, to.Next("y"))
+      })
+    ),
+    told: [...starts, '15 Work RunFinished after 15: died of "stuck"']
+  },
+  {
+    what: "The handler hangs until a signal handler moves the run to another state",
     run: signalled(10, hanging(0).on({ Go: ({ signal, to }) => to.Next(signal) })),
     told: [
       ...starts,
@@ -352,9 +258,32 @@ holdRows("`.on(f)`", [
       '10 Work TransitionTaken to Next with "y" in attempt 1 after 10',
       ...ends(10, '"y"')
     ]
+  }
+])
+
+holdRows("Delayed transitions", [
+  {
+    what: "The handler returns a delayed transition, `to.Next.after(…)`",
+    run: trial(later),
+    told: [
+      ...starts,
+      '10 Work TransitionTaken to Next with "y" in attempt 1 after 10',
+      "10 Work Waiting transition until 1010 in attempt 1",
+      ...ends(1010, '"y"')
+    ]
   },
   {
-    what: "the transition to the state takes effect later",
+    what: "The run is interrupted during the delay of `to.Next.after(…)`",
+    run: interruptedAfter(20, trial(later)),
+    told: [
+      ...starts,
+      '10 Work TransitionTaken to Next with "y" in attempt 1 after 10',
+      "10 Work Waiting transition until 1010 in attempt 1",
+      "20 Work RunFinished after 20: interrupted"
+    ]
+  },
+  {
+    what: "A delayed transition leads to a state with signal handlers. The run enters that state first, and waits there",
     visit: "Next",
     run: withSignalHandler.run("x", { id: "1" }),
     told: [
@@ -384,9 +313,59 @@ const shared = Shared.implement(
   { policy: (step) => step.retry({ times: 1 }).catchTag("Boom", ({ error, to }) => to.Broken(error.id)) }
 )
 
-holdRows("a shared policy", [
+holdRows("Caught failures", [
   {
-    what: "the policy retries, and then takes the fallback",
+    what: "The handler fails, and its `.catch` returns a transition",
+    run: trial(failing(1).catch(({ to }) => succeedAfter(5, to.Next("caught")))),
+    told: [
+      ...starts,
+      "10 Work AttemptFailed 1 after 10: Boom",
+      '15 Work TransitionTaken to Next with "caught" in attempt 1 after 15',
+      ...ends(15, '"caught"')
+    ]
+  },
+  {
+    what: "The handler fails, and so does its `.catch`",
+    run: trial(
+      failing(1).catch(({ error, to }) => (error.id === "bad" ? failAfter(5, "catch") : Effect.succeed(to.Next("-"))))
+    ),
+    told: [...starts, "10 Work AttemptFailed 1 after 10: Boom", "15 Work RunFinished after 15: Boom"]
+  },
+  {
+    what: "With `.retry(…).catch(…)`, both attempts fail, and the catch returns a transition",
+    run: trial(
+      failing(2)
+        .retry({ times: 1 })
+        .catchTag("Boom", ({ attempt, to }) => to.Next(attempt))
+    ),
+    told: [
+      ...starts,
+      "10 Work AttemptFailed 1 after 10: Boom",
+      "10 Work Retried 2 after 0: Boom",
+      "10 Work AttemptStarted 2",
+      "20 Work AttemptFailed 2 after 10: Boom",
+      "20 Work TransitionTaken to Next with 2 in attempt 2 after 20",
+      ...ends(20, "2")
+    ]
+  },
+  {
+    what: "With `.catch(…).retry(…)`, the handler and the catch fail, and the retry succeeds",
+    run: trial(
+      failing(1)
+        .catch(({ error, to }) => (error.id === "bad" ? failAfter(5, "catch") : Effect.succeed(to.Next("-"))))
+        .retry(Schedule.spaced("100 millis"))
+    ),
+    told: [
+      ...starts,
+      "10 Work AttemptFailed 1 after 10: Boom",
+      "115 Work Retried 2 after 100: Boom",
+      "115 Work AttemptStarted 2",
+      '125 Work TransitionTaken to Next with "y" in attempt 2 after 125',
+      ...ends(125, '"y"')
+    ]
+  },
+  {
+    what: "A policy shared by all states retries once, then catches the failure and goes to a `.fallback` state",
     run: shared.run("x"),
     told: [
       ...starts,

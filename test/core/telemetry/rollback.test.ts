@@ -52,16 +52,16 @@ const caller = Trial.implement({
   Next: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Done(payload)) : failAfter(10, "next"))
 })
 
-holdRows("a rollback", [
+holdRows("Rollbacks", [
   {
-    what: "a later step fails or dies",
+    what: "The current step fails, or dies with a defect",
     by: "a failure",
     visit: "Car",
     run: failing.run("Rome"),
     told: [...booked, "30 Car AttemptFailed 1 after 10: Boom", ...undone(30), "36 Car RunFinished after 36: Boom"]
   },
   {
-    what: "a later step fails or dies",
+    what: "The current step fails, or dies with a defect",
     by: "a defect",
     visit: "Car",
     run: trip(inTime, () => dieAfter(10, "car")).run("Rome"),
@@ -73,21 +73,21 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "the run is interrupted, or times out",
+    what: "The run is interrupted, or times out",
     by: "the caller",
     visit: "Car",
     run: interruptedAfter(30, hanging.run("Rome")),
     told: [...booked, "30 Car AttemptInterrupted 1 after 10", ...undone(30), "36 Car RunFinished after 36: interrupted"]
   },
   {
-    what: "the run is interrupted, or times out",
+    what: "The run is interrupted, or times out",
     by: "the run's timeout",
     visit: "Car",
     run: hanging.run("Rome", { timeout: 30 }),
     told: [...booked, "30 Car AttemptInterrupted 1 after 10", ...undone(30), "36 Car RunFinished after 36: RunTimeout"]
   },
   {
-    what: "the run reaches an exit that rolls back",
+    what: "The run reaches an exit state with `rollback: true`",
     visit: "Car",
     run: trip(inTime, ({ to }) => succeedAfter(10, to.Cancelled("no car"))).run("Rome"),
     told: [
@@ -98,7 +98,7 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "compensations fail or time out, then succeed on retry",
+    what: "Each compensation fails or times out, then succeeds on a retry. These retries emit no events",
     visit: "Car",
     run: Effect.suspend(() => {
       const cancel = stubborn()
@@ -126,7 +126,7 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "a compensation fails: the others are tried",
+    what: "Undoing `Hotel` fails, but `Flight` is still undone",
     visit: "Car",
     run: trip({ ...inTime, hotel: () => failAfter(3, "hotel") }, failingCar).run("Rome"),
     told: [
@@ -140,7 +140,7 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "the rollback times out: the other steps are not tried, and have no events",
+    what: "The rollback times out while undoing `Hotel`, so it never gets to `Flight`",
     visit: "Car",
     run: trip({ ...inTime, hotel: () => Effect.never }, failingCar).run("Rome", {
       compensationTimeout: 50
@@ -154,7 +154,7 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "the `unfinished` compensation undoes an interrupted attempt",
+    what: "State `Work` times out, and its compensation's `unfinished` option undoes the attempt. A `.catch` then returns a transition",
     run: trial(
       Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("in time")))
         .compensate({}, { unfinished: () => Effect.sleep(3) })
@@ -172,13 +172,13 @@ holdRows("a rollback", [
     ]
   },
   {
-    what: "the `rollback` option returns `false`",
+    what: "The step fails, but the workflow's `rollback` function returns `false`, so nothing is undone",
     visit: "Car",
     run: trip(inTime, failingCar, { rollback: () => false }).run("Rome"),
     told: [...booked, "30 Car AttemptFailed 1 after 10: Boom", "30 Car RunFinished after 30: Boom"]
   },
   {
-    what: "a parent undoes its child workflow's steps",
+    what: "A parent fails. It undoes its earlier step `Work`, then step `One` of the child (`Sub`) that `Work` called",
     visit: "Next",
     run: Effect.provide(
       caller.run("x", { id: "1" }),

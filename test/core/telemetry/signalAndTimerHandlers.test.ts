@@ -26,9 +26,9 @@ const early = Early.implement({
   Next: ({ to }) => to.Done()
 })
 
-holdRows("`.on(cases)`", [
+holdRows("Signal handlers (`.on`) and timer handlers (`.after`)", [
   {
-    what: "a signal handler runs without ending the state",
+    what: "A signal handler returns `stay()`, and the main handler later returns a transition",
     run: signalled(10, working.on({ Go: ({ stay }) => stay() })),
     told: [
       ...starts,
@@ -38,7 +38,7 @@ holdRows("`.on(cases)`", [
     ]
   },
   {
-    what: "a signal handler ends the state",
+    what: "A signal handler returns a transition, which interrupts the main handler",
     run: signalled(10, working.on({ Go: ({ to }) => succeedAfter(5, to.Next("gone")) })),
     told: [
       ...starts,
@@ -49,7 +49,7 @@ holdRows("`.on(cases)`", [
     ]
   },
   {
-    what: "the signal arrived before the state began",
+    what: "A signal arrived before the state began. Its handler returns a transition, so the main handler never starts",
     run: Effect.gen(function* () {
       const handle = yield* early.fork()
       yield* Effect.sleep(5)
@@ -71,7 +71,7 @@ holdRows("`.on(cases)`", [
     ]
   },
   {
-    what: "a signal handler fails",
+    what: "A signal handler fails, which interrupts the main handler",
     run: signalled(10, working.on({ Go: () => Effect.fail(new Boom({ id: "bad" })) })),
     told: [
       ...starts,
@@ -79,12 +79,9 @@ holdRows("`.on(cases)`", [
       "10 Work AttemptInterrupted 1 after 10",
       "10 Work RunFinished after 10: Boom"
     ]
-  }
-])
-
-holdRows("`.after(d, f)`", [
+  },
   {
-    what: "the timer handler is called twice, and the second call ends the state",
+    what: "A timer handler postpones itself with `stay.after(…)`, and returns a transition on its second call",
     run: Effect.suspend(() => {
       let calls = 0
       return trial(working.after(5, ({ stay, to }) => (calls++ === 0 ? stay.after(10) : to.Next("late"))))
@@ -97,7 +94,7 @@ holdRows("`.after(d, f)`", [
     ]
   },
   {
-    what: "a wait has several timers",
+    what: "An `X.wait` has two timers. The first lets the wait continue, and the second returns a transition",
     run: trial(
       Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) })
         .after(5, ({ stay }) => stay())

@@ -7,47 +7,43 @@ import type { RunEvent } from "sluice/types"
 import { eventsOf, step, told } from "../../support/events.ts"
 import { problemsOf } from "../../support/wellFormed.ts"
 
-/** Returns the rows, split into columns, of the Markdown table on `page` whose last heading is `column`. */
-const rowsBelow = (page: string, column: string): ReadonlyArray<ReadonlyArray<string>> => {
-  const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8")
-  const lines = text
-    .slice(text.indexOf(`| ${column} |`))
-    .split("\n")
-    .slice(2)
-  const rows = lines.slice(
-    0,
-    lines.findIndex((line) => !line.startsWith("|"))
-  )
-  return rows.map((line) =>
-    line
-      .split("|")
-      .slice(1, -1)
-      .map((cell) => cell.trim())
-  )
-}
+/** Splits a page of the manual at its headings, and returns each heading with the table rows below it. */
+const sectionsOf = (page: string) =>
+  readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8")
+    .split(/^#+ /m)
+    .map((section) => {
+      const [heading = "", ...lines] = section.split("\n")
+      // A table's first two lines are its header and the separator.
+      const rows = lines.filter((line) => line.startsWith("|")).slice(2)
+      return { heading, rows: rows.map(cellsOf) }
+    })
+
+const cellsOf = (row: string): ReadonlyArray<string> =>
+  row
+    .split("|")
+    .slice(1, -1)
+    .map((cell) => cell.trim())
 
 const codeIn = (cell = ""): ReadonlyArray<string> => [...cell.matchAll(/`([^`]+)`/g)].map(([, code]) => code!)
 
 /** The documented fields of each event type. */
 export const fields: ReadonlyMap<string, ReadonlyArray<string>> = new Map(
-  rowsBelow("reference/events.md", "Fields").map(([event, , carries]) => [codeIn(event)[0]!, codeIn(carries)])
+  sectionsOf("reference/events.md")
+    .filter(({ heading }) => heading === "Events")
+    .flatMap(({ rows }) => rows.map(([event, carries]) => [codeIn(event)[0]!, codeIn(carries)] as const))
 )
 
-/** A row of the table of event orders: the section, the scenario, and the expected events in order. */
+/** A row of `event-order.md`: the heading of its section, the scenario, and the expected events in order. */
 interface Order {
   readonly of: string
   readonly what: string
   readonly steps: ReadonlyArray<string>
 }
 
-const rows = rowsBelow("reference/event-order.md", "after `StateEntered`")
-
-/** The table of event orders. A row with an empty first column belongs to the section above it. */
-export const orders: ReadonlyArray<Order> = rows.map(([, what = "", steps], index) => ({
-  of: rows.slice(0, index + 1).findLast(([of]) => of !== "")?.[0] ?? "",
-  what,
-  steps: codeIn(steps)
-}))
+/** The rows of all the tables in `event-order.md`. */
+export const orders: ReadonlyArray<Order> = sectionsOf("reference/event-order.md").flatMap(({ heading, rows }) =>
+  rows.map(([what = "", steps]) => ({ of: heading, what, steps: codeIn(steps) }))
+)
 
 /** A test case for one row of the table. */
 export interface Row {
@@ -61,17 +57,17 @@ export interface Row {
   readonly visit?: string
 }
 
-/** Generates the tests for one section of the table. `rows` must cover every row of the section, in order. */
+/** Generates the tests for the section with the heading `of`. `rows` must cover every row of its table, in order. */
 export const holdRows = (of: string, rows: ReadonlyArray<Row>): void => {
   const held = orders.filter((order) => order.of === of)
 
-  it(`every event sequence that the docs list for ${of} has a test case`, () => {
+  it(`every event sequence that the docs list under "${of}" has a test case`, () => {
     expect([...new Set(rows.map(({ what }) => what))]).toEqual(held.map(({ what }) => what))
   })
 
   const named = rows.map((row) => ({ ...row, name: row.by === undefined ? row.what : `${row.what}, by ${row.by}` }))
   it.effect.each(named)(
-    `${of} emits the documented events (case: $name)`,
+    `${of}: the run emits the documented events (case: $name)`,
     ({ run, told: expected, visit = "Work", what }) =>
       Effect.gen(function* () {
         const events = yield* eventsOf(Effect.scoped(run))
