@@ -13,12 +13,12 @@ const right = filesIn("right").map((name) => `right/${name}`)
 
 /** Cases in which this compiler words its errors differently from the newest one. */
 const wrong = [
-  "m01-typo-in-catch",
-  "m11-partial-timeout-without-limit",
-  "m07-missing-handler",
-  "m12-quorum",
-  "m18-missing-service",
-  "m33-guard"
+  "typo-in-catch",
+  "deprecated-partial-timeout",
+  "missing-handler",
+  "deprecated-quorum",
+  "missing-service",
+  "guard"
 ].map((name) => `cases/${name}.ts`)
 
 /** A client for `tsserver` that handles one request at a time. */

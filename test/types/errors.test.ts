@@ -3,8 +3,8 @@
  * error on every line that is marked `// expect:`, and nowhere else. The message must contain the quoted strings and be
  * at most five lines long. The programs in `right` must compile.
  *
- * The prefix of a case's file name links it to a row of the table in docs/reference/compiler-errors.md. For example,
- * the row that ends with `<!-- m03 -->` is tested by the files `cases/m03-*.ts`.
+ * Each mistake that docs/reference/compiler-errors.md lists ends with a comment that names its case. For example,
+ * `<!-- missing-handler -->` refers to `cases/missing-handler.ts`.
  */
 import { cpSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
@@ -16,15 +16,15 @@ const right = filesIn("right").map((name) => `right/${name}`)
 
 it("every mistake that compiler-errors.md lists has a case file", () => {
   const page = readFileSync(join(here, "../../docs/reference/compiler-errors.md"), "utf8")
-  const [table = ""] = page.slice(page.indexOf("| mistake |")).split("\n\n")
-  // A row ends with a comment that names its cases. A row without one is reported with its text.
-  const rows = table
+  const section = page.slice(page.indexOf("## What does not compile"), page.indexOf("## What types cannot see"))
+  // A mistake that names no case is reported with its text.
+  const listed = section
     .split("\n")
-    .slice(2)
-    .map((row) => row.replace(/^.* <!-- (m\d\d) --> \|$/, "cases/$1-"))
-  assert.isAbove(rows.length, 45)
+    .filter((line) => line.startsWith("- "))
+    .map((line) => line.replace(/^.* <!-- ([a-z-]+) -->$/, "cases/$1.ts"))
+  assert.isAbove(listed.length, 45)
   assert.deepStrictEqual(
-    rows.filter((row) => !cases.some((file) => file.startsWith(row))),
+    listed.filter((file) => !cases.includes(file)),
     []
   )
 })

@@ -3,8 +3,7 @@
  */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
-import { Join, Workflow } from "sluice"
-import { InvalidPayload } from "sluice/Errors"
+import { InvalidPayload, Join, Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 import { defectsOf, settle, valueOf } from "../../support/runs.ts"
 

@@ -3,14 +3,13 @@
  */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Schema } from "effect"
-import { Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as Errors from "sluice/Errors"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Deeds, keepUp, passing } from "../../support/processes.ts"
 
 class Order extends Workflow.define("Order")
-  .failure(Errors.CompensationFailed)
+  .failure(CompensationFailed)
   .state("Charge", Schema.String, ["Ship"])
   .state("Ship", Schema.String, ["Shipped"])
   .exit("Shipped", Schema.String)

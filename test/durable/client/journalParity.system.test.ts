@@ -1,14 +1,13 @@
 /** An application behaves the same with every journal as it does in memory. Only its Layers change. */
 import { assert, describe, layer } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schedule, Schema } from "effect"
-import { Join, Workflow } from "sluice"
+import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as Errors from "sluice/Errors"
 import { Deeds } from "../../support/processes.ts"
 import { memoryJournal, type Open, sqliteJournal } from "../kinds.ts"
 import { postgresJournal, serverOfTests } from "../postgres.ts"
 
-const Failure = Schema.Union([Schema.String, Errors.CompensationFailed])
+const Failure = Schema.Union([Schema.String, CompensationFailed])
 
 class Hotel extends Workflow.define("Hotel")
   .failure(Failure)

@@ -2,9 +2,8 @@
 import { assert, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { Workflow } from "sluice"
+import { CompensationFailed, RunIdInUse, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as Errors from "sluice/Errors"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { causeOf, defectsOf } from "../../support/runs.ts"
 
@@ -25,7 +24,7 @@ it.effect("`run` with an existing id returns that run's outcome, or fails with `
     assert.deepStrictEqual(yield* Note.run("a", { id: "1" }), { _tag: "Done", payload: "a" })
     assert.deepStrictEqual(yield* Note.run("a", { id: "1" }), { _tag: "Done", payload: "a" })
     assert.strictEqual((yield* Durable.list(Note)).length, 1)
-    const inUse = new Errors.RunIdInUse({ workflow: "Note", runId: "1" })
+    const inUse = new RunIdInUse({ workflow: "Note", runId: "1" })
     assert.deepStrictEqual(yield* Effect.flip(Note.run("b", { id: "1" })), inUse)
   }).pipe(Effect.provide(over()))
 )
@@ -64,7 +63,7 @@ it.effect("interrupting the caller of `run` does not stop the durable run", () =
 )
 
 class Chat extends Workflow.define("Chat")
-  .failure(Errors.CompensationFailed)
+  .failure(CompensationFailed)
   .signal("Say", Schema.String)
   .state("Greet", Schema.String, ["Listen"])
   .state("Listen", Schema.String, ["Done"])

@@ -2,10 +2,9 @@
 import { assert, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Logger, Metric, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import { Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { JournalUnavailable } from "sluice/durable"
-import { CompensationFailed } from "sluice/Errors"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { journalStalled } from "../../../src/durable/journal/journalMetrics.ts"
 

@@ -5,16 +5,15 @@
 import { assert, describe, it } from "@effect/vitest"
 import { DateTime, Effect, Exit, Layer, Logger, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import { Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as Errors from "sluice/Errors"
 import type { RunEvent } from "sluice/types"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { collecting, step } from "../../support/events.ts"
 import { keepUp } from "../../support/processes.ts"
 
 class Order extends Workflow.define("Order")
-  .failure(Errors.CompensationFailed)
+  .failure(CompensationFailed)
   .signal("Paid", Schema.Void)
   .state("Reserve", Schema.Void, ["Pay"])
   .state("Pay", Schema.Void, ["Shipped"])

@@ -1,5 +1,6 @@
 /** Program that runs the workflow: it catches the failures of a run by tag, and provides its services. */
 import { Effect, Layer } from "effect"
+import { Workflow } from "sluice"
 import { Bank, Order, Stock, Sub } from "./definition.ts"
 import { checkout } from "./workflow.ts"
 
@@ -9,7 +10,7 @@ declare const bank: Bank["Service"]
 const layer = Layer.mergeAll(
   Layer.succeed(Stock, stock),
   Layer.succeed(Bank, bank),
-  Sub.layer({ Go: ({ payload, to }) => (payload > 1 ? to.Ok("a") : to.Ko()) })
+  Workflow.layer(Sub.implement({ Go: ({ payload, to }) => (payload > 1 ? to.Ok("a") : to.Ko()) }))
 )
 
 export const main = checkout.run(new Order({ id: "a", total: 1 })).pipe(

@@ -1,6 +1,6 @@
 /** Workflows of what waits and rolls back, called, signalled and provided as Layers. */
 import { Effect, Layer, Schema } from "effect"
-import type { Workflow } from "sluice"
+import { Workflow } from "sluice"
 import { match } from "ts-pattern"
 import { begun, Payment, Purchase } from "./purchase.ts"
 import { Charge, Reserve } from "./rollback.ts"
@@ -9,18 +9,22 @@ import { Pay, Rest, Review, Track } from "./waiting.ts"
 
 export const purchase = Purchase.implement({ Reserve, Charge, Review, Track, Pay, Rest })
 
-export const purchaseLayer = Purchase.layer({
-  Reserve: Reserve.catch(({ to }) => to.SoldOut()),
-  Charge,
-  Review,
-  Track,
-  Pay: Pay.catchTag("StateTimeout", ({ to }) => to.Cancelled("too slow")),
-  Rest
-})
+export const purchaseLayer = Workflow.layer(
+  Purchase.implement({
+    Reserve: Reserve.catch(({ to }) => to.SoldOut()),
+    Charge,
+    Review,
+    Track,
+    Pay: Pay.catchTag("StateTimeout", ({ to }) => to.Cancelled("too slow")),
+    Rest
+  })
+)
 
-export const paymentLayer = Payment.layer({
-  Ask: ({ payload, to }) => (payload.sum > 0 ? to.Paid({ receipt: "a" }) : to.Declined("nothing to pay"))
-})
+export const paymentLayer = Workflow.layer(
+  Payment.implement({
+    Ask: ({ payload, to }) => (payload.sum > 0 ? to.Paid({ receipt: "a" }) : to.Declined("nothing to pay"))
+  })
+)
 
 export const layer = purchaseLayer.pipe(Layer.provideMerge(paymentLayer))
 

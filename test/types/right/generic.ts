@@ -44,15 +44,16 @@ export const publish = <S extends Schema.Codec<unknown>, F extends Schema.Codec<
     "1 day",
     ({ payload, to }) => to.Make(payload)
   )
-  const handlers = { Charge, Copy, Await, Make: Publish.route("Make", ({ payload, to }) => to.Made(make(payload))) }
+  const handlers = { Charge, Copy, Await, Make: Publish.task("Make", ({ payload, to }) => to.Made(make(payload))) }
 
   const publishing = Publish.implement(handlers, { policy: (step) => step.catch(({ input, to }) => to.Broken(input)) })
+  // `Workflow.layer` cannot check the errors of a generic workflow, so this needs the deprecated method.
   const layer = Publish.layer(handlers, { policy: (step) => step.catch(({ input, to }) => to.Broken(input)) })
   return (input: S["Type"]): Effect.Effect<ReadonlyArray<T>, unknown, Bank> =>
     Effect.gen(function* () {
       const handle = yield* publishing.fork(input)
       yield* handle.signal("Drop")
-      const entered = yield* publishing.runFrom("Make", input, input)
+      const entered = yield* publishing.run(input, { from: { Make: input } })
       const outcome = yield* Publish.run(input)
       return [entered, outcome].flatMap((outcome) => (outcome._tag === "Made" ? [outcome.payload] : []))
     }).pipe(Effect.provide(layer), Effect.scoped)

@@ -3,7 +3,7 @@ import { Effect, Schedule } from "effect"
 import { Join } from "sluice"
 import { Bank, Shop, Stock } from "./shop.ts"
 
-export const Check = Shop.route("Check", ({ payload, to }) =>
+export const Check = Shop.task("Check", ({ payload, to }) =>
   payload.total > 0 ? to.Gather(payload) : to.Rejected("nothing ordered")
 )
 
@@ -40,6 +40,6 @@ export const Pack = Shop.forEach(
   ({ payload }) => payload,
   ({ item, index }) => Effect.succeed(item.length + index),
   { concurrency: 4 }
-).join(Join.settled, ({ results, to }) =>
+).join(Join.allSettled, ({ results, to }) =>
   results.successes.length > 0 ? to.Shipped({ parcels: results.successes.length }) : to.Cancelled()
 )

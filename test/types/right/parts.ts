@@ -13,7 +13,7 @@ interface Upload {
 }
 
 export const half = Workflow.define("Half")
-  .store({ seen: Workflow.cell(Schema.Number, { initial: 0 }) })
+  .store({ seen: Schema.Number }, { seen: 0 })
   .state("First", Schema.Void, ["Second"])
   .exit("Done", Schema.Option(Schema.String))
 
@@ -36,10 +36,10 @@ export const anyBranch = branches.join(Join.any, ({ results, payload, to }) =>
 )
 
 export const quorum = branches
-  .join(Join.quorum(2), ({ results, payload, to }) => to.Ship({ id: payload.id, parcels: results.length }))
+  .join(Join.atLeast(2), ({ results, payload, to }) => to.Ship({ id: payload.id, parcels: results.successes.length }))
   .catchTag("QuorumNotReached", ({ error, to }) => to.Rejected(`${error.failures.length} failed`))
 
-export const tolerant = items.join(Join.tolerate({ rate: 0.5 }), ({ results, to }) =>
+export const tolerant = items.join(Join.allSettled({ failures: "50%" }), ({ results, to }) =>
   results.failures.length > 0 ? to.Cancelled() : to.Shipped({ parcels: results.successes.length })
 )
 

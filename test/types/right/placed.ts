@@ -1,6 +1,6 @@
 /** Whatever names the states of a definition by record: handlers, calls, tests and a migration. */
 import { Effect, Schema } from "effect"
-import { Join, type Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
 import { CardRefused, Mixed, Order1, Order2, Parcels, Strange } from "./places.ts"
@@ -22,10 +22,13 @@ export const Review = Order2.wait("Review", {
   Withdrawal: ({ to }) => to.Declined("withdrawn")
 }).after("1 day", ({ to }) => to.Charge({ sum: 2 }))
 
-export const Send = Order2.call("Send", Parcels, ({ input }) => input.length, {
-  Posted: ({ result, to }) => to.Done(result),
-  Lost: ({ to }) => to.Charge({ sum: 3 })
-})
+export const Send = Order2.task(
+  "Send",
+  Workflow.call(Parcels, ({ input }) => input.length, {
+    Posted: ({ result, to }) => to.Done(result),
+    Lost: ({ to }) => to.Charge({ sum: 3 })
+  })
+)
 
 export const order = Order2.implement(
   { Charge, Check, Review, Send },
@@ -45,7 +48,9 @@ export const merged = Order2.implement(Order2.merge([some, { Review, Send }]), {
   policy: (step) => step.catch(({ to }) => to.Declined(""))
 })
 
-export const parcels = Parcels.layer({ Pack: ({ payload, to }) => (payload > 0 ? to.Posted("") : to.Lost()) })
+export const parcels = Workflow.layer(
+  Parcels.implement({ Pack: ({ payload, to }) => (payload > 0 ? to.Posted("") : to.Lost()) })
+)
 
 export const tested = Testing.run(order, "", {
   stubs: { Charge: ({ to }) => to.Review(), Check: Effect.never },

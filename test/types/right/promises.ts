@@ -29,7 +29,10 @@ export const caughtTag = failing.catchTag("Broken", async ({ to }) => to.Done(1)
 export const caughtTags = failing.catchTags({ Broken: async ({ to }) => to.Done(1) })
 export const paused = Batch.pause("Work", "1 minute", async ({ to }) => to.Done(1))
 export const asked = Batch.poll("Work", async ({ to }) => to.Done(1), { schedule: Schedule.forever })
-export const called = Batch.call("Work", Quiet, () => {}, { End: async ({ to }) => to.Done(1) })
+export const called = Batch.task(
+  "Work",
+  Workflow.call(Quiet, () => {}, { End: async ({ to }) => to.Done(1) })
+)
 export const undo = Batch.task("Work", ({ to }) => to.Done(1)).compensate({ Done: async () => {} })
 export const undoOfABranch = Batch.split("Work", { a: () => 1 }).compensate({ a: async () => {} })
 export const undoOfAnItem = joined.compensate(async () => {})

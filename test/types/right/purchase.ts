@@ -32,7 +32,7 @@ export class Payment extends Workflow.define("Payment")
   .start("Ask") {}
 
 export class Purchase extends Workflow.define("Purchase")
-  .store({ charges: Workflow.cell(Schema.Number, { initial: 0 }) })
+  .store({ charges: Schema.Number }, { charges: 0 })
   .failure(Schema.Union([Refused, CompensationFailed]))
   .signal("Approval", Schema.Struct({ by: Schema.String }))
   .signal("Withdrawal", Schema.Void)

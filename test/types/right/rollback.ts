@@ -61,5 +61,7 @@ export const each = Purchase.forEach(
 })
 
 export const joinedItems = each
-  .join(Join.quorum(1), ({ results, to }) => (results[0] === undefined ? to.SoldOut() : to.Charge(results[0].value)))
+  .join(Join.atLeast(1), ({ results: { successes }, to }) =>
+    successes[0] === undefined ? to.SoldOut() : to.Charge(successes[0].value)
+  )
   .catchTag("QuorumNotReached", ({ to }) => to.SoldOut())

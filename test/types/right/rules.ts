@@ -1,4 +1,4 @@
-/** Rules of `.never` that hold. The declaration files must preserve them, so that `cases/m85-rules.ts` can break them. */
+/** Rules of `.never` that hold. The declaration files must preserve them, so that `cases/never-rules.ts` can break them. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 

@@ -1,6 +1,7 @@
 /** Durations and names as a program has them: read from somewhere, chosen on the way. */
 import { Duration, type Effect } from "effect"
-import { Join, Scheduler, type Workflow } from "sluice"
+import { Join, type Workflow } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 import * as Testing from "sluice/testing"
 import type { Order, Shop } from "./shop.ts"
 import { Batch, Quiet } from "./values.ts"
@@ -17,14 +18,14 @@ export const limited = [
   halfWorkflow.run(undefined, { timeout: long ? "30 days" : 5_000, compensationTimeout: long ? "30 days" : 5_000 }),
   halfWorkflow.run(undefined, { timeout: long ? { seconds: 3 } : Duration.seconds(3) }),
   halfWorkflow.run(undefined, options),
-  halfWorkflow.runFrom("A", undefined, undefined, { timeout: long ? "30 days" : 5_000 }),
+  halfWorkflow.run(undefined, { from: { A: undefined }, timeout: long ? "30 days" : 5_000 }),
   halfWorkflow.fork(undefined, { timeout }),
   halfWorkflow.fork(undefined, { timeout: long ? "30 days" : undefined }),
   Half.run(undefined, { timeout: long ? "30 days" : 5_000 }),
-  Half.runFrom("A", undefined, undefined, { timeout }),
+  Half.run(undefined, { from: { A: undefined }, timeout }),
   Half.fork(undefined, { timeout: perhaps }),
   Testing.run(halfWorkflow, undefined, { timeout, limit: timeout, interruptAt: long ? "30 days" : 5_000 }),
-  Testing.runFrom(halfWorkflow, "A", undefined, undefined, { timeout: long ? "30 days" : 5_000 })
+  Testing.run(halfWorkflow, undefined, { from: { A: undefined }, timeout: long ? "30 days" : 5_000 })
 ]
 // None of which adds a failure that no call has asked for.
 export const unlimited: Effect.Effect<unknown> = halfWorkflow.run(undefined, { timeout: undefined })
@@ -39,10 +40,10 @@ export const stepOf = <N extends "Check" | "Ship">(state: N, payload: Workflow.P
   shop.step(state, payload)
 
 class Jobs extends Scheduler.define("Jobs", {
-  morning: Scheduler.entry(Batch, Scheduler.manual, { input: [] }),
-  evening: Scheduler.entry(Batch, Scheduler.manual, { input: [] }),
-  never: Scheduler.entry(Quiet, Scheduler.manual)
+  morning: Scheduler.job(Batch, { input: [] }),
+  evening: Scheduler.job(Batch, { input: [] }),
+  never: Scheduler.job(Quiet, {})
 }) {}
 declare const id: "morning" | "evening"
 export const trigger = Jobs.trigger(id, { input: ["a"] })
-export const tolerant = [Join.tolerate({ failures: 1 }), Join.tolerate({ rate: 0.5 })]
+export const tolerant = [Join.allSettled({ failures: 1 }), Join.allSettled({ failures: "50%" })]

@@ -1,7 +1,9 @@
 /** Shared parts of handlers: a policy for all, guards, and functions that take and give handlers. */
 import { Context, Effect, Semaphore } from "effect"
 import type { CircuitBreaker } from "effect/persistence"
-import { Guard, type Handler, type Workflow } from "sluice"
+import { Workflow } from "sluice"
+import * as Guard from "sluice/guard"
+import type { Task } from "sluice/types"
 import { Depot, Import, Offline, Purchase, Refused } from "./purchase.ts"
 import { Shop } from "./shop.ts"
 
@@ -29,12 +31,14 @@ export const imports = Import.implement(imported, {
 })
 
 /** One that catches everything, behind the Layer. */
-export const importLayer = Import.layer(imported, {
-  policy: (step) =>
-    step.catch(({ error, payload, to }) =>
-      typeof payload === "string" ? to.Broken(payload) : to.Salvage({ state: "", reason: error._tag })
-    )
-})
+export const importLayer = Workflow.layer(
+  Import.implement(imported, {
+    policy: (step) =>
+      step.catch(({ error, payload, to }) =>
+        typeof payload === "string" ? to.Broken(payload) : to.Salvage({ state: "", reason: error._tag })
+      )
+  })
+)
 
 export class Permits extends Context.Service<Permits, Semaphore.Semaphore>()("Permits") {}
 export class DepotBreaker extends Context.Service<DepotBreaker, CircuitBreaker.CircuitBreaker>()("DepotBreaker") {}
@@ -78,7 +82,7 @@ export const patient = <
   R,
   Own
 >(
-  task: Handler.Task<D, N, Taken, E, R, Own>
+  task: Task<D, N, Taken, E, R, Own>
 ) => task.timeout("1 minute").retry({ times: 3 })
 
 export const patientReserve = patient(reserving)

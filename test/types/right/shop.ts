@@ -21,11 +21,7 @@ export class Bank extends Context.Service<Bank, { readonly charge: (sum: number)
 ) {}
 
 export class Shop extends Workflow.define("Shop")
-  .store({
-    total: Workflow.cell(Schema.Number, { initial: 0 }),
-    notes: Schema.Array(Schema.String),
-    customer: Schema.String
-  })
+  .store({ total: Schema.Number, notes: Schema.Array(Schema.String), customer: Schema.String }, { total: 0 })
   .failure(OutOfStock)
   .state("Check", Order, ["Gather", "Rejected"])
   .state("Gather", Order, ["Ship", "Rejected"])

@@ -1,6 +1,7 @@
 /** Results of functions that make no transition: any value, also one of which the types know nothing. */
 import { Deferred, Effect, Option, Queue, Result, Schema, Stream } from "effect"
-import { Join, Scheduler, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 import * as Testing from "sluice/testing"
 
 export class Batch extends Workflow.define("Batch")
@@ -37,7 +38,7 @@ export const eachValue = <A>(items: ReadonlyArray<A>, work: (item: A) => A) =>
     "Work",
     () => items,
     ({ item }) => work(item)
-  ).join(Join.settled, ({ results, to }) => to.Done(results.successes.length))
+  ).join(Join.allSettled, ({ results, to }) => to.Done(results.successes.length))
 export const branches = <A, E, R>(work: Effect.Effect<A, E, R>, undo: (value: A) => A) =>
   Batch.split("Work", {
     effect: () => work,
@@ -94,14 +95,23 @@ export const items = [
 ]
 
 export const inputs = [
-  Batch.call("Work", Quiet, () => {}, { End: ({ to }) => to.Done(1) }),
-  Batch.call("Work", Wide, () => sdk.get(), { End: ({ to }) => to.Done(1) }),
-  Batch.call("Work", Wide, ({ payload }) => payload, { End: ({ to }) => to.Done(1) })
+  Batch.task(
+    "Work",
+    Workflow.call(Quiet, () => {}, { End: ({ to }) => to.Done(1) })
+  ),
+  Batch.task(
+    "Work",
+    Workflow.call(Wide, () => sdk.get(), { End: ({ to }) => to.Done(1) })
+  ),
+  Batch.task(
+    "Work",
+    Workflow.call(Wide, ({ payload }) => payload, { End: ({ to }) => to.Done(1) })
+  )
 ]
 export const entries = [
-  Scheduler.entry(Wide, Scheduler.manual, { input: "all" }),
-  Scheduler.entry(Wide, Scheduler.manual, { input: ({ id }) => id, trip: 3 }),
-  Scheduler.entry(Wide, Scheduler.manual, { input: () => unknown })
+  Scheduler.job(Wide, { input: "all" }),
+  Scheduler.job(Wide, { input: ({ id }) => id, trip: 3 }),
+  Scheduler.job(Wide, { input: () => unknown })
 ]
 
 export const some = Batch.split("Work", { any: () => sdk, unknown: () => unknown, nothing: () => {} }).join(

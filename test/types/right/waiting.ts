@@ -1,5 +1,6 @@
 /** States that wait: for signals, for a time, for an answer, for another workflow. */
 import { DateTime, Effect, Schedule } from "effect"
+import { Workflow } from "sluice"
 import { Payment, Purchase, Teller } from "./purchase.ts"
 
 export const waiting = Purchase.wait("Review", {
@@ -47,13 +48,16 @@ export const Track = Purchase.poll(
   { schedule: Schedule.spaced("10 seconds"), failures: 3 }
 ).catchTag("PollExhausted", ({ error, to }) => to.Cancelled(`asked ${error.asked} times`))
 
-export const Pay = Purchase.call("Pay", Payment, ({ payload }) => ({ sum: payload }), {
-  Paid: ({ result, to }) => (result.receipt === "" ? to.Rest() : to.Done(result.receipt)),
-  *Declined({ result, to }) {
-    yield* Effect.logWarning(result)
-    return to.Cancelled(result)
-  }
-}).timeout("1 minute")
+export const Pay = Purchase.task(
+  "Pay",
+  Workflow.call(Payment, ({ payload }) => ({ sum: payload }), {
+    Paid: ({ result, to }) => (result.receipt === "" ? to.Rest() : to.Done(result.receipt)),
+    *Declined({ result, to }) {
+      yield* Effect.logWarning(result)
+      return to.Cancelled(result)
+    }
+  })
+).timeout("1 minute")
 
 export const Rest = Purchase.pause("Rest", "10 minutes", ({ input, to }) => to.Done(input.id))
 

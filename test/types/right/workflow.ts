@@ -25,7 +25,9 @@ export const plain = Shop.implement({
     })
 })
 
-export const layer = Shop.layer({ Check, Gather: Gather.catch(({ to }) => to.Rejected("failed")), Ship, Pack })
+export const layer = Workflow.layer(
+  Shop.implement({ Check, Gather: Gather.catch(({ to }) => to.Rejected("failed")), Ship, Pack })
+)
 
 /** Handlers of several files, and a workflow that is provided when it is made. */
 const ordering = Shop.handlers({ Check, Gather: Gather.catch(({ to }) => to.Rejected("failed")) })
@@ -44,7 +46,7 @@ export const describe = (outcome: Workflow.Outcome<typeof Shop>): string =>
 
 export const program = Effect.gen(function* () {
   const outcome = yield* plain.run(new Order({ id: "a", total: 1 }), { id: "run-1" })
-  const entered = yield* plain.runFrom("Ship", { id: "a", parcels: 1 }, new Order({ id: "a", total: 1 }))
+  const entered = yield* plain.run(new Order({ id: "a", total: 1 }), { from: { Ship: { id: "a", parcels: 1 } } })
   const step = yield* plain.step("Pack", ["a"], { input: new Order({ id: "a", total: 1 }) })
   const input = yield* Shop.decodeInput({ id: "a", total: 1 })
   const viaLayer = yield* Shop.run(input)

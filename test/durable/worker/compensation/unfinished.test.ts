@@ -4,15 +4,14 @@
  */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
-import { Join, Workflow } from "sluice"
+import { CompensationFailed, Join, StateTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as Errors from "sluice/Errors"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { short } from "../../../support/keys.ts"
 import { passing } from "../../../support/processes.ts"
 
 class Order extends Workflow.define("Order")
-  .failure(Schema.Union([Errors.CompensationFailed, Schema.Literal("sold out")]))
+  .failure(Schema.Union([CompensationFailed, Schema.Literal("sold out")]))
   .state("Charge", Schema.String, ["Ship"])
   .state("Ship", Schema.String, ["Shipped"])
   .exit("Shipped", Schema.String)
@@ -28,14 +27,14 @@ const ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) => to.Shi
 
 const process = <R>(
   memory: MemoryDatabase,
-  order: Workflow.Workflow<typeof Order, Errors.CompensationFailed | "sold out", R>
+  order: Workflow.Workflow<typeof Order, CompensationFailed | "sold out", R>
 ) => Durable.layer(order, { shutdownTimeout: 0 }).pipe(Layer.provide(Layer.sync(Durable.Journal, () => make(memory))))
 
 const start = Durable.start(Order, "card", { id: "o-1" })
 const ending = Effect.exit(Durable.wait(Order, "o-1"))
 
 describe("a run that is cancelled between a shutdown and the next process", () => {
-  const cancelled = <R>(order: Workflow.Workflow<typeof Order, Errors.CompensationFailed | "sold out", R>) =>
+  const cancelled = <R>(order: Workflow.Workflow<typeof Order, CompensationFailed | "sold out", R>) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order))
@@ -154,7 +153,7 @@ it.effect("a failed attempt is undone before a delayed retry, even if `rollback`
 )
 
 class Invoice extends Workflow.define("Invoice")
-  .failure(Schema.Union([Errors.CompensationFailed, Errors.StateTimeout]))
+  .failure(Schema.Union([CompensationFailed, StateTimeout]))
   .signal("Paid", Schema.Void)
   .state("Send", Schema.Void, ["Settled"])
   .exit("Settled", Schema.Void)
@@ -183,7 +182,7 @@ it.effect("each attempt of a retried wait is undone under a new idempotency key"
 )
 
 class Purchase extends Workflow.define("Purchase")
-  .failure(Schema.Union([Errors.CompensationFailed, Schema.Literal("declined")]))
+  .failure(Schema.Union([CompensationFailed, Schema.Literal("declined")]))
   .state("Pay", Schema.Void, ["Return"])
   .state("Return", Schema.Void, ["Returned"])
   .exit("Returned", Schema.Void, { rollback: true })
@@ -209,7 +208,7 @@ describe("`unfinished` with several unsuccessful attempts", () => {
     )
   }
   type Paying = ReturnType<typeof paying>
-  type Implemented = Workflow.Workflow<typeof Purchase, Errors.CompensationFailed | "declined", never>
+  type Implemented = Workflow.Workflow<typeof Purchase, CompensationFailed | "declined", never>
   const hourly = { times: 2, schedule: Schedule.spaced("1 hour") }
   const kept = { rollback: () => false }
 

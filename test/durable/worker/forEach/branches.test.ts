@@ -2,22 +2,21 @@
 import { assert, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { Join, Workflow } from "sluice"
+import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as Errors from "sluice/Errors"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { called, short } from "../../../support/keys.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
 class Hotel extends Workflow.define("Hotel")
-  .failure(Errors.CompensationFailed)
+  .failure(CompensationFailed)
   .state("Book", Schema.String, ["Confirm"])
   .state("Confirm", Schema.String, ["Booked"])
   .exit("Booked", Schema.String)
   .start("Book") {}
 
 class Trip extends Workflow.define("Trip")
-  .failure(Schema.Union([Schema.String, Errors.CompensationFailed]))
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
   .state("Flights", Schema.Array(Schema.String), ["Hotel"])
   .state("Hotel", Schema.String, ["Pay"])
   .state("Pay", Schema.String, ["Done"])
@@ -74,7 +73,7 @@ it.effect("a rollback undoes the items and child runs that were started by an ea
 )
 
 class Rest extends Workflow.define("Rest")
-  .failure(Errors.CompensationFailed)
+  .failure(CompensationFailed)
   .state("Sleep", Schema.String, ["Rested"])
   .exit("Rested", Schema.String)
   .start("Sleep") {}
@@ -137,7 +136,7 @@ it.effect(
         Layer.sync(Durable.Journal, () => make())
       )
       const error = yield* Effect.provide(Effect.flip(Trip.run(["a", ""])), live)
-      assert.instanceOf(error, Errors.CompensationFailed)
+      assert.instanceOf(error, CompensationFailed)
       assert.deepStrictEqual(log, ["unfly a"])
     })
 )

@@ -4,15 +4,14 @@
  */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema } from "effect"
-import { Join, Workflow } from "sluice"
+import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as Errors from "sluice/Errors"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { short } from "../../../support/keys.ts"
 import { Deeds, everywhere, keepUp, passing } from "../../../support/processes.ts"
 
 class Hotel extends Workflow.define("Hotel")
-  .failure(Schema.Union([Schema.String, Errors.CompensationFailed]))
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
   .state("Book", Schema.String, ["Confirm"])
   .state("Confirm", Schema.String, ["Booked", "Full"])
   .exit("Booked", Schema.String)
@@ -20,7 +19,7 @@ class Hotel extends Workflow.define("Hotel")
   .start("Book") {}
 
 class Trip extends Workflow.define("Trip")
-  .failure(Schema.Union([Schema.String, Errors.CompensationFailed]))
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
   .store({ steps: Schema.Number }, { steps: 0 })
   .signal("Go", Schema.String)
   .state("Plan", Schema.String, ["Work"])

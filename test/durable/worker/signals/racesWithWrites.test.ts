@@ -5,13 +5,12 @@
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, DateTime, Effect, Exit, Layer, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import { Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as Errors from "sluice/Errors"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Order extends Workflow.define("Order")
-  .failure(Errors.CompensationFailed)
+  .failure(CompensationFailed)
   .signal("Paid", Schema.Void)
   .state("Reserve", Schema.Void, ["Pay"])
   .state("Pay", Schema.Void, ["Rest"])
@@ -204,7 +203,7 @@ it.effect.each([true, false])(
   (compensate) =>
     Effect.gen(function* () {
       class Sale extends Workflow.define("Sale")
-        .failure(Errors.CompensationFailed)
+        .failure(CompensationFailed)
         .state("Charge", Schema.Void, ["Sold"])
         .exit("Sold", Schema.Void)
         .start("Charge") {}

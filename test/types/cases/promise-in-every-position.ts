@@ -1,7 +1,8 @@
 /** Rejects misused Promises, async functions and async generators in every kind of handler. */
 import { Effect, Schedule } from "effect"
-import { Join, Scheduler, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as Scheduler from "sluice/scheduler"
 import * as Testing from "sluice/testing"
 import { Batch, Quiet, Wide } from "../right/values.ts"
 
@@ -30,11 +31,15 @@ export const paused = Batch.pause("Work", "1 minute", async ({ to }) => to.Done)
 export const limit = Batch.pause("Work", () => late, joining) // expect: 'Promise<number>'
 // expect: "'Work'", 'call it'
 export const asked = Batch.poll("Work", async ({ to }) => to.Done, { schedule: Schedule.forever })
-export const called = Batch.call("Work", Quiet, () => {}, { End: async ({ to }) => to.Done }) // expect: "'Work'", 'call it'
+export const called = Batch.task(
+  "Work",
+  // expect: "'Work'", 'call it'
+  Workflow.call(Quiet, () => {}, { End: async ({ to }) => to.Done })
+)
 export const input = Batch.call("Work", Quiet, async () => {}, { End: ({ to }) => to.Done(1) }) // expect: "'Work'", 'Promise'
 export const wideInput = Batch.call("Work", Wide, async () => 1, { End: ({ to }) => to.Done(1) }) // expect: "'Work'", 'Promise'
-export const entry = Scheduler.entry(Wide, Scheduler.manual, { input: async () => 1 }) // expect: 'input of a job', 'Promise'
-export const narrowEntry = Scheduler.entry(Batch, Scheduler.manual, { input: async () => [] }) // expect: 'Promise<never[]>'
+export const entry = Scheduler.job(Wide, { input: async () => 1 }) // expect: 'input of a job', 'Promise'
+export const narrowEntry = Scheduler.job(Batch, { input: async () => [] }) // expect: 'Promise<never[]>'
 const undo = Batch.task("Work", ({ to }) => to.Done(1)).compensate({ Done: async () => {} })
 
 export class Signalled extends Workflow.define("Signalled")

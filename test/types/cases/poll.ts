@@ -1,5 +1,6 @@
 /** Rejects a poll with a wrong result or wrong options. */
 import { Effect, Schedule } from "effect"
+import { Workflow } from "sluice"
 import { Payment, Purchase, Teller } from "../right/purchase.ts"
 import { Charge, Reserve } from "../right/rollback.ts"
 import { Pay, Rest, Review } from "../right/waiting.ts"
@@ -74,14 +75,17 @@ const Asking = Purchase.poll(
     attempt > 9 ? to.Cancelled("") : attempt > 8 ? to.Track(payload) : attempt > 7 ? to.Pay(1) : pending,
   { schedule }
 )
-export const unhandled = Purchase.layer({
-  Reserve: Reserve.catch(({ to }) => to.SoldOut()),
-  Charge,
-  Review,
-  Track: Asking, // expect: "'Track'", "'PollExhausted'"
-  Pay: Pay.catchTag("StateTimeout", ({ to }) => to.Cancelled("too slow")),
-  Rest
-})
+export const unhandled = Workflow.layer(
+  // expect: "'PollExhausted'"
+  Purchase.implement({
+    Reserve: Reserve.catch(({ to }) => to.SoldOut()),
+    Charge,
+    Review,
+    Track: Asking,
+    Pay: Pay.catchTag("StateTimeout", ({ to }) => to.Cancelled("too slow")),
+    Rest
+  })
+)
 export const misspelt = Asking.catchTag("PollExausted", ({ to }) => to.Cancelled("")) // expect: '"PollExausted"', '"PollExhausted"'
 export const neverAnswers = Payment.implement({
   Ask: Payment.poll("Ask", ({ pending }) => pending, { schedule }) // expect: "'Ask'", "'Paid'", "'Declined'"

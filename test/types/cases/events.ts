@@ -1,7 +1,8 @@
 /** Rejects an undeclared event, and a wrong event payload. */
 import { Effect, Schema } from "effect"
-import { Observer, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import type * as Durable from "sluice/durable"
+import * as Observer from "sluice/observer"
 import { Shop } from "../right/shop.ts"
 import { shop } from "../right/workflow.ts"
 

@@ -117,7 +117,7 @@ export const joinedTypes: Is<
   Of<typeof joinedAgain>,
   ["Charge" | "SoldOut", JoinTimeout | CompensationFailed, Depot]
 > = true
-const settled = each.join(Join.settled, ({ results, to }) =>
+const settled = each.join(Join.allSettled, ({ results, to }) =>
   results.successes[0] === undefined ? to.SoldOut() : to.Charge(results.successes[0].value)
 )
 export const settledTypes: Is<Of<typeof settled>, ["Charge" | "SoldOut", CompensationFailed, Teller]> = true

@@ -1,5 +1,6 @@
 /** Rejects an implementation that has no handler for a state. */
 import { Effect } from "effect"
+import { Workflow } from "sluice"
 import { Check, Gather, Pack, Ship } from "../right/handlers.ts"
 import { Shop } from "../right/shop.ts"
 
@@ -19,8 +20,10 @@ export const two = Shop.implement({
 // expect: 'Check', 'Gather', 'Ship', 'Pack'
 export const all = Shop.implement({})
 
-// expect: 'Check'
-export const layer = Shop.layer({ Gather: Gather.catch(({ to }) => to.Rejected("failed")), Ship, Pack })
+export const layer = Workflow.layer(
+  // expect: 'Check'
+  Shop.implement({ Gather: Gather.catch(({ to }) => to.Rejected("failed")), Ship, Pack })
+)
 
 // expect: 'Gather'
 export const functions = Shop.implement({

@@ -18,7 +18,7 @@ export const Pack = Shop.forEach(
   "Pack",
   ({ payload }) => payload,
   ({ item }) => Effect.succeed(item.length)
-).join(Join.settled, function* ({ results, to }) {
+).join(Join.allSettled, function* ({ results, to }) {
   yield* Effect.void
   if (results.successes.length === 0) return to.Cancelled()
   return to.Shiped({ parcels: 1 }) // expect: 'Shiped', 'Shipped', 'Cancelled'

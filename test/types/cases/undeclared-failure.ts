@@ -26,7 +26,7 @@ export const functions = Shop.layer({
   Pack
 })
 
-// `Workflow.layer` applies the same check to a workflow that is already implemented.
+// The deprecated `X.layer` above names the state. `Workflow.layer` sees only the whole workflow, so it names the error.
 export const made = Workflow.layer(Shop.implement({ Check, Gather, Ship, Pack })) // expect: "'JoinTimeout'"
 
 class NoFailure extends Workflow.define("NoFailure")

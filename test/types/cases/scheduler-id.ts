@@ -1,6 +1,7 @@
 /** Rejects an id that is not one of the scheduler's jobs. */
 import { Effect, Schema } from "effect"
-import { Scheduler, Workflow } from "sluice"
+import { Workflow } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 import { Order, Shop } from "../right/shop.ts"
 import { shop } from "../right/workflow.ts"
 
@@ -12,8 +13,8 @@ class Sync extends Workflow.define("Sync")
   .start("Pull") {}
 
 class Jobs extends Scheduler.define("Jobs", {
-  shop: Scheduler.entry(Shop, Scheduler.manual, { input: order }),
-  sync: Scheduler.entry(Sync, Scheduler.interval("5 minutes"))
+  shop: Scheduler.job(Shop, { input: order }),
+  sync: Scheduler.job(Sync, { every: "5 minutes" })
 }) {}
 
 export const trigger = Jobs.trigger("snyc") // expect: '"snyc"', '"sync"', '"shop"'
@@ -32,7 +33,7 @@ export const otherTag = Effect.map(
 export const wrongId = Effect.map(Jobs.list(), (list) => list.filter(({ id }) => id === "snyc")) // expect: '"snyc"'
 
 export const aWorkflow = Scheduler.define("A", { sync: Sync }) // expect: 'Job<AnyDefinition>'
-export const noDefinition = Scheduler.entry(shop, Scheduler.manual, { input: order }) // expect: 'AnyDefinition'
-export const noTrigger = Scheduler.entry(Sync, "0 2 * * *") // expect: 'string', 'Trigger'
+export const noDefinition = Scheduler.job(shop, { input: order }) // expect: 'AnyDefinition'
+export const noTrigger = Scheduler.job(Sync, "0 2 * * *") // expect: '"0 2 * * *"'
 
 export const runnable: Effect.Effect<unknown, unknown> = Effect.provide(Jobs.list(), Jobs.layer()) // expect: 'Sync'

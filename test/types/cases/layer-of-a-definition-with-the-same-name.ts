@@ -1,6 +1,7 @@
 /** Rejects the Layer of another definition that has the same name. */
 import { Effect, type Layer, Schema } from "effect"
-import { Scheduler, Workflow } from "sluice"
+import { Workflow } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 
 class Billing extends Workflow.define("Order")
   .state("Begin", Schema.Void, ["Billed"])
@@ -20,9 +21,11 @@ class OtherPayload extends Workflow.define("Order")
   .exit("Billed", Schema.Number)
   .start("Begin") {}
 
-const shipping = Shipping.layer({ Begin: ({ to }) => to.Shipped(1) })
-const either = Either.layer({ Begin: ({ to }) => (Math.random() > 0.5 ? to.Billed("") : to.Shipped(1)) })
-const otherPayload = OtherPayload.layer({ Begin: ({ to }) => to.Billed(1) })
+const shipping = Workflow.layer(Shipping.implement({ Begin: ({ to }) => to.Shipped(1) }))
+const either = Workflow.layer(
+  Either.implement({ Begin: ({ to }) => (Math.random() > 0.5 ? to.Billed("") : to.Shipped(1)) })
+)
+const otherPayload = Workflow.layer(OtherPayload.implement({ Begin: ({ to }) => to.Billed(1) }))
 
 export const ofAnother: Effect.Effect<unknown> = Effect.provide(Billing.run(), shipping) // expect: "'Billing'"
 export const ofMore: Effect.Effect<unknown> = Effect.provide(Billing.run(), either) // expect: "'Billing'"
@@ -30,6 +33,6 @@ export const ofLess: Effect.Effect<unknown> = Effect.provide(Either.run(), shipp
 export const ofOtherPayload: Effect.Effect<unknown> = Effect.provide(Billing.run(), otherPayload) // expect: "'Billing'"
 export const layer: Layer.Layer<Billing> = shipping // expect: "'Billing'", "'Shipping'"
 
-class Nightly extends Scheduler.define("Jobs", { bill: Scheduler.entry(Billing, Scheduler.manual) }) {}
-class Weekly extends Scheduler.define("Jobs", { ship: Scheduler.entry(Shipping, Scheduler.manual) }) {}
+class Nightly extends Scheduler.define("Jobs", { bill: Scheduler.job(Billing, {}) }) {}
+class Weekly extends Scheduler.define("Jobs", { ship: Scheduler.job(Shipping, {}) }) {}
 export const ofOtherJobs: Effect.Effect<unknown, never, Shipping> = Effect.provide(Nightly.list(), Weekly.layer()) // expect: "'Nightly'"

@@ -13,10 +13,10 @@ const purchasing = { Reserve, Charge, Review, Track, Pay, Rest }
 
 // Rejects a fallback target that is never chosen.
 export const noPolicy = Import.implement(handlers) // expect: "no policy goes to the fallback 'Salvage'", "'Broken'"
-export const noPolicyOfLayer = Import.layer(handlers) // expect: "no policy goes to the fallback 'Salvage'", "'Broken'"
+export const noPolicyOfLayer = Workflow.layer(Import.implement(handlers)) // expect: "no policy goes to the fallback 'Salvage'", "'Broken'"
 export const emptyOptions = Import.implement(handlers, {}) // expect: 'policy'
 export const otherOptions = Import.implement(handlers, { rollback: () => false }) // expect: 'policy'
-export const otherOptionsOfLayer = Import.layer(handlers, { rollback: () => false }) // expect: 'policy'
+export const otherOptionsOfLayer = Workflow.layer(Import.implement(handlers, { rollback: () => false })) // expect: 'policy'
 export const noCatch = Import.implement(handlers, { policy: (step) => step.retry({ times: 2 }) }) // expect: "'Salvage'", "'Broken'", 'no policy'
 // expect: "'Salvage'", 'no policy'
 export const oneOfTwo = Import.implement(handlers, { policy: (step) => step.catch(({ to }) => to.Broken("")) })
@@ -106,14 +106,18 @@ const declared = {
   Pay: Pay.catchTag("StateTimeout", ({ to }) => to.Cancelled("too slow"))
 }
 // Rejects a Layer if the policy leaves or adds an undeclared error.
-// expect: "'StateTimeout'"
-export const added = Import.layer(handlers, { policy: (step) => step.catch(either).timeout("1 second") })
+export const added = Workflow.layer(
+  // expect: "'StateTimeout'"
+  Import.implement(handlers, { policy: (step) => step.catch(either).timeout("1 second") })
+)
 // expect: "'Offline'"
-export const left = Import.layer(handlers, { policy: (step) => step.catchTag("Refused", either) })
-// expect: '"closed"'
-export const untagged = Purchase.layer(declared, {
-  policy: (step) => step.catch(() => Effect.fail("closed" as const))
-})
+export const left = Workflow.layer(Import.implement(handlers, { policy: (step) => step.catchTag("Refused", either) }))
+export const untagged = Workflow.layer(
+  // expect: '"closed"'
+  Purchase.implement(declared, {
+    policy: (step) => step.catch(() => Effect.fail("closed" as const))
+  })
+)
 
 // The other options of `implement` are checked too.
 export const wrongCheck = Purchase.implement(purchasing, { check: "yes" }) // expect: 'string', 'boolean'

@@ -8,7 +8,7 @@ const table = Workflow.define("Upload").exit("Done", Schema.Void)
 class Payload extends table.state("Send", Workflow.type<Blob>(), ["Done"]).start("Send") {}
 class Signal extends table.signal("More", Workflow.type<Blob>()).state("Send", Schema.Void, ["Done"]).start("Send") {}
 class Cells extends table
-  .store({ size: Schema.Number, seen: Workflow.cell(Workflow.type<Date>(), { initial: new Date(0) }) })
+  .store({ size: Schema.Number, seen: Workflow.type<Date>() }, { seen: new Date(0) })
   .state("Send", Schema.Void, ["Done"])
   .start("Send") {}
 class Events extends table

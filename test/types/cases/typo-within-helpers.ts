@@ -22,7 +22,7 @@ declare function overloaded<A>(f: A): A
 type Check = (context: Workflow.Context<typeof Order, "Check">) => unknown
 
 // A handler that is passed through a generic helper still gets its typed context.
-export const layer = Order.layer({ Check: same(({ to }) => to.Typo()) }) // expect: "'Typo'"
+export const layer = Workflow.layer(Order.implement({ Check: same(({ to }) => to.Typo()) })) // expect: "'Typo'"
 export const part = Order.handlers({ Check: same(({ to }) => to.Typo()) }) // expect: "'Typo'"
 export const whole = Order.implement(same({ Check: ({ to }) => to.Typo() })) // expect: "'Typo'"
 export const workflows = [

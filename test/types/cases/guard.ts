@@ -1,6 +1,7 @@
 /** Rejects an invalid guard, and ignoring a guard's errors or services. */
 import { Effect, Semaphore } from "effect"
-import { Guard, type Workflow } from "sluice"
+import { Workflow } from "sluice"
+import * as Guard from "sluice/guard"
 import { Payment, Purchase } from "../right/purchase.ts"
 import { Permits, perDepot, perOrder } from "../right/sharing.ts"
 
@@ -11,9 +12,12 @@ const breaker = Guard.circuitBreaker({ key: "bank" })
 const limiter = Guard.rateLimiter({ key: "bank", limit: 10, window: "1 second" })
 
 // A guard's errors and services are added to the handler's.
-export const rejected = Payment.layer({ Ask: Ask.guard(breaker) }) // expect: "'Ask'", "'CircuitBreakerError'"
-export const limited = Payment.layer({ Ask: Ask.guard(limiter) }) // expect: "'Ask'", "'RateLimiterError'"
-export const own = Payment.layer({ Ask: Ask.guard((effect) => Effect.andThen(Effect.fail("closed" as const), effect)) }) // expect: "'Ask'", '"closed"'
+export const rejected = Workflow.layer(Payment.implement({ Ask: Ask.guard(breaker) })) // expect: "'CircuitBreakerError'"
+export const limited = Workflow.layer(Payment.implement({ Ask: Ask.guard(limiter) })) // expect: "'RateLimiterError'"
+export const own = Workflow.layer(
+  // expect: '"closed"'
+  Payment.implement({ Ask: Ask.guard((effect) => Effect.andThen(Effect.fail("closed" as const), effect)) })
+)
 const open = Payment.implement({
   Ask: Ask.guard(breaker)
     .guard(Guard.bulkhead(Permits))

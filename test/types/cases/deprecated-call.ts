@@ -1,4 +1,4 @@
-/** Rejects a call with wrong exit handlers or a wrong input. */
+/** Rejects the deprecated `X.call` with wrong exit handlers or a wrong input. */
 import { Effect, Layer } from "effect"
 import { purchaseLayer } from "../right/buying.ts"
 import { Payment, Purchase } from "../right/purchase.ts"

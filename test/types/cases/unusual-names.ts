@@ -53,9 +53,12 @@ export const objects = Objects.implement({
 export const signalOfObject = Objects.wait("valueOf", {
   hasOwnProperty: ({ to }) => to.typo() // expect: "'typo'"
 })
-export const exitOfObject = Objects.call("valueOf", Objects, () => "", {
-  isPrototypeOf: ({ to }) => to.typo() // expect: "'typo'"
-})
+export const exitOfObject = Objects.task(
+  "valueOf",
+  Workflow.call(Objects, () => "", {
+    isPrototypeOf: ({ to }) => to.typo() // expect: "'typo'"
+  })
+)
 export const branchOfObject = Objects.split("valueOf", {
   isPrototypeOf: ({ payload }) => payload.typo // expect: "'typo'"
 })

@@ -16,7 +16,7 @@ export const functions = Shop.implement({
 })
 
 export const values = Shop.implement({
-  Check: Shop.route("Check", ({ payload, to }) => to.Gather(payload)), // expect: "'Check'", "'Rejected'", 'never'
+  Check: Shop.task("Check", ({ payload, to }) => to.Gather(payload)), // expect: "'Check'", "'Rejected'", 'never'
   Gather: Shop.task("Gather", ({ payload, to }) => to.Ship({ id: payload.id, parcels: 1 })), // expect: "'Gather'", "'Rejected'", 'never'
   Ship,
   // expect: "'Pack'", "'Cancelled'", 'never'

@@ -10,7 +10,7 @@ const order = new Order({ id: "a", total: 1 })
 // Only a run with a `timeout` can fail with `RunTimeout`.
 export const none: Effect.Effect<unknown> = halfWorkflow.run(undefined, { compensationTimeout: "1 minute" })
 export const timeout: Effect.Effect<unknown> = halfWorkflow.run(undefined, { timeout: "1 minute" }) // expect: 'RunTimeout'
-export const runFrom: Effect.Effect<unknown> = halfWorkflow.runFrom("A", undefined, undefined, { timeout: 1000 }) // expect: 'RunTimeout'
+export const runFrom: Effect.Effect<unknown> = halfWorkflow.run(undefined, { from: { A: undefined }, timeout: 1000 }) // expect: 'RunTimeout'
 // expect: 'RunTimeout'
 export const maybe: Effect.Effect<unknown> = halfWorkflow.run(undefined, {
   timeout: Math.random() > 0.5 ? "1 minute" : undefined

@@ -1,6 +1,7 @@
 /** Rejects a payload that fits only some members of a union of names. */
 import { Schema } from "effect"
-import { Scheduler, Workflow } from "sluice"
+import { Workflow } from "sluice"
+import * as Scheduler from "sluice/scheduler"
 import * as Testing from "sluice/testing"
 
 class Forms extends Workflow.define("Forms")
@@ -17,8 +18,8 @@ class Others extends Workflow.define("Others")
   .exit("End", Schema.Void)
   .start("Begin") {}
 class Jobs extends Scheduler.define("Jobs", {
-  forms: Scheduler.entry(Forms, Scheduler.manual, { input: "" }),
-  others: Scheduler.entry(Others, Scheduler.manual, { input: 1 })
+  forms: Scheduler.job(Forms, { input: "" }),
+  others: Scheduler.job(Others, { input: 1 })
 }) {}
 
 declare const state: "Text" | "Count"

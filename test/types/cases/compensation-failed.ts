@@ -24,21 +24,25 @@ class Undeclared extends Workflow.define("Undeclared")
   .exit("End", Schema.Void)
   .start("Begin") {}
 const Begin = Undeclared.task("Begin", ({ to }) => to.End()).compensate({ End: () => Effect.void })
-export const layer = Undeclared.layer({ Begin }) // expect: "'CompensationFailed'"
-export const branches = Undeclared.layer({
-  // expect: "'Begin'", "'CompensationFailed'"
-  Begin: Undeclared.split("Begin", { one: () => 1 })
-    .compensate({ one: () => Effect.void })
-    .join(Join.all, ({ to }) => to.End())
-    .catch(({ to }) => to.End())
-})
-export const items = Undeclared.layer({
-  // expect: "'Begin'", "'CompensationFailed'"
-  Begin: Undeclared.forEach(
-    "Begin",
-    () => [1],
-    ({ item }) => item
-  )
-    .compensate(() => Effect.void)
-    .join(Join.all, ({ to }) => to.End())
-})
+export const layer = Workflow.layer(Undeclared.implement({ Begin })) // expect: "'CompensationFailed'"
+export const branches = Workflow.layer(
+  // expect: "'CompensationFailed'"
+  Undeclared.implement({
+    Begin: Undeclared.split("Begin", { one: () => 1 })
+      .compensate({ one: () => Effect.void })
+      .join(Join.all, ({ to }) => to.End())
+      .catch(({ to }) => to.End())
+  })
+)
+export const items = Workflow.layer(
+  // expect: "'CompensationFailed'"
+  Undeclared.implement({
+    Begin: Undeclared.forEach(
+      "Begin",
+      () => [1],
+      ({ item }) => item
+    )
+      .compensate(() => Effect.void)
+      .join(Join.all, ({ to }) => to.End())
+  })
+)
