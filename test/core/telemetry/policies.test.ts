@@ -283,7 +283,7 @@ holdRows("Delayed transitions", [
     ]
   },
   {
-    what: "A delayed transition leads to a state with signal handlers. The run enters that state first, and waits there",
+    what: "The delayed transition's target state has signal handlers, so the run spends the delay inside that state",
     visit: "Next",
     run: withSignalHandler.run("x", { id: "1" }),
     told: [

@@ -154,7 +154,7 @@ holdRows("Rollbacks", [
     ]
   },
   {
-    what: "State `Work` times out, and its compensation's `unfinished` option undoes the attempt. A `.catch` then returns a transition",
+    what: "State `Work` times out, and the interrupted attempt is undone. A `.catch` then returns a transition",
     run: trial(
       Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("in time")))
         .compensate({}, { unfinished: () => Effect.sleep(3) })
@@ -178,7 +178,7 @@ holdRows("Rollbacks", [
     told: [...booked, "30 Car AttemptFailed 1 after 10: Boom", "30 Car RunFinished after 30: Boom"]
   },
   {
-    what: "A parent fails. It undoes its earlier step `Work`, then step `One` of the child (`Sub`) that `Work` called",
+    what: "A run fails after its step `Work` called the child workflow `Sub`. Sluice undoes `Work` first, then the child's step",
     visit: "Next",
     run: Effect.provide(
       caller.run("x", { id: "1" }),
