@@ -154,7 +154,7 @@ holdRows("Rollbacks", [
     ]
   },
   {
-    what: "State `Work` times out, and the interrupted attempt is undone. A `.catch` then returns a transition",
+    what: "State `Work` times out, and its `unfinished` compensation runs. A `.catch` then returns a transition",
     run: trial(
       Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("in time")))
         .compensate({}, { unfinished: () => Effect.sleep(3) })
