@@ -179,7 +179,7 @@ const down = Effect.fail(new Boom({ id: "ask" }))
 
 holdRows("Polls and pauses", [
   {
-    what: "A poll returns `pending`, then has one tolerated failure, then succeeds",
+    what: "A poll's first call returns `pending`. The second fails without ending the poll, and the third succeeds",
     run: polling(Effect.succeed("no"), down, Effect.succeed("yes")),
     told: [
       ...begins,
@@ -191,7 +191,7 @@ holdRows("Polls and pauses", [
     ]
   },
   {
-    what: "A poll returns `pending`, then has one tolerated failure, then succeeds",
+    what: "A poll's first call returns `pending`. The second fails without ending the poll, and the third succeeds",
     by: "swapping the first two calls",
     run: polling(down, Effect.succeed("no"), Effect.succeed("yes")),
     told: [
@@ -204,7 +204,7 @@ holdRows("Polls and pauses", [
     ]
   },
   {
-    what: "A poll still returns `pending` on the last call that its `schedule` allows",
+    what: "A poll keeps returning `pending` until its `schedule` ends",
     run: trial(
       Trial.poll(
         "Work",
@@ -223,7 +223,7 @@ holdRows("Polls and pauses", [
     ]
   },
   {
-    what: "A state built with the deprecated `pause` method sleeps until a future time",
+    what: "A deprecated `pause` state sleeps until a future time",
     by: "a duration",
     run: trial(Trial.pause("Work", "20 millis", ({ to }) => to.Next("y"))),
     told: [
@@ -235,7 +235,7 @@ holdRows("Polls and pauses", [
     ]
   },
   {
-    what: "A state built with the deprecated `pause` method sleeps until a future time",
+    what: "A deprecated `pause` state sleeps until a future time",
     by: "a point in time",
     run: trial(Trial.pause("Work", DateTime.makeUnsafe(20), ({ to }) => to.Next("y"))),
     told: [
@@ -247,7 +247,7 @@ holdRows("Polls and pauses", [
     ]
   },
   {
-    what: "A state built with the deprecated `pause` method gets a past time, so it does not sleep",
+    what: "A deprecated `pause` state does not sleep, because its wake-up time has already passed",
     run: trial(Trial.pause("Work", DateTime.makeUnsafe(-1), ({ to }) => to.Next("y"))),
     told: [
       ...begins,

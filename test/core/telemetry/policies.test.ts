@@ -160,7 +160,7 @@ holdRows("Guards", [
     told: [...begins, '0 Work TransitionTaken to Next with "caught" in attempt 1 after 0', ...ends(0, '"caught"')]
   },
   {
-    what: "A `.guard` fails before any attempt starts, but lets the handler execute on the retry",
+    what: "A `.guard` fails without calling the handler. `.retry` repeats the guard, which then calls the handler",
     run: Effect.suspend(() => trial(failing(0).guard(refusingOnce()).retry(Schedule.spaced("100 millis")))),
     told: [
       ...begins,
@@ -283,7 +283,7 @@ holdRows("Delayed transitions", [
     ]
   },
   {
-    what: "The delayed transition's target state has signal handlers, so the run spends the delay inside that state",
+    what: "A state with signal handlers is entered by a delayed transition. The run spends the delay inside that state",
     visit: "Next",
     run: withSignalHandler.run("x", { id: "1" }),
     told: [
@@ -365,7 +365,7 @@ holdRows("Caught failures", [
     ]
   },
   {
-    what: "A policy shared by all states retries once, then catches the failure and goes to a `.fallback` state",
+    what: "All states share a `.retry` and a `.catch`. Both attempts fail, and the run goes to a `.fallback` state",
     run: shared.run("x"),
     told: [
       ...starts,

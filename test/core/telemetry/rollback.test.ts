@@ -126,7 +126,7 @@ holdRows("Rollbacks", [
     ]
   },
   {
-    what: "Undoing `Hotel` fails, but `Flight` is still undone",
+    what: "Undoing `Hotel` fails, but the rollback continues with `Flight`",
     visit: "Car",
     run: trip({ ...inTime, hotel: () => failAfter(3, "hotel") }, failingCar).run("Rome"),
     told: [
@@ -178,7 +178,7 @@ holdRows("Rollbacks", [
     told: [...booked, "30 Car AttemptFailed 1 after 10: Boom", "30 Car RunFinished after 30: Boom"]
   },
   {
-    what: "A run fails after its step `Work` called the child workflow `Sub`. Sluice undoes `Work` first, then the child's step",
+    what: "Step `Work` runs the child workflow `Sub`, and a later step fails. Sluice undoes `Work`, then the child's step `One`",
     visit: "Next",
     run: Effect.provide(
       caller.run("x", { id: "1" }),

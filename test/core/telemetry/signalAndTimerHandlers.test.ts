@@ -81,7 +81,7 @@ holdRows("Signal handlers (`.on`) and timer handlers (`.after`)", [
     ]
   },
   {
-    what: "A timer handler postpones itself with `stay.after(…)`, and returns a transition on its second call",
+    what: "A timer handler returns `stay.after(…)` to be called again, and then returns a transition",
     run: Effect.suspend(() => {
       let calls = 0
       return trial(working.after(5, ({ stay, to }) => (calls++ === 0 ? stay.after(10) : to.Next("late"))))
