@@ -1,5 +1,5 @@
 import { Effect } from "effect"
-import { Join, Workflow } from "sluice"
+import { Join } from "sluice"
 import { Checkout, Parcel } from "./definition.ts"
 
 export const reserving = Checkout.split("Reserve", { one: () => 1 })
@@ -15,10 +15,8 @@ export const reviewing = Checkout.wait("Review", {
   Withdrawal: ({ to }) => to.Declined()
 })
 
-export const sending = Checkout.task(
-  "Send",
-  Workflow.call(Parcel, () => 1, {
-    Posted: ({ result, to }) => to.Done(result),
-    Lost: ({ to }) => to.Charge(1)
-  })
-)
+// The editor renames exit handlers only in the deprecated `X.call`, not in `Workflow.call`.
+export const sending = Checkout.call("Send", Parcel, () => 1, {
+  Posted: ({ result, to }) => to.Done(result),
+  Lost: ({ to }) => to.Charge(1)
+})
