@@ -213,27 +213,30 @@ describe("many workflows in one process", () => {
     }).pipe(Effect.provide(Layer.provide(Layer.merge(workers[0]!, workers[1]!), silent)))
   })
 
-  it.effect("a workflow keeps executing runs after the Layer of the first workflow is closed", () => {
-    const { journal } = setUp()
-    const [first, second] = [many[0]!, many[1]!]
-    return Effect.gen(function* () {
-      const scope = yield* Scope.fork(yield* Effect.scope)
-      yield* Layer.buildWithScope(Durable.layer(first.workflow), scope)
-      const services = yield* Layer.build(Durable.layer(second.workflow, { shutdownTimeout: 0 }))
-      yield* Effect.gen(function* () {
-        yield* Durable.start(second.Many, undefined, { id: "m" })
-        yield* TestClock.adjust("1 second")
-        yield* Scope.close(scope, Exit.void)
-        yield* second.Many.signal("m", "Go")
-        yield* until(Effect.map(Durable.get(second.Many, "m"), ({ state }) => state === "Work"))
-      }).pipe(Effect.provideContext(services))
-    }).pipe(Effect.provide(journal))
-  })
+  it.effect(
+    "if two workflows share a process and one workflow's Layer is closed, the other keeps executing its runs",
+    () => {
+      const { journal } = setUp()
+      const [first, second] = [many[0]!, many[1]!]
+      return Effect.gen(function* () {
+        const scope = yield* Scope.fork(yield* Effect.scope)
+        yield* Layer.buildWithScope(Durable.layer(first.workflow), scope)
+        const services = yield* Layer.build(Durable.layer(second.workflow, { shutdownTimeout: 0 }))
+        yield* Effect.gen(function* () {
+          yield* Durable.start(second.Many, undefined, { id: "m" })
+          yield* TestClock.adjust("1 second")
+          yield* Scope.close(scope, Exit.void)
+          yield* second.Many.signal("m", "Go")
+          yield* until(Effect.map(Durable.get(second.Many, "m"), ({ state }) => state === "Work"))
+        }).pipe(Effect.provideContext(services))
+      }).pipe(Effect.provide(journal))
+    }
+  )
 })
 
-describe("cost when a run is ten times as large", () => {
+describe("processing cost at size 300, compared with size 30", () => {
   it.effect.each(Object.entries(growingWork).map(([name, work]) => ({ name, ...work })))(
-    "the JSON processed and the journal rows loaded per element stay roughly constant (workload: $name)",
+    "the JSON processed and the journal rows loaded grow at most roughly linearly with the run's size (workload: $name)",
     ({ layer, run }) =>
       Effect.gen(function* () {
         const costOf = Effect.fnUntraced(function* (size: number) {
@@ -258,7 +261,7 @@ describe("cost when a run is ten times as large", () => {
   )
 
   it.each(["update", "blind"] as const)(
-    "the cost of saving one branch's store change does not grow with the number of branches (%s)",
+    "the work needed to save one branch's store change does not grow with the number of branches (kind of change: %s)",
     (kind) => {
       const readsPerBranch = (size: number) => {
         const key = new UnwrittenKey(Option.some(0))
@@ -283,7 +286,7 @@ describe("cost when a run is ten times as large", () => {
 })
 
 it.effect.each(["its join", "a later state"])(
-  "after `Durable.retry`, 40 signals can be sent again with the same ids (failure in %s)",
+  "after `Durable.retry`, a `forEach` that had received 40 signals accepts them again when a client resends them with the same ids (failure in %s)",
   (where) => {
     class Collect extends Workflow.define("Collect")
       .failure(Schema.Unknown)

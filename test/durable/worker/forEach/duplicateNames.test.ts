@@ -17,7 +17,7 @@ class Payout extends Workflow.define("Payout")
   .start("Pay") {}
 
 it.effect.each([false, true])(
-  "a run is blocked after a restart if one of several items with the same name has left the list (with `.journal`: %s)",
+  "a run is blocked if its `forEach` restarts with fewer items that share one name (with `.journal`: %s)",
   (isStored) => {
     const bank = new Bank()
     const all = ["may", "june", "july"]
@@ -53,7 +53,7 @@ it.effect.each([
   ["were undone before the run parked", [50, 50, 7], "parked", "done"],
   ["were paid and not undone", [50, 50, 7], "kept", "blocked"]
 ] as const)(
-  "a retry with fewer identical items is blocked only by unrefunded payments (the earlier items %s)",
+  "a `forEach` retried with fewer copies of an item blocks the run only if the earlier copies took effect and were not compensated (they %s)",
   ([, before, kind, status]) => {
     const bank = new Bank()
     const each = Payout.forEach(

@@ -89,245 +89,263 @@ const restarted = (office: Office, before: Program, after: Program, end: "stop" 
   )
 }
 
-describe.each(Object.keys(sources) as Array<keyof typeof sources>)("restarting a `forEach` over %s", (source) => {
-  describe.each(["stored", "compensated", "unfinished", "child"] as const)(
-    "paid rows leave the list (item kind: %s)",
-    (work) => {
-      const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
-      const program = (office: Office): Program => ({
-        rows: () => abc({ due: new Date(0) }).filter(({ id }) => !office.paid.has(id)),
-        name: byId,
-        source,
-        work
-      })
-      // Without `unfinished`, the journal does not record that B has started.
-      const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
-
-      it.effect.each(ends)("after a %s, the results still include the stored items that have left the list", (end) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const run = yield* restarted(office, program(office), program(office), end)
-          assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
-          office.bank.check("A", "B", "C", ...fees)
+describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
+  "a `forEach` restarts with different items (source: %s)",
+  (source) => {
+    describe.each(["stored", "compensated", "unfinished", "child"] as const)(
+      "the new list omits items that were already processed (item kind: %s)",
+      (work) => {
+        const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
+        const program = (office: Office): Program => ({
+          rows: () => abc({ due: new Date(0) }).filter(({ id }) => !office.paid.has(id)),
+          name: byId,
+          source,
+          work
         })
-      )
+        // Without `unfinished`, the journal does not record that B has started.
+        const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
 
-      it.effect("`Join.atLeast` still counts completed items that have left the list", () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
-          const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
-          const run = yield* restarted(office, early, early)
-          assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
-          office.bank.check("A", "B", "C", ...fees)
-        })
-      )
+        it.effect.each(ends)(
+          "the join's results still include the omitted items that the journal recorded (restart after: %s)",
+          (end) =>
+            Effect.gen(function* () {
+              const office = new Office()
+              const run = yield* restarted(office, program(office), program(office), end)
+              assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
+              office.bank.check("A", "B", "C", ...fees)
+            })
+        )
 
-      it.effect("changing the `name` function blocks the run, even if the rows' contents have changed as well", () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
-          assertBlocked(
-            yield* restarted(office, before, { ...before, name: ({ id }) => `row ${id}` }),
-            /may be the same/
-          )
-          office.bank.check("A", "B", ...fees.slice(0, 2))
-        })
-      )
-
-      it.effect("a later rollback undoes the items with compensations, including those that have left the list", () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          office.failing.add("book")
-          assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "failed")
-          office.bank.check(...(work === "stored" ? ["A", "B", "C"] : work === "compensated" ? ["B"] : fees))
-        })
-      )
-    }
-  )
-
-  describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-    "rows that change between processes (item kind: %s)",
-    (work) => {
-      const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
-      const same: Program = { rows: abc, source, work }
-      const changes: Readonly<Record<string, readonly [Program, Program]>> = {
-        "changed contents": [same, { ...same, rows: () => abc({ readAt: 1 }) }],
-        "a newly added `name`": [same, { ...same, name: byId }],
-        "their `name` removed": [
-          { ...same, name: byId },
-          { ...same, rows: () => abc({ readAt: 1 }) }
-        ],
-        "a different `name`": [
-          { ...same, name: byId },
-          { ...same, name: ({ id }) => `row ${id}` }
-        ]
-      }
-
-      it.effect.each(Object.entries(changes))(
-        "the run is blocked until its original items are restored (the new items have %s)",
-        ([, [before, after]]) =>
+        it.effect("`Join.atLeast` still counts the omitted items as successes", () =>
           Effect.gen(function* () {
             const office = new Office()
-            assertBlocked(yield* restarted(office, before, after), /has begun item .* may be the same/)
-            office.bank.check(...kept("A", "B"))
-            assert.match(office.warnings.join(), /Run 'b' of workflow 'Batch' is blocked/)
-            const again = Effect.andThen(Durable.retry(Batch, "b"), later)
-            assertBlocked(yield* office.process(layerOf(office, after), again), /may be the same/)
-            const run = yield* office.process(layerOf(office, before), again)
-            assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
-            office.bank.check(...kept("A", "B", "C"))
+            const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
+            const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
+            const run = yield* restarted(office, early, early)
+            assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
+            office.bank.check("A", "B", "C", ...fees)
           })
-      )
-
-      it.effect.each(ends)("after a %s, the run is not blocked if a row with a new id has replaced a paid row", (end) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          // A long row is named by a hash, so its id can only be found in the stored copy of the item.
-          const more = work === "plain" ? "" : "long".repeat(20)
-          const of = (ids: string) => ({ ...same, rows: () => Array.from(ids, (id) => ({ more, id })) })
-          const run = yield* restarted(office, of("ABC"), of("DBC"), end)
-          assert.strictEqual(run.status, "done", run.reason)
-          office.bank.check(...kept("A", "B", "C", "D"))
-        })
-      )
-
-      it.effect("unnamed rows are still recognized after the rows and their properties are reordered", () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
-          const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
-          assert.strictEqual(run.status, "done")
-          office.bank.check(...kept("A", "B", "C", "D"))
-        })
-      )
-    }
-  )
-
-  it.effect("items that never read their idempotency key do not block the run when their contents change", () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const program: Program = { rows: abc, source, work: "no key" }
-      yield* restarted(office, program, { ...program, rows: () => abc({ readAt: 1 }) })
-      const run = yield* office.process(layerOf(office, program), later)
-      assert.strictEqual(run.status, "done")
-    })
-  )
-})
-
-describe.each(["by itself", "as a child in memory"])("a `forEach` over unnamed rows that is retried %s", (how) => {
-  class Flush extends Workflow.define("Flush")
-    .failure(Failure)
-    .state("Send", Schema.Void, ["Sent"])
-    .exit("Sent")
-    .start("Send") {}
-  type Ids = Readonly<Record<string, number | string | undefined>>
-
-  it.effect.each<readonly [string, Ids, Ids, string, string]>([
-    ["a row with a new id is processed normally", { A: 1, B: 2 }, { B: 2, C: 3 }, "done", "ABC"],
-    [
-      "the run is blocked if a row has the same id but different contents",
-      { A: 1, B: 2 },
-      { B: 2, a: "1" },
-      "blocked",
-      "AB"
-    ],
-    [
-      "the run is blocked if the rows get new ids each time they are read",
-      { A: 1, B: 2 },
-      { A: 3, B: 4 },
-      "blocked",
-      "AB"
-    ],
-    [
-      "the run is blocked if the same ids now belong to different rows",
-      { A: 1, B: 2 },
-      { B: 3, C: 2, A: 1 },
-      "blocked",
-      "AB"
-    ],
-    [
-      "the run is blocked if the row that disappeared had no id",
-      { A: undefined, B: 2 },
-      { B: 2, A: 1 },
-      "blocked",
-      "AB"
-    ],
-    ["the run is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
-  ])("%s", ([, first, next, status, sent]) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const rows = () => {
-        const isRetried = office.paid.has("B") && office.failing.delete("B")
-        return Object.entries(isRetried ? next : first).map(([to, id]) => ({ to, text: "long".repeat(20), id }))
-      }
-      const flush = Flush.implement({
-        Send: Flush.forEach("Send", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 }).join(
-          Join.all,
-          ({ to }) => to.Sent()
         )
-      })
-      const own = Batch.forEach("Pay", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 })
-        .join(Join.all, ({ to }) => to.Book([]))
-        .retry({ times: 1 })
-      const call = Batch.task(
-        "Pay",
-        Workflow.call(Flush, () => undefined, { Sent: ({ to }) => to.Book([]) })
-      ).retry({ times: 1 })
-      const batch = Batch.implement({
-        Pay: how === "by itself" ? own : call,
-        Book: ({ payload, to }) => to.Paid(payload)
-      })
-      office.failing.add("B")
-      const run = yield* office.process(
-        Layer.provide(Durable.layer(batch), Workflow.layer(flush)),
-        Effect.andThen(start, later)
-      )
-      assert.strictEqual(run.status, status, run.reason)
-      office.bank.check(...sent)
-    })
-  )
-})
 
-it.effect("a `forEach` over unpaid rows continues after a crash without needing a `name`", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
-    const run = yield* restarted(office, program, program)
-    assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
-    office.bank.check("A", "B", "C")
-  })
+        it.effect(
+          "the run is blocked if a deploy changes the `name` option, even if the items' contents change too",
+          () =>
+            Effect.gen(function* () {
+              const office = new Office()
+              const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
+              assertBlocked(
+                yield* restarted(office, before, { ...before, name: ({ id }) => `row ${id}` }),
+                /may be the same/
+              )
+              office.bank.check("A", "B", ...fees.slice(0, 2))
+            })
+        )
+
+        it.effect("a later rollback runs the compensations of recorded items, including the omitted ones", () =>
+          Effect.gen(function* () {
+            const office = new Office()
+            office.failing.add("book")
+            assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "failed")
+            office.bank.check(...(work === "stored" ? ["A", "B", "C"] : work === "compensated" ? ["B"] : fees))
+          })
+        )
+      }
+    )
+
+    describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
+      "the items are edited, replaced or reordered (item kind: %s)",
+      (work) => {
+        const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
+        const same: Program = { rows: abc, source, work }
+        const changes: Readonly<Record<string, readonly [Program, Program]>> = {
+          "changed contents": [same, { ...same, rows: () => abc({ readAt: 1 }) }],
+          "a newly added `name`": [same, { ...same, name: byId }],
+          "their `name` removed": [
+            { ...same, name: byId },
+            { ...same, rows: () => abc({ readAt: 1 }) }
+          ],
+          "a different `name`": [
+            { ...same, name: byId },
+            { ...same, name: ({ id }) => `row ${id}` }
+          ]
+        }
+
+        it.effect.each(Object.entries(changes))(
+          "the run is blocked until the original items are back, because the new ones may be the same work (they have %s)",
+          ([, [before, after]]) =>
+            Effect.gen(function* () {
+              const office = new Office()
+              assertBlocked(yield* restarted(office, before, after), /has begun item .* may be the same/)
+              office.bank.check(...kept("A", "B"))
+              assert.match(office.warnings.join(), /Run 'b' of workflow 'Batch' is blocked/)
+              const again = Effect.andThen(Durable.retry(Batch, "b"), later)
+              assertBlocked(yield* office.process(layerOf(office, after), again), /may be the same/)
+              const run = yield* office.process(layerOf(office, before), again)
+              assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+              office.bank.check(...kept("A", "B", "C"))
+            })
+        )
+
+        it.effect.each(ends)(
+          "the run completes if an item with a new id replaces a completed item (restart after: %s)",
+          (end) =>
+            Effect.gen(function* () {
+              const office = new Office()
+              // A long row is named by a hash, so its id can only be found in the stored copy of the item.
+              const more = work === "plain" ? "" : "long".repeat(20)
+              const of = (ids: string) => ({ ...same, rows: () => Array.from(ids, (id) => ({ more, id })) })
+              const run = yield* restarted(office, of("ABC"), of("DBC"), end)
+              assert.strictEqual(run.status, "done", run.reason)
+              office.bank.check(...kept("A", "B", "C", "D"))
+            })
+        )
+
+        it.effect(
+          "without a `name` option, reordering the items and their properties does not make any item take effect twice",
+          () =>
+            Effect.gen(function* () {
+              const office = new Office()
+              const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
+              const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
+              assert.strictEqual(run.status, "done")
+              office.bank.check(...kept("A", "B", "C", "D"))
+            })
+        )
+      }
+    )
+
+    it.effect("changed item contents do not block the run if the item handler never reads its idempotency key", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const program: Program = { rows: abc, source, work: "no key" }
+        yield* restarted(office, program, { ...program, rows: () => abc({ readAt: 1 }) })
+        const run = yield* office.process(layerOf(office, program), later)
+        assert.strictEqual(run.status, "done")
+      })
+    )
+  }
 )
 
-it.effect("a `forEach` whose items are named by their ids continues after a migration", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const V2 = Workflow.define("Batch", { version: 2 })
+describe.each(["by itself", "as a child in memory"])(
+  "a `forEach` without a `name` option gets different rows on its second attempt (it runs %s)",
+  (how) => {
+    class Flush extends Workflow.define("Flush")
       .failure(Failure)
-      .state("Pay", Schema.Void, ["Book"])
-      .state("Book", Schema.Array(Schema.String), ["Paid"])
-      .exit("Paid", Schema.Array(Schema.String))
-      .start("Pay")
-    const ids = () => ["A", "B", "C"].filter((id) => id === "B" || !office.paid.has(id))
-    const implement = (D: typeof Batch) =>
-      D.implement({
-        Pay: D.forEach("Pay", ids, (c) => office.pay(c.item, c), { concurrency: 1, name: ({ item }) => item })
-          .journal(Schema.String)
-          .join(Join.all, ({ results, to }) => to.Book(results)),
-        Book: ({ payload, to }) => to.Paid(payload)
+      .state("Send", Schema.Void, ["Sent"])
+      .exit("Sent")
+      .start("Send") {}
+    type Ids = Readonly<Record<string, number | string | undefined>>
+
+    it.effect.each<readonly [string, Ids, Ids, string, string]>([
+      ["a row with a new id is processed normally", { A: 1, B: 2 }, { B: 2, C: 3 }, "done", "ABC"],
+      [
+        "the run is blocked if a row has the same id but different contents",
+        { A: 1, B: 2 },
+        { B: 2, a: "1" },
+        "blocked",
+        "AB"
+      ],
+      [
+        "the run is blocked if the rows get new ids each time they are read",
+        { A: 1, B: 2 },
+        { A: 3, B: 4 },
+        "blocked",
+        "AB"
+      ],
+      [
+        "the run is blocked if the same ids now belong to different rows",
+        { A: 1, B: 2 },
+        { B: 3, C: 2, A: 1 },
+        "blocked",
+        "AB"
+      ],
+      [
+        "the run is blocked if the row that disappeared had no id",
+        { A: undefined, B: 2 },
+        { B: 2, A: 1 },
+        "blocked",
+        "AB"
+      ],
+      ["the run is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
+    ])("each row takes effect at most once: %s", ([, first, next, status, sent]) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const rows = () => {
+          const isRetried = office.paid.has("B") && office.failing.delete("B")
+          return Object.entries(isRetried ? next : first).map(([to, id]) => ({ to, text: "long".repeat(20), id }))
+        }
+        const flush = Flush.implement({
+          Send: Flush.forEach("Send", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 }).join(
+            Join.all,
+            ({ to }) => to.Sent()
+          )
+        })
+        const own = Batch.forEach("Pay", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 })
+          .join(Join.all, ({ to }) => to.Book([]))
+          .retry({ times: 1 })
+        const call = Batch.task(
+          "Pay",
+          Workflow.call(Flush, () => undefined, { Sent: ({ to }) => to.Book([]) })
+        ).retry({ times: 1 })
+        const batch = Batch.implement({
+          Pay: how === "by itself" ? own : call,
+          Book: ({ payload, to }) => to.Paid(payload)
+        })
+        office.failing.add("B")
+        const run = yield* office.process(
+          Layer.provide(Durable.layer(batch), Workflow.layer(flush)),
+          Effect.andThen(start, later)
+        )
+        assert.strictEqual(run.status, status, run.reason)
+        office.bank.check(...sent)
       })
-    office.hanging.add("B")
-    yield* office.process(Durable.layer(implement(Batch), options), start)
-    const migrations = untyped<[]>([Durable.migrate(Batch, V2, {})])
-    const second = Durable.layer(implement(untyped<typeof Batch>(V2)), { migrations })
-    const run = yield* office.process(second, Effect.andThen(minute, Durable.get(untyped<typeof Batch>(V2), "b")))
-    assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
-    office.bank.check("A", "B", "C")
-  })
+    )
+  }
+)
+
+it.effect(
+  "after a crash, a `forEach` without a `name` option completes even though its new list omits the items already processed",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
+      const run = yield* restarted(office, program, program)
+      assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+      office.bank.check("A", "B", "C")
+    })
+)
+
+it.effect(
+  "a `forEach` that uses each item's id as its `name` completes after a migration, and no item takes effect twice",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const V2 = Workflow.define("Batch", { version: 2 })
+        .failure(Failure)
+        .state("Pay", Schema.Void, ["Book"])
+        .state("Book", Schema.Array(Schema.String), ["Paid"])
+        .exit("Paid", Schema.Array(Schema.String))
+        .start("Pay")
+      const ids = () => ["A", "B", "C"].filter((id) => id === "B" || !office.paid.has(id))
+      const implement = (D: typeof Batch) =>
+        D.implement({
+          Pay: D.forEach("Pay", ids, (c) => office.pay(c.item, c), { concurrency: 1, name: ({ item }) => item })
+            .journal(Schema.String)
+            .join(Join.all, ({ results, to }) => to.Book(results)),
+          Book: ({ payload, to }) => to.Paid(payload)
+        })
+      office.hanging.add("B")
+      yield* office.process(Durable.layer(implement(Batch), options), start)
+      const migrations = untyped<[]>([Durable.migrate(Batch, V2, {})])
+      const second = Durable.layer(implement(untyped<typeof Batch>(V2)), { migrations })
+      const run = yield* office.process(second, Effect.andThen(minute, Durable.get(untyped<typeof Batch>(V2), "b")))
+      assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+      office.bank.check("A", "B", "C")
+    })
 )
 
 it.effect.each(["stored", "unfinished"] as const)(
-  "a run is blocked if the journal cannot restore a started item that has left the list (kind: %s)",
+  "a run is blocked if its restarted `forEach` omits a started item that is a class instance, which the journal cannot restore (item kind: %s)",
   (work) =>
     Effect.gen(function* () {
       class Invoice {
@@ -344,28 +362,30 @@ it.effect.each(["stored", "unfinished"] as const)(
     })
 )
 
-it.effect("a retried run is blocked if its unnamed rows have changed since it failed", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    let readAt = 0
-    const batch = Batch.implement({
-      Pay: Batch.forEach(
-        "Pay",
-        () => abc({ readAt: readAt++ }),
-        (c) => office.pay(c.item.id, c)
-      ).join(Join.all, ({ results, to }) => to.Book(results)),
-      Book: ({ payload, to }) => to.Paid(payload)
+it.effect(
+  "`Durable.retry` blocks the run if its `forEach` has no `name` option and the items' contents have changed since the failure",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      let readAt = 0
+      const batch = Batch.implement({
+        Pay: Batch.forEach(
+          "Pay",
+          () => abc({ readAt: readAt++ }),
+          (c) => office.pay(c.item.id, c)
+        ).join(Join.all, ({ results, to }) => to.Book(results)),
+        Book: ({ payload, to }) => to.Paid(payload)
+      })
+      office.failing.add("C")
+      const retried = Effect.all([start, minute, Durable.retry(Batch, "b"), later])
+      const [, , , run] = yield* office.process(Durable.layer(batch), retried)
+      assertBlocked(run, /may be the same/)
+      office.bank.check("A", "B", "C")
     })
-    office.failing.add("C")
-    const retried = Effect.all([start, minute, Durable.retry(Batch, "b"), later])
-    const [, , , run] = yield* office.process(Durable.layer(batch), retried)
-    assertBlocked(run, /may be the same/)
-    office.bank.check("A", "B", "C")
-  })
 )
 
 describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
-  "a `forEach` without `.journal` over %s whose rows change",
+  "a `forEach` without `.journal`, whose items' contents change between reads (source: %s)",
   (source) => {
     const program = (office: Office): Program => ({
       rows: () => abc({ due: new Date(office.paid.size) }),
@@ -375,7 +395,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
     const renamed = (office: Office): Program => ({ ...program(office), name: ({ id }) => `row ${id}` })
 
     it.effect.each(ends)(
-      "changing the `name` function blocks the run after a %s, until the old function is back",
+      "if a deploy changes the `name` option, the run is blocked until the old option is restored (restart after: %s)",
       (end) =>
         Effect.gen(function* () {
           const office = new Office()
@@ -390,7 +410,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         })
     )
 
-    it.effect("with an unchanged `name` function, a restarted run continues with the unpaid rows", () =>
+    it.effect("if the `name` option is unchanged, a restarted run processes the remaining items and completes", () =>
       Effect.gen(function* () {
         const office = new Office()
         const all = program(office)
@@ -400,7 +420,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
       })
     )
 
-    it.effect("changing the `name` function blocks a failed run when it is retried", () =>
+    it.effect("if a deploy changes the `name` option after the run has failed, `Durable.retry` blocks the run", () =>
       Effect.gen(function* () {
         const office = new Office()
         office.failing.add("B")
@@ -413,7 +433,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
   }
 )
 
-describe("restarting a `forEach` without `.journal` over the unpaid items", () => {
+describe("a `forEach` without `.journal` restarts with a list that omits its completed items", () => {
   class ObjectId {
     readonly #text: string
     constructor(text: string) {
@@ -442,7 +462,7 @@ describe("restarting a `forEach` without `.journal` over the unpaid items", () =
   }
 
   const named = <Item>(what: string, itemOf: (id: string) => Item, name: (item: Item) => string, other: typeof name) =>
-    it.effect(`a run over ${what} is blocked only if the \`name\` function has changed`, () =>
+    it.effect(`the run is blocked only if a deploy has changed the \`name\` option (items: ${what})`, () =>
       Effect.gen(function* () {
         const [same, changed] = [new Office(), new Office()]
         assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
@@ -479,7 +499,7 @@ describe("restarting a `forEach` without `.journal` over the unpaid items", () =
 })
 
 describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-  "inspecting the contents of a named `forEach` item (item kind: %s)",
+  "the engine fingerprints each `forEach` item to recognize it after a restart (item kind: %s)",
   (work) => {
     const play = (more: unknown) =>
       Effect.gen(function* () {
@@ -491,7 +511,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
         assert.strictEqual(run.status, "done", run.reason)
       })
 
-    it.effect("the engine reads only a small part of a huge object graph that an item links to", () =>
+    it.effect("the engine reads only a small part of an item that links to 100,000 other objects", () =>
       Effect.gen(function* () {
         let reads = 0
         const rowAt = (at: number): object => ({
@@ -506,7 +526,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
       })
     )
 
-    it.effect("the engine does not serialize a large byte array inside an item", () =>
+    it.effect("the engine does not call `toJSON` on a 5 MB byte array inside an item", () =>
       Effect.gen(function* () {
         let reads = 0
         class File extends Uint8Array {

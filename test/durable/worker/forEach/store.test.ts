@@ -85,28 +85,30 @@ describe("concurrent store changes by branches, the join and a signal handler", 
 
 const endings = ["death", "stop"].flatMap((how) => [1.5, 3.5, 5.5, 7.5].map((at) => ({ how, at })))
 
-describe("store changes by items with stored results", () => {
-  it.effect.each(endings)("sequential items each change a shared store key exactly once across a restart: %j", (ends) =>
-    Effect.gen(function* () {
-      const bill = Bill.implement({
-        Serve: Bill.forEach(
-          "Serve",
-          () => [1, 10, 100, 1000],
-          ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
-          { concurrency: 1 }
-        )
-          .journal(Schema.Void)
-          .join(Join.all, ({ to }) => to.Sum()),
-        Sum
+describe("`forEach` items that use `.journal` and write to the store", () => {
+  it.effect.each(endings)(
+    "when items run one at a time, each item's update is applied exactly once despite a process restart: %j",
+    (ends) =>
+      Effect.gen(function* () {
+        const bill = Bill.implement({
+          Serve: Bill.forEach(
+            "Serve",
+            () => [1, 10, 100, 1000],
+            ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
+            { concurrency: 1 }
+          )
+            .journal(Schema.Void)
+            .join(Join.all, ({ to }) => to.Sum()),
+          Sum
+        })
+        expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
       })
-      expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
-    })
   )
 })
 
-describe("store changes by a branch with a stored result", () => {
+describe("a `split` branch that uses `.journal` and writes to the store", () => {
   it.effect.each(endings)(
-    "a branch's compensation reverts its store change exactly once across a restart: %j",
+    "the branch's compensation reverts the write exactly once, even if the process restarts: %j",
     (ends) =>
       Effect.gen(function* () {
         let hasFailed = false
@@ -133,7 +135,7 @@ describe("store changes by a branch with a stored result", () => {
   )
 
   it.effect.each(endings)(
-    "a branch and a signal handler each change the same key exactly once across a restart: %j",
+    "if a signal handler updates the same key, both updates are applied exactly once despite a process restart: %j",
     (ends) =>
       Effect.gen(function* () {
         const bill = Bill.implement({
@@ -170,27 +172,31 @@ describe("store changes by a branch with a stored result", () => {
       return { total: paid?.payload.total, warnings }
     })
 
-  it.effect("overwriting a value read from a branch that is still running logs a warning", () =>
-    Effect.gen(function* () {
-      const bill = Bill.implement({
-        Serve: Bill.split("Serve", {
-          a: ({ store }) => Effect.andThen(ways.update(store, 1), seconds(5)),
-          b: ({ store }) => Effect.andThen(seconds(1), ways.set(store, 10))
+  it.effect(
+    "a warning is logged if the branch reads and then sets a key that another, unfinished branch has updated",
+    () =>
+      Effect.gen(function* () {
+        const bill = Bill.implement({
+          Serve: Bill.split("Serve", {
+            a: ({ store }) => Effect.andThen(ways.update(store, 1), seconds(5)),
+            b: ({ store }) => Effect.andThen(seconds(1), ways.set(store, 10))
+          })
+            .journal({ b: Schema.Void })
+            .join(Join.all, ({ to }) => to.Sum()),
+          Sum
         })
-          .journal({ b: Schema.Void })
-          .join(Join.all, ({ to }) => to.Sum()),
-        Sum
+        expect(yield* warningsOf(Durable.layer(bill))).toEqual({
+          total: 11,
+          warnings: [
+            expect.stringMatching(
+              /^A branch of state 'Serve' .* has read and set store key 'total'.* Use `store.update`/
+            )
+          ]
+        })
       })
-      expect(yield* warningsOf(Durable.layer(bill))).toEqual({
-        total: 11,
-        warnings: [
-          expect.stringMatching(/^A branch of state 'Serve' .* has read and set store key 'total'.* Use `store.update`/)
-        ]
-      })
-    })
   )
 
-  it.effect("a warning is logged if the branch sets a value that cannot be stored", () =>
+  it.effect("a warning is logged if the branch sets a value that does not match the key's schema", () =>
     Effect.gen(function* () {
       const bill = Bill.implement({
         Serve: Bill.split("Serve", { a: ({ store }) => store.set("total", 0.5) })
@@ -207,42 +213,44 @@ describe("store changes by a branch with a stored result", () => {
 })
 
 describe("a timer handler in a state without signals", () => {
-  it.effect("an interrupted handler keeps its idempotency key when a deploy changes the timer's duration", () =>
-    Effect.gen(function* () {
-      const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
-      const withLimit = (limit: number) =>
-        Durable.layer(
-          Bill.implement({
-            Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).after(limit, ({ run, stay }) => {
-              keys.add(run.idempotencyKey)
-              return Effect.as(seconds(10), stay())
+  it.effect(
+    "a timer handler interrupted by a crash keeps its idempotency key, even if a deploy changes the timer's duration",
+    () =>
+      Effect.gen(function* () {
+        const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
+        const withLimit = (limit: number) =>
+          Durable.layer(
+            Bill.implement({
+              Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).after(limit, ({ run, stay }) => {
+                keys.add(run.idempotencyKey)
+                return Effect.as(seconds(10), stay())
+              }),
+              Sum
             }),
-            Sum
-          }),
-          options
-        )
-      const [before, after] = [withLimit(5000), withLimit(6000)]
-      let deployed = before
-      const paid = yield* passing(
-        Effect.gen(function* () {
-          const kill = yield* keepUp(
-            memory,
-            Layer.suspend(() => deployed)
+            options
           )
-          const id = yield* Durable.start(Bill, undefined)
-          yield* seconds(8)
-          deployed = after
-          kill()
-          return yield* Durable.wait(Bill, id)
-        }).pipe(
-          Effect.provide([
-            Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory))),
-            Logger.layer([])
-          ])
+        const [before, after] = [withLimit(5000), withLimit(6000)]
+        let deployed = before
+        const paid = yield* passing(
+          Effect.gen(function* () {
+            const kill = yield* keepUp(
+              memory,
+              Layer.suspend(() => deployed)
+            )
+            const id = yield* Durable.start(Bill, undefined)
+            yield* seconds(8)
+            deployed = after
+            kill()
+            return yield* Durable.wait(Bill, id)
+          }).pipe(
+            Effect.provide([
+              Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory))),
+              Logger.layer([])
+            ])
+          )
         )
-      )
-      expect(paid?._tag).toBe("Paid")
-      expect([...keys]).toEqual([expect.stringMatching(/after\/5000$/)])
-    })
+        expect(paid?._tag).toBe("Paid")
+        expect([...keys]).toEqual([expect.stringMatching(/after\/5000$/)])
+      })
   )
 })

@@ -22,14 +22,14 @@ class Payout extends Workflow.define("Payout")
 type Context = Workflow.Context<typeof Payout, "Pay">
 
 describe.each(["split", "signal", "items", "compensated", "unfinished", "compensated later"] as const)(
-  "the fallback value of a branch's `catch` (branch kind: %s)",
+  "a branch fails, and its `catch` handler returns a fallback value (branch kind: %s)",
   (kind) => {
     it.effect.each([
       ["a value that matches the branch's schema", { by: Option.some("cheque") }],
       ["a value outside the branch's schema", { at: new Date(5) }],
       ["undefined", undefined]
     ] as const)(
-      "a completed `catch` is neither repeated after a restart nor undone by a rollback (it returned %s)",
+      "after a restart, the join gets that value without the handler running again, and a rollback does not compensate the branch (value: %s)",
       ([, value]) => {
         const log: Array<unknown> = []
         let isDown = true
@@ -105,7 +105,7 @@ it.effect.each([
   ["is async", async () => null, 1],
   ["reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "a retry repeats a failed branch only if its `catch` is free of side effects (the catch %s)",
+  "`Durable.retry` runs a failed branch again only if the branch's `catch` handler cannot have had side effects (the handler %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
@@ -131,7 +131,7 @@ class Declined {
 }
 
 it.effect.each([new Skipped({ id: "a" }), new Declined()])(
-  "a class instance returned by a `catch` reaches the join unchanged after a retry: %o",
+  "if a branch's `catch` handler returns a class instance, the join handler still receives an instance of that class after `Durable.retry`: %o",
   (value) => {
     const seen: Array<unknown> = []
     const card = (): Effect.Effect<{ readonly id: string }, string> => Effect.fail("down")
@@ -160,7 +160,7 @@ it.effect.each([
   ["a constant Effect", () => Effect.succeed("none"), 2],
   ["its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "a retry treats a bound `catch` function like an unbound one (the function returns %s)",
+  "`Durable.retry` runs a failed branch again only if its `catch` handler, created with `.bind()`, cannot have had side effects (the handler returns %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })

@@ -17,14 +17,14 @@ class Payout extends Workflow.define("Payout")
   .start("Pay") {}
 
 describe.each(["split", "list", "stream", "list with policies"] as const)(
-  "stored branch results after a restart (source: %s)",
+  "a process restarts after some branches have succeeded and been journaled (branches from: %s)",
   (source) => {
     it.effect.each([
       ["`Join.atLeast(1)`", Join.atLeast(1), ["b"]],
       ["`Join.atLeast(2)`", Join.atLeast(2), ["b", "c"]],
       ["a join with a deadline", Join.allSettled({ within: "1 minute" }), ["b", "c"]]
     ] as const)(
-      "a failed branch does not run again if the stored results already satisfy the join (%s)",
+      "a branch that had failed does not run again if the successful branches are enough for the join rule (rule: %s)",
       ([, rule, paid]) => {
         const bank = new Bank()
         const pay = (by: string) => (context: Context) =>
@@ -99,7 +99,7 @@ it.effect("a failed item does not run again after a restart if the join's deadli
 })
 
 it.effect(
-  "a failed item of a `Join.any` is repeated after a restart, so that its possible payment can be undone",
+  "after a restart, a failed `forEach` item that may have taken effect is compensated if another item has won the `Join.any`",
   () => {
     const bank = new Bank()
     const Pay = Payout.forEach(

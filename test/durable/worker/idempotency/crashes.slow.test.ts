@@ -159,9 +159,9 @@ const outcomeOf = <R>(run: Effect.Effect<unknown, unknown, R>) =>
     return yield* Effect.result(run)
   })
 
-describe.each(["ok", "no", "off"])("a process crash at every journal write, with the input '%s'", (input) => {
+describe.each(["ok", "no", "off"])("the process crashes at every journal write (run input: '%s')", (input) => {
   it.effect.each(Object.entries(kinds))(
-    "a run that %s has the same outcome and side effects as it has in memory",
+    "a durable run has the same outcome and side effects as an in-memory run that never crashes (the run %s)",
     ([, Work]) =>
       Effect.gen(function* () {
         const trip = { Plan, Work, Pay }

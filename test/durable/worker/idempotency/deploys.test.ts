@@ -61,34 +61,38 @@ const second = (office: Office) =>
 const start = Durable.start(V1, undefined, { id: "o" })
 const later = Effect.andThen(minute, Durable.get(V2, "o"))
 
-describe("a migration that moves a run to another state", () => {
-  it.effect.each(ends)("a run interrupted by a %s stays blocked until an operator chooses where it resumes", (end) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.hanging.add("fee")
-      yield* office.process(first(office), start, end)
-      assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
-      const again = Effect.andThen(Durable.retry(V2, "o"), later)
-      assertBlocked(yield* office.process(second(office), again), /moved it/)
-      const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
-      assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
-      office.bank.check("fee", "seller")
-    })
+describe("a migration removes a state, and moves its runs to another state", () => {
+  it.effect.each(ends)(
+    "a run that was interrupted in the removed state is blocked until an operator chooses where it resumes (interrupted by: %s)",
+    (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("fee")
+        yield* office.process(first(office), start, end)
+        assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
+        const again = Effect.andThen(Durable.retry(V2, "o"), later)
+        assertBlocked(yield* office.process(second(office), again), /moved it/)
+        const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
+        assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
+        office.bank.check("fee", "seller")
+      })
   )
 
-  it.effect("a retried run is blocked if its new state might repeat a payment made by the removed state", () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.failing.add("fee")
-      yield* office.process(first(office), start)
-      const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
-      assertBlocked(run, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
-      office.bank.check("fee")
-    })
+  it.effect(
+    "`Durable.retry` blocks a run that failed in the removed state, because the new state might repeat its side effect",
+    () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.failing.add("fee")
+        yield* office.process(first(office), start)
+        const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
+        assertBlocked(run, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
+        office.bank.check("fee")
+      })
   )
 
   it.effect.each(["wait", "delay"] as const)(
-    "a run migrated during a %s pays only once, despite a later crash",
+    "a run that was waiting when it was migrated applies each side effect only once, despite a later crash (waiting in: %s)",
     (fee) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -163,9 +167,9 @@ it.effect.each([
     })
 )
 
-describe.each(ends)("a child workflow that is interrupted by a %s", (end) => {
+describe.each(ends)("a process stops while a child workflow is running (cause: %s)", (end) => {
   it.effect.each(["durable", "in memory"] as const)(
-    "the child (%s) does not pay twice, although its input is different after the restart",
+    "the child does not repeat its side effects, even if the restarted parent computes a different input for it (child: %s)",
     (where) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -180,7 +184,7 @@ describe.each(ends)("a child workflow that is interrupted by a %s", (end) => {
 })
 
 it.effect.each(["durable", "in memory"] as const)(
-  "a retried `forEach` item does not pay twice if its child gets a different input (child: %s)",
+  "if a retried `forEach` passes a different input to a child workflow, a run is blocked instead of repeating the child's side effects (child: %s)",
   (where) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -195,7 +199,7 @@ it.effect.each(["durable", "in memory"] as const)(
     })
 )
 
-describe("a deploy that moves a timer to another position among a state's policies", () => {
+describe("a deploy adds or removes a `.compensate` call before a state's `.after` timer", () => {
   class Bill extends Workflow.define("Bill")
     .failure(Failure)
     .signal("Go")
@@ -215,7 +219,7 @@ describe("a deploy that moves a timer to another position among a state's polici
   const look = Effect.andThen(minute, Durable.get(Bill, "o"))
   const cases = [true, false].flatMap((isDeadline) => [true, false].map((isCutOff) => ({ isDeadline, isCutOff })))
 
-  it.effect.each(cases)("the timer's handler sends its reminder only once: %o", ({ isCutOff, isDeadline }) =>
+  it.effect.each(cases)("the timer handler's side effect is applied only once: %o", ({ isCutOff, isDeadline }) =>
     Effect.gen(function* () {
       const office = new Office()
       if (isCutOff) office.hanging.add("reminder")

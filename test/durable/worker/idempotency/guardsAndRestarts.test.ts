@@ -46,90 +46,99 @@ it.effect("branches with a `.guard` wrapper keep their idempotency keys when the
   return Effect.map(Effect.provide(order.run(""), charge), () => bank.check("hold", "payout", "callee"))
 })
 
-it.effect("a grandchild inside a `.guard` wrapper keeps its idempotency keys when the child is retried", () => {
-  const [bank, once] = [new Bank(), failingOnce()]
-  const charge = Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() })
-  const middle = Middle.implement({
-    First: Middle.task(
-      "First",
-      Workflow.call(Charge, () => "card", { Done: ({ to }) => to.Second("") })
-    ).guard((work) => work),
-    Second: ({ to }) => Effect.as(once, to.Done())
-  })
-  const order = Order.implement({
-    First: Order.task(
-      "First",
-      Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
-    ).retry({ times: 1 }),
-    Second: ({ to }) => to.Done()
-  })
-  const callees = Layer.provide(Workflow.layer(middle), Workflow.layer(charge))
-  return Effect.map(Effect.provide(order.run(""), callees), () => bank.check("card"))
-})
+it.effect(
+  "when a parent retries its child workflow, a grandchild that the child calls through `.guard` keeps its idempotency key",
+  () => {
+    const [bank, once] = [new Bank(), failingOnce()]
+    const charge = Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() })
+    const middle = Middle.implement({
+      First: Middle.task(
+        "First",
+        Workflow.call(Charge, () => "card", { Done: ({ to }) => to.Second("") })
+      ).guard((work) => work),
+      Second: ({ to }) => Effect.as(once, to.Done())
+    })
+    const order = Order.implement({
+      First: Order.task(
+        "First",
+        Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
+      ).retry({ times: 1 }),
+      Second: ({ to }) => to.Done()
+    })
+    const callees = Layer.provide(Workflow.layer(middle), Workflow.layer(charge))
+    return Effect.map(Effect.provide(order.run(""), callees), () => bank.check("card"))
+  }
+)
 
 const settled = Effect.map(Effect.delay(Durable.get(Order, "o"), "1 day"), ({ status }) => status)
 
 const start = Effect.asVoid(Effect.orDie(Durable.start(Order, "", { id: "o" })))
 
-it.effect("a child that was retried and then compensated gets a new idempotency key on its next call", () => {
-  const [bank, lost, down] = [new Bank(), failingOnce(), failingOnce()]
-  const charge = Charge.implement({
-    First: Charge.task("First", (context) =>
-      Effect.as(Effect.andThen(bank.pay("card", context), lost), context.to.Second(""))
-    ).compensate({ Second: bank.refund }),
-    Second: ({ to }) => to.Done()
-  })
-  const middle = Middle.implement({
-    First: Middle.split("First", { charge: Workflow.call(Charge, () => "") })
-      .join(Join.all, ({ to }) => to.Second(""))
-      .retry({ times: 1 }),
-    Second: ({ to }) => Effect.as(down, to.Done())
-  })
-  const order = Order.implement({
-    First: Order.task(
-      "First",
-      Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
-    ).retry({ times: 1 }),
-    Second: ({ to }) => to.Done()
-  })
-  const layer = Durable.layer(order).pipe(Layer.provide(Durable.layer(middle)), Layer.provide(Durable.layer(charge)))
-  return beside(Durable.client(Order), layer, (up) =>
-    Effect.gen(function* () {
-      yield* Effect.andThen(up, start)
-      assert.strictEqual(yield* settled, "done")
-      bank.check("card")
+it.effect(
+  "a child workflow that was retried and then compensated gets a new idempotency key when its parent calls it again",
+  () => {
+    const [bank, lost, down] = [new Bank(), failingOnce(), failingOnce()]
+    const charge = Charge.implement({
+      First: Charge.task("First", (context) =>
+        Effect.as(Effect.andThen(bank.pay("card", context), lost), context.to.Second(""))
+      ).compensate({ Second: bank.refund }),
+      Second: ({ to }) => to.Done()
     })
-  )
-})
-
-it.effect("an item that fails after a process restart does not cause any other item to be compensated", () => {
-  const [bank, once, reached] = [new Bank(), failingOnce(), Latch.makeUnsafe()]
-  const hanging = Effect.suspend(() => (reached.isOpen() ? Effect.void : Effect.andThen(reached.open, Effect.never)))
-  const charge = Charge.implement({
-    First: chargeOf(bank).compensate({ Second: (context) => Effect.delay(bank.refund(context), "1 second") }),
-    Second: ({ payload, to }) =>
-      Effect.as(payload === "y" ? Effect.void : Effect.delay(Effect.andThen(once, hanging), "1 minute"), to.Done())
-  })
-  const order = Order.implement({
-    First: Order.forEach(
-      "First",
-      () => ["x", "y"],
-      Workflow.call(Charge, ({ item }) => item)
+    const middle = Middle.implement({
+      First: Middle.split("First", { charge: Workflow.call(Charge, () => "") })
+        .join(Join.all, ({ to }) => to.Second(""))
+        .retry({ times: 1 }),
+      Second: ({ to }) => Effect.as(down, to.Done())
+    })
+    const order = Order.implement({
+      First: Order.task(
+        "First",
+        Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
+      ).retry({ times: 1 }),
+      Second: ({ to }) => to.Done()
+    })
+    const layer = Durable.layer(order).pipe(Layer.provide(Durable.layer(middle)), Layer.provide(Durable.layer(charge)))
+    return beside(Durable.client(Order), layer, (up) =>
+      Effect.gen(function* () {
+        yield* Effect.andThen(up, start)
+        assert.strictEqual(yield* settled, "done")
+        bank.check("card")
+      })
     )
-      .policy((item) => item.retry({ times: 2 }))
-      .join(Join.all, ({ to }) => to.Second("")),
-    Second: ({ to }) => to.Done()
-  })
-  return beside(Durable.client(Order), Layer.provide(Durable.layer(order), Durable.layer(charge)), (up) =>
-    Effect.gen(function* () {
-      const kill = yield* up
-      yield* Effect.andThen(start, reached.await)
-      kill()
-      assert.strictEqual(yield* settled, "done")
-      bank.check("x", "y")
+  }
+)
+
+it.effect(
+  "when one `forEach` item fails and is retried after a process restart, the other item is not compensated",
+  () => {
+    const [bank, once, reached] = [new Bank(), failingOnce(), Latch.makeUnsafe()]
+    const hanging = Effect.suspend(() => (reached.isOpen() ? Effect.void : Effect.andThen(reached.open, Effect.never)))
+    const charge = Charge.implement({
+      First: chargeOf(bank).compensate({ Second: (context) => Effect.delay(bank.refund(context), "1 second") }),
+      Second: ({ payload, to }) =>
+        Effect.as(payload === "y" ? Effect.void : Effect.delay(Effect.andThen(once, hanging), "1 minute"), to.Done())
     })
-  )
-})
+    const order = Order.implement({
+      First: Order.forEach(
+        "First",
+        () => ["x", "y"],
+        Workflow.call(Charge, ({ item }) => item)
+      )
+        .policy((item) => item.retry({ times: 2 }))
+        .join(Join.all, ({ to }) => to.Second("")),
+      Second: ({ to }) => to.Done()
+    })
+    return beside(Durable.client(Order), Layer.provide(Durable.layer(order), Durable.layer(charge)), (up) =>
+      Effect.gen(function* () {
+        const kill = yield* up
+        yield* Effect.andThen(start, reached.await)
+        kill()
+        assert.strictEqual(yield* settled, "done")
+        bank.check("x", "y")
+      })
+    )
+  }
+)
 
 it.effect("a join handler keeps its idempotency key across a restart, a failed attempt and a retry", () => {
   const [bank, reached] = [new Bank(), Latch.makeUnsafe()]

@@ -146,33 +146,42 @@ const places = {
 
 type Place = keyof typeof places
 
-describe.each(["memory", "a journal"] as const)("hedged requests (run storage: %s)", (kind) => {
-  describe.each(Object.entries(guards))("racing with %s", (name, guard: Guard) => {
-    // When a state is compensated, its branches get new keys, so the mail would be sent twice.
-    const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
-    const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
-    it.effect.each(around)("a hedge around %s charges only once, and a rollback refunds the charge", (place) =>
-      Effect.gen(function* () {
-        assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
-        assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
-      })
-    )
-  })
+describe.each(["memory", "a journal"] as const)(
+  "a guard races several attempts of work that charges a customer (run storage: %s)",
+  (kind) => {
+    describe.each(Object.entries(guards))("guard: %s", (name, guard: Guard) => {
+      // When a state is compensated, its branches get new keys, so the mail would be sent twice.
+      const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
+      const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
+      it.effect.each(around)(
+        "the customer is charged once, and a rollback refunds the charge (guard wraps: %s)",
+        (place) =>
+          Effect.gen(function* () {
+            assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
+            assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
+          })
+      )
+    })
 
-  it.effect("other branches are not compensated when a hedged branch wins on its second attempt", () =>
-    Effect.map(
-      setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
-      ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
+    it.effect(
+      "if one branch's first attempt times out and its second attempt wins, the other branch's charge is not refunded",
+      () =>
+        Effect.map(
+          setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
+          ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
+        )
     )
-  )
 
-  it.effect.each([
-    ["a task with `unfinished`", ["charge", "charge"]],
-    ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
-    ["each branch", ["charge", "mail", "mail"]]
-  ] as const)("a hedge sends a second request only if a duplicate is safe (hedge around %s)", ([place, expected]) =>
-    Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
-      assert.deepStrictEqual(requests.sort(), [...expected])
+    it.effect.each([
+      ["a task with `unfinished`", ["charge", "charge"]],
+      ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
+      ["each branch", ["charge", "mail", "mail"]]
+    ] as const)(
+      "a request is sent twice only if it has no compensation, or has an `unfinished` compensation (guard wraps: %s)",
+      ([place, expected]) =>
+        Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
+          assert.deepStrictEqual(requests.sort(), [...expected])
+        )
     )
-  )
-})
+  }
+)

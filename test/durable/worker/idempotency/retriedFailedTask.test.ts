@@ -95,7 +95,7 @@ it.effect.each<[string, number, (shop: Shop) => object]>([
     (shop) => shop.ship().compensate({ Done: shop.bank.refund }, { unfinished: shop.bank.refund })
   ]
 ])(
-  "a failed step takes effect only once when it is retried with a new payload (%s, warnings: %i)",
+  "a task that fails after its side effect does not duplicate the effect when `Durable.retry` gives it a new payload (%s, warnings: %i)",
   ([, warnings, Ship]) =>
     Effect.gen(function* () {
       const shop = new Shop()
@@ -129,16 +129,18 @@ it.effect("a failed task keeps its idempotency key across several unsuccessful r
   })
 )
 
-it.effect.each(ends)("a retried task keeps its idempotency key if a %s happens before the task starts", (end) =>
-  Effect.gen(function* () {
-    const shop = new Shop()
-    yield* shop.process(shop.layer(), started)
-    shop.failing.clear()
-    shop.delay = 150_000
-    assert.strictEqual((yield* shop.process(shop.layer(), retried, end)).status, "waiting")
-    assert.strictEqual((yield* shop.process(shop.layer(), settled)).status, "done")
-    shop.check(1)
-  })
+it.effect.each(ends)(
+  "a failed task keeps its idempotency key if the process stops after `Durable.retry`, before the run reaches that task again (cause: %s)",
+  (end) =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      yield* shop.process(shop.layer(), started)
+      shop.failing.clear()
+      shop.delay = 150_000
+      assert.strictEqual((yield* shop.process(shop.layer(), retried, end)).status, "waiting")
+      assert.strictEqual((yield* shop.process(shop.layer(), settled)).status, "done")
+      shop.check(1)
+    })
 )
 
 it.effect("the failed task keeps its idempotency key when the run is retried after a new version is deployed", () =>
@@ -185,25 +187,23 @@ it.effect("`Durable.retry` blocks the run if the failed state is a split and its
   })
 )
 
-it.effect(
-  "`Durable.retry` blocks the run if the failed task is in a loop, where a new payload may mean different work",
-  () =>
-    Effect.gen(function* () {
-      const shop = new Shop()
-      const Tour = Workflow.define("Tour")
-        .failure(Failure)
-        .state("Pick", Schema.Void, ["Ship", "Done"])
-        .state("Ship", Schema.Int, ["Pick"])
-        .exit("Done")
-        .start("Pick")
-      const tour = Tour.implement({
-        Pick: Tour.task("Pick", ({ to }) => (shop.receipts < 2 ? to.Ship(++shop.receipts) : to.Done())).compensate({
-          Ship: () => Effect.void
-        }),
-        Ship: (c) => Effect.as(shop.pay("parcel", c), c.to.Pick())
-      })
-      yield* shop.process(Durable.layer(tour), Durable.start(Tour, undefined, { id: "t" }))
-      yield* shop.process(Durable.layer(tour), Durable.retry(Tour, "t"))
-      assertBlocked(yield* shop.process(Durable.layer(tour), Durable.get(Tour, "t")), /another payload/)
+it.effect("`Durable.retry` blocks the run if the failed task is in a loop and its payload has changed", () =>
+  Effect.gen(function* () {
+    const shop = new Shop()
+    const Tour = Workflow.define("Tour")
+      .failure(Failure)
+      .state("Pick", Schema.Void, ["Ship", "Done"])
+      .state("Ship", Schema.Int, ["Pick"])
+      .exit("Done")
+      .start("Pick")
+    const tour = Tour.implement({
+      Pick: Tour.task("Pick", ({ to }) => (shop.receipts < 2 ? to.Ship(++shop.receipts) : to.Done())).compensate({
+        Ship: () => Effect.void
+      }),
+      Ship: (c) => Effect.as(shop.pay("parcel", c), c.to.Pick())
     })
+    yield* shop.process(Durable.layer(tour), Durable.start(Tour, undefined, { id: "t" }))
+    yield* shop.process(Durable.layer(tour), Durable.retry(Tour, "t"))
+    assertBlocked(yield* shop.process(Durable.layer(tour), Durable.get(Tour, "t")), /another payload/)
+  })
 )

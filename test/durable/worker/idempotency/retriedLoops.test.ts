@@ -29,28 +29,30 @@ it.effect.each([
     ["Idle", "waiting"]
   ],
   ["a payment keeps its idempotency key if the run loops back to it without a signal", "Sleep", 50, ["Idle", "waiting"]]
-] as const)("retrying a looping run that has already paid: %s", ([, detour, invoice, end]) =>
-  Effect.gen(function* () {
-    const office = new Office()
-    let holds = 0
-    const account = Account.implement({
-      Hold: Account.task("Hold", ({ payload, to }) => to[++holds === 2 ? detour : "Pay"](payload)).compensate({
-        Pay: () => Effect.void
-      }),
-      Review: Account.wait("Review", { Go: ({ signal, to }) => to.Hold(signal) }),
-      Pay: (c) => Effect.as(office.pay("seller", c), c.to.Mail()),
-      Mail: ({ to }) => (holds === 1 ? Effect.fail("down") : Effect.succeed(holds > 3 ? to.Sleep(0) : to.Idle(0))),
-      Idle: Account.wait("Idle", { Go: ({ signal, to }) => to.Hold.after("90 seconds", signal) }),
-      Sleep: ({ payload, to }) => to.Hold.after("10 seconds", payload)
+] as const)(
+  "`Durable.retry` on a looping run does not duplicate a payment that the run made before it failed: %s",
+  ([, detour, invoice, end]) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      let holds = 0
+      const account = Account.implement({
+        Hold: Account.task("Hold", ({ payload, to }) => to[++holds === 2 ? detour : "Pay"](payload)).compensate({
+          Pay: () => Effect.void
+        }),
+        Review: Account.wait("Review", { Go: ({ signal, to }) => to.Hold(signal) }),
+        Pay: (c) => Effect.as(office.pay("seller", c), c.to.Mail()),
+        Mail: ({ to }) => (holds === 1 ? Effect.fail("down") : Effect.succeed(holds > 3 ? to.Sleep(0) : to.Idle(0))),
+        Idle: Account.wait("Idle", { Go: ({ signal, to }) => to.Hold.after("90 seconds", signal) }),
+        Sleep: ({ payload, to }) => to.Hold.after("10 seconds", payload)
+      })
+      const layer = Durable.layer(account, options)
+      const id = yield* office.process(layer, Durable.start(Account, 50))
+      yield* office.process(layer, Durable.retry(Account, id))
+      if (detour !== "Sleep")
+        yield* office.process(layer, Durable.signal(Account, id, { signal: "Go", payload: invoice }))
+      yield* office.process(layer, Effect.void)
+      const { state, status } = yield* office.process(layer, Durable.get(Account, id))
+      assert.deepStrictEqual([state, status, holds], [...end, 3])
+      office.bank.check("seller")
     })
-    const layer = Durable.layer(account, options)
-    const id = yield* office.process(layer, Durable.start(Account, 50))
-    yield* office.process(layer, Durable.retry(Account, id))
-    if (detour !== "Sleep")
-      yield* office.process(layer, Durable.signal(Account, id, { signal: "Go", payload: invoice }))
-    yield* office.process(layer, Effect.void)
-    const { state, status } = yield* office.process(layer, Durable.get(Account, id))
-    assert.deepStrictEqual([state, status, holds], [...end, 3])
-    office.bank.check("seller")
-  })
 )

@@ -75,13 +75,13 @@ const failed = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effe
 const retried = Effect.andThen(failed, Effect.andThen(Durable.retry(Order, "o"), settled))
 
 describe.each(Object.entries(uncompensated))(
-  "retrying a run in which %s has no compensation and gets a new payload",
+  "`Durable.retry` would repeat a payment that has no compensation, with a new payload (paid by: %s)",
   (_, Pay) => {
     it.effect.each([
       ["a later state skips the payment", { Ship: 2 }, ["seller"]],
       ["the old payload reuses the idempotency key", { Pay: 1 }, ["seller"]],
       ["the new payload gets a new idempotency key", { Pay: 2 }, ["seller", "seller"]]
-    ] as const)("once the run is blocked, setting `from` to %s", ([, from, kept]) => {
+    ] as const)("the run is blocked until an operator sets `from`, where choosing %s", ([, from, kept]) => {
       const office = new Office()
       const steps = Effect.gen(function* () {
         assertBlocked(yield* retried, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
@@ -98,7 +98,7 @@ describe.each(Object.entries(uncompensated))(
 )
 
 it.effect.each(Object.entries(compensated))(
-  "a retried run can repeat compensated work with a new payload without being blocked (%s)",
+  "`Durable.retry` does not block the run if a state whose work was compensated gets a new payload (work done by: %s)",
   ([, Pay]) => {
     const office = new Office()
     return Effect.map(office.process(layerOf(office, Pay(office)), retried), ({ status }) => {
@@ -109,7 +109,7 @@ it.effect.each(Object.entries(compensated))(
 )
 
 it.effect.each([false, true])(
-  "a failed task pays only once when its run is retried (has `unfinished`: %s)",
+  "a task that fails after making a payment leaves exactly one payment after `Durable.retry` (has an `unfinished` compensation: %s)",
   (undoes) => {
     const office = new Office()
     const { refund } = office.bank
@@ -126,57 +126,69 @@ it.effect.each([false, true])(
   }
 )
 
-it.effect("cancelling and retrying does not unblock a run that might pay twice", () => {
-  const office = new Office()
-  const steps = Effect.gen(function* () {
-    yield* retried
-    yield* Durable.cancel(Order, "o")
-    assert.strictEqual((yield* settled).status, "cancelled")
-    yield* Durable.retry(Order, "o")
-    assertBlocked(yield* settled, /its work in step 1/)
-    office.bank.check("seller")
-  })
-  return office.process(layerOf(office, task(office)), steps)
-})
+it.effect(
+  "a run that is blocked because it might repeat a side effect is blocked again after an operator cancels and retries it",
+  () => {
+    const office = new Office()
+    const steps = Effect.gen(function* () {
+      yield* retried
+      yield* Durable.cancel(Order, "o")
+      assert.strictEqual((yield* settled).status, "cancelled")
+      yield* Durable.retry(Order, "o")
+      assertBlocked(yield* settled, /its work in step 1/)
+      office.bank.check("seller")
+    })
+    return office.process(layerOf(office, task(office)), steps)
+  }
+)
 
-it.effect("a durable child that is called again with a new input is blocked at its first uncompensated step", () => {
-  const office = new Office()
-  const steps = Effect.gen(function* () {
-    assert.strictEqual((yield* retried).status, "waiting")
-    const [child] = yield* Durable.list(Transfer, { status: "blocked" })
-    assertBlocked(child!, /state 'Fee' is about to get a new idempotency key/)
-    yield* Durable.retry(Transfer, child!.id, { from: { Send: "seller" } })
-    assert.strictEqual((yield* settled).status, "done")
-    office.bank.check("fee seller", "seller")
-  })
-  return office.process(layerOf(office, call()), steps)
-})
+it.effect(
+  "if `Durable.retry` makes a parent call its durable child with a new input, the child is blocked before it repeats an uncompensated step",
+  () => {
+    const office = new Office()
+    const steps = Effect.gen(function* () {
+      assert.strictEqual((yield* retried).status, "waiting")
+      const [child] = yield* Durable.list(Transfer, { status: "blocked" })
+      assertBlocked(child!, /state 'Fee' is about to get a new idempotency key/)
+      yield* Durable.retry(Transfer, child!.id, { from: { Send: "seller" } })
+      assert.strictEqual((yield* settled).status, "done")
+      office.bank.check("fee seller", "seller")
+    })
+    return office.process(layerOf(office, call()), steps)
+  }
+)
 
-it.effect("an in-memory child that is called again with a new input blocks its parent", () => {
-  const office = new Office()
-  return Effect.map(office.process(layerOf(office, call(), "memory"), retried), (run) => {
-    assertBlocked(run, /is in memory, and has worked for another input or payload/)
-    office.bank.check("fee seller")
-  })
-})
+it.effect(
+  "if `Durable.retry` makes a parent call its in-memory child with a new input, the parent's status becomes `blocked`",
+  () => {
+    const office = new Office()
+    return Effect.map(office.process(layerOf(office, call(), "memory"), retried), (run) => {
+      assertBlocked(run, /is in memory, and has worked for another input or payload/)
+      office.bank.check("fee seller")
+    })
+  }
+)
 
-it.effect("a run is blocked again at the next risky payment after an operator skips one", () => {
-  const office = new Office()
-  let holds = 0
-  const order = Order.implement({
-    Reserve: Order.task("Reserve", ({ to }) => to.Pay(++holds)).compensate({ Pay: () => Effect.void }),
-    Pay: task(office),
-    Ship: (c) => Effect.as(office.pay("carrier", c), c.to.Done())
-  })
-  office.failing.add("carrier")
-  const steps = Effect.gen(function* () {
-    yield* retried
-    yield* Durable.retry(Order, "o", { from: { Ship: 2 } })
-    assertBlocked(yield* settled, /state 'Ship' is about to get a new idempotency key/)
-    office.bank.check("seller", "carrier")
-  })
-  return office.process(Durable.layer(order), steps)
-})
+it.effect(
+  "if an operator skips one step that might repeat a side effect, the retried run is blocked again at the next such step",
+  () => {
+    const office = new Office()
+    let holds = 0
+    const order = Order.implement({
+      Reserve: Order.task("Reserve", ({ to }) => to.Pay(++holds)).compensate({ Pay: () => Effect.void }),
+      Pay: task(office),
+      Ship: (c) => Effect.as(office.pay("carrier", c), c.to.Done())
+    })
+    office.failing.add("carrier")
+    const steps = Effect.gen(function* () {
+      yield* retried
+      yield* Durable.retry(Order, "o", { from: { Ship: 2 } })
+      assertBlocked(yield* settled, /state 'Ship' is about to get a new idempotency key/)
+      office.bank.check("seller", "carrier")
+    })
+    return office.process(Durable.layer(order), steps)
+  }
+)
 
 describe("`forEach` items whose names change when the run is retried", () => {
   const items = ({ payload }: { readonly payload: number }) => [`seat ${payload}`]
@@ -190,28 +202,33 @@ describe("`forEach` items whose names change when the run is retried", () => {
     return Effect.map(office.process(layerOf(office, Pay), retried), () => office.bank.check("seat 2"))
   })
 
-  it.effect("an item's child workflow is blocked instead of repeating an uncompensated payment", () => {
-    const office = new Office()
-    const each = Workflow.call(Transfer, () => ({ to: "seller" }))
-    const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
-    return Effect.map(office.process(layerOf(office, Pay), retried), () => {
-      assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
-      office.bank.check("fee seller")
-    })
-  })
+  it.effect(
+    "a child workflow called by a renamed item is blocked instead of repeating a side effect that was never compensated",
+    () => {
+      const office = new Office()
+      const each = Workflow.call(Transfer, () => ({ to: "seller" }))
+      const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
+      return Effect.map(office.process(layerOf(office, Pay), retried), () => {
+        assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
+        office.bank.check("fee seller")
+      })
+    }
+  )
 })
 
-it.effect("adding an `unfinished` compensation after the rollback does not unblock a retried run", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const { refund } = office.bank
-    yield* office.process(layerOf(office, uncompensated["a branch"](office)), retried)
-    const Pay = split(office)
-      .journal({ seller: Schema.String })
-      .compensate({ seller: refund }, { unfinished: true })
-      .join(Join.all, ({ payload, to }) => to.Ship(payload))
-    const run = yield* office.process(layerOf(office, Pay), Effect.andThen(Durable.retry(Order, "o"), settled))
-    assertBlocked(run, /another payload/)
-    office.bank.check("seller")
-  })
+it.effect(
+  "a run that is blocked because it might repeat uncompensated work stays blocked, even if a deploy then adds an `unfinished` compensation",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const { refund } = office.bank
+      yield* office.process(layerOf(office, uncompensated["a branch"](office)), retried)
+      const Pay = split(office)
+        .journal({ seller: Schema.String })
+        .compensate({ seller: refund }, { unfinished: true })
+        .join(Join.all, ({ payload, to }) => to.Ship(payload))
+      const run = yield* office.process(layerOf(office, Pay), Effect.andThen(Durable.retry(Order, "o"), settled))
+      assertBlocked(run, /another payload/)
+      office.bank.check("seller")
+    })
 )

@@ -65,36 +65,41 @@ const journalOf = (memory: MemoryDatabase) =>
     Logger.layer([])
   )
 
-describe.each(Object.entries(chains))("policies in the order: %s", (_, chain) => {
-  it.effect.each([
-    ["lost", "memory"],
-    ["lost", "a journal"],
-    ["paid", "memory"],
-    ["paid", "a journal"]
-  ] as const)(
-    "after a timeout, the second charge is refunded only if its response is lost (response: %s)",
-    ([ending, where]) =>
-      Effect.gen(function* () {
-        const given = partner("late", ending)
-        const order = Order.implement({ Pay: chain(given) })
-        const durable = Layer.provide(Durable.layer(order), journalOf(new MemoryDatabase()))
-        yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
-        const last = ending === "lost" ? ["refund 0.2"] : []
-        assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
-      }).pipe(passing)
-  )
-})
+describe.each(Object.entries(chains))(
+  "a charge times out, succeeds late, is refunded and is attempted again (policy order: %s)",
+  (_, chain) => {
+    it.effect.each([
+      ["lost", "memory"],
+      ["lost", "a journal"],
+      ["paid", "memory"],
+      ["paid", "a journal"]
+    ] as const)(
+      "the second attempt has a new idempotency key, and is refunded only if its response is lost (response: %s)",
+      ([ending, where]) =>
+        Effect.gen(function* () {
+          const given = partner("late", ending)
+          const order = Order.implement({ Pay: chain(given) })
+          const durable = Layer.provide(Durable.layer(order), journalOf(new MemoryDatabase()))
+          yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
+          const last = ending === "lost" ? ["refund 0.2"] : []
+          assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
+        }).pipe(passing)
+    )
+  }
+)
 
-it.effect("a charge that fails inside a `catch` handler is still refunded", () =>
-  Effect.gen(function* () {
-    const { charge, log, refund } = partner("paid", "lost")
-    const Pay = Order.task("Pay", charge)
-      .guard((work) => Effect.andThen(work, Effect.fail("refused")))
-      .catch(charge)
-      .compensate({ Paid: refund }, { unfinished: refund })
-    yield* Effect.exit(Order.implement({ Pay }).run())
-    assert.deepStrictEqual(log, ["charge 0", "refund 0", "charge 0.2", "refund 0.2"])
-  })
+it.effect(
+  "if a `catch` handler makes a charge and loses the response, the `unfinished` compensation refunds it under that charge's key",
+  () =>
+    Effect.gen(function* () {
+      const { charge, log, refund } = partner("paid", "lost")
+      const Pay = Order.task("Pay", charge)
+        .guard((work) => Effect.andThen(work, Effect.fail("refused")))
+        .catch(charge)
+        .compensate({ Paid: refund }, { unfinished: refund })
+      yield* Effect.exit(Order.implement({ Pay }).run())
+      assert.deepStrictEqual(log, ["charge 0", "refund 0", "charge 0.2", "refund 0.2"])
+    })
 )
 
 it.effect("cancelling a run after a restart refunds the interrupted second attempt of a charge", () =>

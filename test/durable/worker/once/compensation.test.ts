@@ -102,7 +102,7 @@ const inMemory = (pay: Debit, act: Act, database: Layer.Layer<SqlClient.SqlClien
   )
 
 describe("compensating a debit made with `Durable.once`", () => {
-  it.effect.each(cases)("an in-memory run refunds the debit exactly once %s", ([, pay, act]) =>
+  it.effect.each(cases)("an in-memory run refunds the debit exactly once (case: %s)", ([, pay, act]) =>
     Effect.map(
       ledgerAfter((database) => inMemory(pay, act, database)),
       (lines) => assert.deepStrictEqual(lines, [-100, 100])
@@ -148,7 +148,7 @@ describe("compensating a debit made with `Durable.once`", () => {
     ]
   ]
 
-  it.effect.each([...cases, ...cancelled])("a durable run refunds the debit exactly once %s", ([, pay, act]) =>
+  it.effect.each([...cases, ...cancelled])("a durable run refunds the debit exactly once (case: %s)", ([, pay, act]) =>
     Effect.gen(function* () {
       const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
         const journal = yield* serve("one process", Layer.provide(Durable.layer(transferOf(pay)), database))
@@ -162,7 +162,7 @@ describe("compensating a debit made with `Durable.once`", () => {
   )
 
   it.effect.each([...cases.slice(0, -1), ...cancelled])(
-    "despite a crash after the commit, the debit is refunded exactly once %s",
+    "despite a crash after the commit, the debit is refunded exactly once (case: %s)",
     ([, pay, act]) =>
       Effect.gen(function* () {
         const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
@@ -180,8 +180,8 @@ describe("compensating a debit made with `Durable.once`", () => {
   )
 })
 
-describe.each(durableHosts)("`Durable.once` in a compensation, running in %s", (host) => {
-  it.effect("a `forEach` item's compensation takes effect only once when retried after a timeout", () =>
+describe.each(durableHosts)("a compensation that writes SQL with `Durable.once` (host: %s)", (host) => {
+  it.effect("if the compensation of a `forEach` item times out and is retried, its SQL is committed only once", () =>
     Effect.gen(function* () {
       const Debit = Transfer.forEach(
         "Debit",
@@ -207,18 +207,20 @@ describe.each(durableHosts)("`Durable.once` in a compensation, running in %s", (
   )
 })
 
-it.effect("a non-durable child makes and refunds a new debit each time it is called", () =>
-  Effect.gen(function* () {
-    class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
-    const again = () => Effect.fail("again")
-    const parent = Parent.implement({
-      Call: Parent.task(
-        "Call",
-        Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Done(), Refused: again })
-      ).retry({ times: 1 })
+it.effect(
+  "a non-durable child that debits with `Durable.once` and then rolls back makes a new debit and refund when its parent retries the call",
+  () =>
+    Effect.gen(function* () {
+      class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
+      const again = () => Effect.fail("again")
+      const parent = Parent.implement({
+        Call: Parent.task(
+          "Call",
+          Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Done(), Refused: again })
+        ).retry({ times: 1 })
+      })
+      const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
+        Effect.exit(Effect.provide(parent.run(), Layer.provide(Workflow.layer(transferOf(plain)), database)))
+      assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100, -100, 100])
     })
-    const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
-      Effect.exit(Effect.provide(parent.run(), Layer.provide(Workflow.layer(transferOf(plain)), database)))
-    assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100, -100, 100])
-  })
 )

@@ -70,24 +70,26 @@ const stopped = (id: string) =>
 const retried = (id: string) => Effect.andThen(Durable.retry(Order, id), stopped(id))
 const failedOrder = Effect.tap(Durable.start(Order, undefined), stopped)
 
-it.live("retrying a run executes a `once` function that was skipped the first time", () =>
-  Effect.gen(function* () {
-    let visits = 0
-    const Pay = Order.task("Pay", (context) => (++visits < 3 ? Effect.succeed(context.to.Mail()) : pay(context)))
-    const live = Durable.layer(Order.implement({ ...around(3).states, Pay }))
-    const statuses = yield* Effect.flatMap(failedOrder, (id) => Effect.replicateEffect(retried(id), 3)).pipe(
-      Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
-    )
-    assert.deepStrictEqual(
-      statuses.map(({ status }) => status),
-      ["failed", "failed", "done"]
-    )
-    assert.deepStrictEqual(yield* booked, ["mail", "pay"])
-  }).pipe(withLedger)
+it.live(
+  "if a handler skipped its `Durable.once` call in earlier attempts, a later `Durable.retry` that reaches the call commits its SQL once",
+  () =>
+    Effect.gen(function* () {
+      let visits = 0
+      const Pay = Order.task("Pay", (context) => (++visits < 3 ? Effect.succeed(context.to.Mail()) : pay(context)))
+      const live = Durable.layer(Order.implement({ ...around(3).states, Pay }))
+      const statuses = yield* Effect.flatMap(failedOrder, (id) => Effect.replicateEffect(retried(id), 3)).pipe(
+        Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
+      )
+      assert.deepStrictEqual(
+        statuses.map(({ status }) => status),
+        ["failed", "failed", "done"]
+      )
+      assert.deepStrictEqual(yield* booked, ["mail", "pay"])
+    }).pipe(withLedger)
 )
 
 it.live.each(["a later state", "the same state"])(
-  "a retried run does not repeat the SQL of earlier timer handler calls (failure in %s)",
+  "`Durable.retry` does not repeat SQL that a repeating timer's handler has already committed with `Durable.once` (failure in %s)",
   (where) =>
     Effect.gen(function* () {
       let visits = 0
@@ -130,52 +132,56 @@ it.live("a retried run does not repeat SQL that was committed just before an ear
   }).pipe(withLedger)
 })
 
-it.live("a step writes its SQL only once, even if its earlier history is deleted after the retry has begun", () =>
-  Effect.gen(function* () {
-    const real = make(new MemoryDatabase())
-    let visits = 0
-    const { states } = around()
-    const Pay = Order.task("Pay", (context) =>
-      Effect.gen(function* () {
-        const run = yield* Effect.orDie(real.find("Order", context.run.id))
-        if (++visits === 2) assert.isAbove(yield* Effect.orDie(real.trim(run!.key, run!.visit.seq - 1, 100)), 0)
-        return yield* pay(context)
-      })
-    )
-    const live = Layer.provide(Durable.layer(Order.implement({ ...states, Pay })), layerOf(real))
-    const { status } = yield* Effect.provide(Effect.flatMap(failedOrder, retried), live)
-    assert.deepStrictEqual([status, yield* booked], ["done", ["mail", "pay"]])
-  }).pipe(withLedger)
+it.live(
+  "`Durable.retry` does not repeat a step's `Durable.once` SQL, even if the run's history is trimmed while the step is running again",
+  () =>
+    Effect.gen(function* () {
+      const real = make(new MemoryDatabase())
+      let visits = 0
+      const { states } = around()
+      const Pay = Order.task("Pay", (context) =>
+        Effect.gen(function* () {
+          const run = yield* Effect.orDie(real.find("Order", context.run.id))
+          if (++visits === 2) assert.isAbove(yield* Effect.orDie(real.trim(run!.key, run!.visit.seq - 1, 100)), 0)
+          return yield* pay(context)
+        })
+      )
+      const live = Layer.provide(Durable.layer(Order.implement({ ...states, Pay })), layerOf(real))
+      const { status } = yield* Effect.provide(Effect.flatMap(failedOrder, retried), live)
+      assert.deepStrictEqual([status, yield* booked], ["done", ["mail", "pay"]])
+    }).pipe(withLedger)
 )
 
-it.live("a retried child writes its SQL only once, even if the first child run is deleted in the meantime", () =>
-  Effect.gen(function* () {
-    const real = make(new MemoryDatabase())
-    const ids: Array<string> = []
-    const removeFirst = Effect.gen(function* () {
-      const first = yield* real.find("Order", ids[0]!)
-      assert.strictEqual(yield* real.remove([first!.key]), 1)
-      yield* column("delete from sluice_once")
-    })
-    const Pay = Order.task("Pay", (context) =>
-      Effect.andThen(ids.push(context.run.id) === 2 ? Effect.orDie(removeFirst) : Effect.void, pay(context))
-    )
-    const Shop = Workflow.define("Shop")
-      .failure(CompensationFailed)
-      .state("Sell", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Sell")
-    const Sell = Shop.task(
-      "Sell",
-      Workflow.call(Order, () => undefined, {
-        Done: ({ attempt, to }) => Effect.as(attempt === 1 ? Effect.fail("lost") : Effect.void, to.Done())
+it.live(
+  "when a parent retries a child workflow, the second child run does not repeat `Durable.once` SQL, even if the first run is deleted meanwhile",
+  () =>
+    Effect.gen(function* () {
+      const real = make(new MemoryDatabase())
+      const ids: Array<string> = []
+      const removeFirst = Effect.gen(function* () {
+        const first = yield* real.find("Order", ids[0]!)
+        assert.strictEqual(yield* real.remove([first!.key]), 1)
+        yield* column("delete from sluice_once")
       })
-    )
-    const shop = Shop.implement({ Sell: Sell.retry({ times: 1 }) })
-    const live = Layer.provide(Durable.layer(Order.implement({ ...around(0).states, Pay })), layerOf(real))
-    yield* Effect.provide(shop.run(), live)
-    assert.deepStrictEqual([ids.length, yield* booked], [2, ["mail", "pay"]])
-  }).pipe(withLedger)
+      const Pay = Order.task("Pay", (context) =>
+        Effect.andThen(ids.push(context.run.id) === 2 ? Effect.orDie(removeFirst) : Effect.void, pay(context))
+      )
+      const Shop = Workflow.define("Shop")
+        .failure(CompensationFailed)
+        .state("Sell", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Sell")
+      const Sell = Shop.task(
+        "Sell",
+        Workflow.call(Order, () => undefined, {
+          Done: ({ attempt, to }) => Effect.as(attempt === 1 ? Effect.fail("lost") : Effect.void, to.Done())
+        })
+      )
+      const shop = Shop.implement({ Sell: Sell.retry({ times: 1 }) })
+      const live = Layer.provide(Durable.layer(Order.implement({ ...around(0).states, Pay })), layerOf(real))
+      yield* Effect.provide(shop.run(), live)
+      assert.deepStrictEqual([ids.length, yield* booked], [2, ["mail", "pay"]])
+    }).pipe(withLedger)
 )
 
 /**
@@ -199,7 +205,7 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
 })
 
 it.live.each(["written", "not written"])(
-  "a retried run is blocked if an older release left a `once` step unrecorded (SQL: %s)",
+  "`Durable.retry` blocks the run if an older Sluice release did not journal whether a step's `Durable.once` committed (its SQL was %s)",
   (sql) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

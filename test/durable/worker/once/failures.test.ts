@@ -34,7 +34,7 @@ const book = (cents: number, trouble: Effect.Effect<void, unknown> = Effect.void
   })
 }
 
-describe.each(["memory", "a journal"])("`Durable.once`, with the run kept in %s", (where) => {
+describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (where) => {
   const play = Effect.fnUntraced(function* (Book: Handler<typeof Bill, "Book", "Sum", unknown, SqlClient.SqlClient>) {
     const Sum = Bill.task("Sum", ({ store, to }) => Effect.map(store.get("total"), to.Summed))
     const bill = Bill.implement({ Book, Sum })
@@ -109,7 +109,7 @@ describe.each(["memory", "a journal"])("`Durable.once`, with the run kept in %s"
   })
 
   it.effect(
-    "a warning is logged when a second `once` function is skipped because its key has already been used",
+    "if a handler calls `Durable.once` twice under one idempotency key, the second call's SQL is skipped and a warning is logged",
     () => {
       const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context))).compensate({
         Sum: (context) =>
@@ -122,10 +122,13 @@ describe.each(["memory", "a journal"])("`Durable.once`, with the run kept in %s"
     }
   )
 
-  it.effect("a `once` function that is recreated on each attempt writes its SQL once, without a warning", () => {
-    let attempts = 0
-    const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
-    const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })
-    return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
-  })
+  it.effect(
+    "a retried handler that creates a new `Durable.once` function on each attempt commits the SQL only once, and logs no warning",
+    () => {
+      let attempts = 0
+      const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
+      const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })
+      return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
+    }
+  )
 })

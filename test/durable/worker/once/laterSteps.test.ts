@@ -51,24 +51,29 @@ const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work"
     stay
   )
 
-it.live("signal handlers during a task share one `sluice_once` row, whose key matches release 0.2.0", () =>
-  Effect.gen(function* () {
-    let key = ""
-    const Work = endless.on({
-      Add: (context) => {
-        key = context.run.idempotencyKey
-        return Effect.orDie(Durable.once(add)(context))
-      }
-    })
-    const live = Layer.provide(
-      Durable.layer(Till.implement({ Work, Count }), immediateShutdown),
-      layerOf(make(new MemoryDatabase()))
-    )
-    const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
-    yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
-    const [origin] = key.split("/signal/")
-    assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [`${origin} beside`, key])
-  }).pipe(withLedger)
+it.live(
+  "`Durable.once` records all signals handled during one task in a single `sluice_once` table row, in the key format of release 0.2.0",
+  () =>
+    Effect.gen(function* () {
+      let key = ""
+      const Work = endless.on({
+        Add: (context) => {
+          key = context.run.idempotencyKey
+          return Effect.orDie(Durable.once(add)(context))
+        }
+      })
+      const live = Layer.provide(
+        Durable.layer(Till.implement({ Work, Count }), immediateShutdown),
+        layerOf(make(new MemoryDatabase()))
+      )
+      const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
+      yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
+      const [origin] = key.split("/signal/")
+      assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [
+        `${origin} beside`,
+        key
+      ])
+    }).pipe(withLedger)
 )
 
 class Inner extends Workflow.define("Inner")
@@ -83,29 +88,31 @@ const inner = Inner.implement({
   B: (context) => Effect.orDie(Durable.once(() => Effect.as(book("b"), context.to.Done()))(context))
 })
 
-it.effect("calling a durable child again does not repeat the SQL of a non-durable grandchild", () =>
-  Effect.gen(function* () {
-    const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
-    const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
-    // Running another `once` function deletes the rows that are no longer needed.
-    const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
-    const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
-    const root = Root.implement({
-      Call: Root.task(
-        "Call",
-        Workflow.call(Outer, () => undefined, {
-          Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
-        })
-      ).retry({ times: 1 })
-    })
-    const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
-    yield* Effect.provide(root.run(), children)
-    assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
-  }).pipe(withLedger)
+it.effect(
+  "when a parent retries its durable child, SQL that a non-durable grandchild committed with `Durable.once` is not repeated",
+  () =>
+    Effect.gen(function* () {
+      const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
+      const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
+      // Running another `once` function deletes the rows that are no longer needed.
+      const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
+      const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
+      const root = Root.implement({
+        Call: Root.task(
+          "Call",
+          Workflow.call(Outer, () => undefined, {
+            Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
+          })
+        ).retry({ times: 1 })
+      })
+      const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
+      yield* Effect.provide(root.run(), children)
+      assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
+    }).pipe(withLedger)
 )
 
 it.effect.each(["a retry", "a restart"])(
-  "an in-memory child that is repeated after %s writes its SQL only once",
+  "when a parent calls its in-memory child again, SQL that the child committed with `Durable.once` is not repeated (called again after %s)",
   (how) =>
     Effect.gen(function* () {
       const outer = (after: Effect.Effect<unknown, string>) =>
@@ -140,7 +147,7 @@ it.effect.each(["a retry", "a restart"])(
 )
 
 it.effect.each(["beside the work", "of a wait"])(
-  "a frozen process that resumes does not repeat the SQL of a timer handler (%s)",
+  "a stalled process that wakes after losing its lease does not repeat a timer handler's `Durable.once` SQL (timer: %s)",
   (where) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -189,7 +196,7 @@ class Desk extends Workflow.define("Desk")
   .start("Open") {}
 
 it.live.each(["in memory", "durable"])(
-  "redelivering a signal after a later `once` step does not repeat the handler's SQL (%s)",
+  "a signal handler's `Durable.once` SQL is not repeated when the signal is redelivered, even if another `Durable.once` step ran in between (%s)",
   (how) =>
     Effect.gen(function* () {
       const pay = Durable.once(({ signal, to }: Workflow.SignalContext<typeof Desk, "Again", "Pay">) =>
@@ -223,7 +230,7 @@ it.live.each(["in memory", "durable"])(
 )
 
 it.live.each(["during the commit", "before the repetition", "during a transaction that is repeated"])(
-  "a `once` task does not overwrite a signal handler's store change (signal sent %s)",
+  "if a signal handler and a task that uses `Durable.once` update the same store key, both updates are kept (signal sent %s)",
   (when) => {
     const memory = new MemoryDatabase()
     type Hooks = Partial<Record<"before" | "check" | "after", Effect.Effect<unknown, Durable.JournalUnavailable>>>
@@ -265,23 +272,25 @@ it.live.each(["during the commit", "before the repetition", "during a transactio
   }
 )
 
-it.live("without a journal, retrying a `once` task does not overwrite a signal handler's store change", () =>
-  Effect.gen(function* () {
-    const { halt, reached, resume } = newHalt()
-    const Work = Till.task("Work", (context) =>
-      Effect.tap(work(context), context.attempt === 1 ? Effect.andThen(halt, Effect.fail("lost")) : Effect.void)
-    )
-      .retry({ times: 1 })
-      .on({ Add: add })
-    const till = Till.implement({ Work, Count })
-    const run = yield* Effect.forkChild(till.run(undefined, { id: "t" }))
-    yield* reached.pipe(Effect.andThen(till.signal("t", "Add", 10)), Effect.andThen(resume))
-    assert.deepStrictEqual([(yield* Fiber.join(run)).payload, yield* booked], [11, ["work"]])
-  }).pipe(withLedger)
+it.live(
+  "in an in-memory run, retrying a task that uses `Durable.once` keeps the store update that a signal handler made during the failed attempt",
+  () =>
+    Effect.gen(function* () {
+      const { halt, reached, resume } = newHalt()
+      const Work = Till.task("Work", (context) =>
+        Effect.tap(work(context), context.attempt === 1 ? Effect.andThen(halt, Effect.fail("lost")) : Effect.void)
+      )
+        .retry({ times: 1 })
+        .on({ Add: add })
+      const till = Till.implement({ Work, Count })
+      const run = yield* Effect.forkChild(till.run(undefined, { id: "t" }))
+      yield* reached.pipe(Effect.andThen(till.signal("t", "Add", 10)), Effect.andThen(resume))
+      assert.deepStrictEqual([(yield* Fiber.join(run)).payload, yield* booked], [11, ["work"]])
+    }).pipe(withLedger)
 )
 
 it.effect.each([1, undefined])(
-  "`Durable.once` in a branch writes no SQL and fails, suggesting a child workflow (result: %s)",
+  "`Durable.once` in a branch commits no SQL, and fails with a message that recommends a child workflow (branch result: %s)",
   (result) =>
     Effect.gen(function* () {
       const Call = Outer.split("Call", { a: Durable.once(() => Effect.as(book("a"), result)) }).join(

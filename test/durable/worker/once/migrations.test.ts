@@ -66,27 +66,27 @@ const database = Effect.provide(
   Layer.unwrap(Effect.map(folder, (path) => SqliteJournal.sqlClient({ filename: join(path, "books.db") })))
 )
 
-it.effect("a run with a committed `once` debit is blocked if a migration would move it to an exit", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const second = yield* crash(office, true, "Done")
-    assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
-    yield* office.process(second, Durable.cancel(V2, "o"))
-    assert.strictEqual(yield* balance, 0)
-  }).pipe(database)
+it.effect(
+  "a run that crashed after committing SQL with `Durable.once` is blocked if a migration would move it to an exit",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const second = yield* crash(office, true, "Done")
+      assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
+      yield* office.process(second, Durable.cancel(V2, "o"))
+      assert.strictEqual(yield* balance, 0)
+    }).pipe(database)
 )
 
 it.effect.each([
-  [
-    "a migration to a state that uses no idempotency key refunds a `once` debit that committed before a crash",
-    true,
-    "Open"
-  ],
-  ["a migration to an exit completes the run if its `once` debit had not committed before the crash", false, "Done"]
-] as const)("%s", ([, hasCommitted, place]) =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const { status } = yield* office.process(yield* crash(office, hasCommitted, place), later)
-    assert.deepStrictEqual([status, yield* balance], ["done", 0])
-  }).pipe(database)
+  ["a committed debit is refunded if the new state uses no idempotency key", true, "Open"],
+  ["the run may move to an exit if the debit had not committed", false, "Done"]
+] as const)(
+  "a run that crashed while debiting with `Durable.once` completes after a migration: %s",
+  ([, hasCommitted, place]) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const { status } = yield* office.process(yield* crash(office, hasCommitted, place), later)
+      assert.deepStrictEqual([status, yield* balance], ["done", 0])
+    }).pipe(database)
 )

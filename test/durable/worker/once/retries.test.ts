@@ -35,7 +35,7 @@ const pay = Durable.once(function* ({ store, to }: Workflow.Context<typeof Order
   return to.Ship(yield* store.update("sum", (sum) => sum + 1))
 })
 
-it.live("a restart does not repeat the writes of a task or its signal handlers", () => {
+it.live("a restart does not repeat SQL that a task or its signal handlers committed with `Durable.once`", () => {
   const memory = new MemoryDatabase()
   const journal = () => Layer.succeed(Durable.Journal, make(memory))
   const add = Durable.once(function* ({ signal, stay, store }: Workflow.SignalContext<typeof Order, "Pay", "Add">) {
@@ -106,7 +106,7 @@ it.live.each([
   [false, ["pay", "reserve", "reserve", "reserve", "ship"]],
   [true, ["pay", "pay", "pay", "reserve", "reserve", "reserve", "ship"]]
 ] as const)(
-  "`Durable.retry` repeats the SQL of compensated steps only (the payment has a compensation: %s)",
+  "`Durable.retry` repeats a step's `Durable.once` SQL only if that step was compensated (the middle step has a compensation: %s)",
   ([isUndone, rows]) =>
     Effect.gen(function* () {
       assert.deepStrictEqual(yield* retried(make(new MemoryDatabase()), isUndone), [])

@@ -107,7 +107,7 @@ describe.each([
   )
 
   it.effect.each([3, 495, 3000])(
-    "a step that restarts does not repeat its SQL, with a run id of %s characters",
+    "a restarted step does not repeat its `Durable.once` SQL, however long the run id is (length: %s)",
     (length) =>
       Effect.gen(function* () {
         const [memory, id] = [new MemoryDatabase(), "x".repeat(length)]
@@ -150,7 +150,7 @@ it.effect("a `once` transaction is rolled back and retried if reading the journa
 )
 
 it.effect.each(["exists", "is deleted"])(
-  "a frozen process writes no SQL after another process has taken over its run (the `sluice_once` row %s)",
+  "a stalled process commits no `Durable.once` SQL after another process has taken over its run (the new owner's `sluice_once` row %s)",
   (row) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -203,7 +203,7 @@ it.effect("a `once` function's own error is still reported if its connection is 
 )
 
 it.live.each(["stays", "leaves"])(
-  "a `once` signal handler writes its SQL only once and still replies after a restart (the run %s)",
+  "if a process stops after a signal handler's `Durable.once` commit, the SQL is not repeated and the sender still gets its reply (run %s)",
   (how) => {
     class Till extends Workflow.define("Till")
       .signal("Pay", Schema.Int, { reply: Schema.Int })

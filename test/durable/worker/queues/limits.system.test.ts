@@ -98,7 +98,7 @@ const byQueue = (rows: ReadonlyArray<Readonly<Record<string, unknown>>>) =>
 
 // With SQLite, only one process at a time executes runs, so PostgreSQL is the harder case.
 if (isLong)
-  it("concurrency, rate and `latest` limits hold in SQLite while each of three processes is killed and restarted", ({
+  it("the tag options `concurrency`, `rate` and `latest` are enforced in SQLite while each of three processes is killed and restarted", ({
     signal
   }) =>
     inFolder(async (folder) => {
@@ -109,7 +109,7 @@ if (isLong)
       db.close()
     }))
 
-it("concurrency, rate and `latest` limits hold in PostgreSQL while each of three processes is killed and restarted", ({
+it("the tag options `concurrency`, `rate` and `latest` are enforced in PostgreSQL while each of three processes is killed and restarted", ({
   signal
 }) =>
   inFolder(async (folder) => {

@@ -174,32 +174,34 @@ it.effect("a new version's higher `concurrency` also applies to runs that were q
   })
 )
 
-it.effect("runs still share a queue after a deploy reorders the tag declarations", () =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    const deploy = (first: "shop" | "customer", id: string) => {
-      // The casts are sound because both orders declare the same tags, and so have the same type.
-      class Refund extends Workflow.define("Refund")
-        .tag(first as "shop", Schema.String, { concurrency: 1 })
-        .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
-        .signal("Approval", Schema.Void)
-        .state("Approve", Schema.Void, ["Refunded"])
-        .exit("Refunded", Schema.Void)
-        .start("Approve") {}
-      const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
-      const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
-      return Durable.start(Refund, undefined, { id }).pipe(
-        Effect.andThen(minutes(1)),
-        Effect.andThen(Durable.counts(Refund)),
-        Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
-      )
-    }
-    expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
-    expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
-  })
+it.effect(
+  "runs with the same tag values share one `concurrency` limit, even if a deploy reorders the tag declarations between their starts",
+  () =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const deploy = (first: "shop" | "customer", id: string) => {
+        // The casts are sound because both orders declare the same tags, and so have the same type.
+        class Refund extends Workflow.define("Refund")
+          .tag(first as "shop", Schema.String, { concurrency: 1 })
+          .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
+          .signal("Approval", Schema.Void)
+          .state("Approve", Schema.Void, ["Refunded"])
+          .exit("Refunded", Schema.Void)
+          .start("Approve") {}
+        const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
+        const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
+        return Durable.start(Refund, undefined, { id }).pipe(
+          Effect.andThen(minutes(1)),
+          Effect.andThen(Durable.counts(Refund)),
+          Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
+        )
+      }
+      expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
+      expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
+    })
 )
 
-it.effect("a tag's `rate` limits how many runs with the same value start within any window", () =>
+it.effect("a tag with a `rate` of 2 per 10 minutes lets at most two runs per tag value start in any 10 minutes", () =>
   Effect.gen(function* () {
     log.length = 0
     const { Copy, copy } = changes("Copy", { rate: { limit: 2, window: "10 minutes" } })
@@ -226,7 +228,7 @@ it.effect("a tag's `rate` limits how many runs with the same value start within 
   })
 )
 
-describe("the `latest` option", () => {
+describe("a workflow that has a tag with `latest: true`", () => {
   const { Copy, copy } = changes("Copy", { concurrency: 1, latest: true })
   const live = () =>
     Layer.provide(
@@ -234,27 +236,29 @@ describe("the `latest` option", () => {
       Layer.sync(Durable.Journal, () => make())
     )
 
-  it.effect("each new start replaces the input of the queued run, and returns that run's id", () =>
-    Effect.gen(function* () {
-      log.length = 0
-      const ids: Array<string> = []
-      for (const n of [0, 1, 2, 3]) {
-        ids.push(yield* Durable.start(Copy, { shop: "s-1", n }))
-        yield* minutes(0.1)
-      }
-      expect(new Set(ids.slice(1)).size).toBe(1)
-      expect(ids[0]).not.toBe(ids[1])
-      // `run` waits for its own result, so it always gets a separate run.
-      const own = yield* Effect.forkChild(Copy.run({ shop: "s-1", n: 4 }))
-      yield* minutes(9)
-      expect(log).toEqual(["0: s-1 0", "1: s-1 3", "2: s-1 4"])
-      expect((yield* Durable.wait(Copy, ids[1]!)).payload.n).toBe(3)
-      expect((yield* Fiber.join(own)).payload.n).toBe(4)
-      // Setting an operator name does not prevent starts from being merged.
-    }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
+  it.effect(
+    "if a run with the same tag value is queued, `Durable.start` replaces that run's input and returns its id",
+    () =>
+      Effect.gen(function* () {
+        log.length = 0
+        const ids: Array<string> = []
+        for (const n of [0, 1, 2, 3]) {
+          ids.push(yield* Durable.start(Copy, { shop: "s-1", n }))
+          yield* minutes(0.1)
+        }
+        expect(new Set(ids.slice(1)).size).toBe(1)
+        expect(ids[0]).not.toBe(ids[1])
+        // `run` waits for its own result, so it always gets a separate run.
+        const own = yield* Effect.forkChild(Copy.run({ shop: "s-1", n: 4 }))
+        yield* minutes(9)
+        expect(log).toEqual(["0: s-1 0", "1: s-1 3", "2: s-1 4"])
+        expect((yield* Durable.wait(Copy, ids[1]!)).payload.n).toBe(3)
+        expect((yield* Fiber.join(own)).payload.n).toBe(4)
+        // Setting an operator name does not prevent starts from being merged.
+      }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
   )
 
-  it.effect("a run delayed with `at` keeps its start time when its input is replaced", () =>
+  it.effect("a run scheduled with `at` keeps its start time when a later `Durable.start` replaces its input", () =>
     Effect.gen(function* () {
       log.length = 0
       for (const n of [0, 1, 2, 3, 4]) {
@@ -267,7 +271,7 @@ describe("the `latest` option", () => {
     }).pipe(Effect.provide(live()))
   )
 
-  it.effect("`Durable.start` rejects an explicit `id`", () =>
+  it.effect("`Durable.start` rejects a call that passes its own run `id`", () =>
     Effect.gen(function* () {
       const exit = yield* Effect.exit(Durable.start(Copy, { shop: "s-1", n: 0 }, { id: "own" }))
       expect(exit).toMatchObject({ _tag: "Failure" })
